@@ -7,6 +7,7 @@ FROM eclipse-temurin:25-jdk-noble AS build
 ARG OPTIONS=""
 COPY . /hone
 WORKDIR /hone
+# hadolint ignore=SC2086
 RUN ./mvnw -B -ntp -Pdist -Dhone.start -DskipTests -pl dist -am ${OPTIONS} package \
     && mkdir /archive \
     && tar -xzf dist/target/hone-*.tar.gz -C /archive --strip-components=1

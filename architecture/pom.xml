@@ -12,6 +12,13 @@
   <name>hone-architecture</name>
   <description>The arrows between modules and the limits on size, checked.</description>
 
+  <properties>
+    <hone.tier>1</hone.tier>
+    <maven.install.skip>true</maven.install.skip>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
+    <gpg.skip>true</gpg.skip>
+  </properties>
+
   <dependencies>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-cli</artifactId></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>

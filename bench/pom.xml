@@ -12,6 +12,12 @@
   <name>hone-bench</name>
   <description>Benchmarks, run by hand.</description>
 
+  <properties>
+    <maven.install.skip>true</maven.install.skip>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
+    <gpg.skip>true</gpg.skip>
+  </properties>
+
   <dependencies>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-cli</artifactId></dependency>
   </dependencies>

@@ -17,6 +17,7 @@
     <dependencies>
       <dependency><groupId>dev.hone</groupId><artifactId>hone</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-natives</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.hone</groupId><artifactId>hone-natives-cuda</artifactId><version>${project.version}</version><type>pom</type></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-config</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-hub</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-text</artifactId><version>${project.version}</version></dependency>
@@ -25,7 +26,13 @@
       <dependency><groupId>dev.hone</groupId><artifactId>hone-model</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-rollout</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-reward</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.hone</groupId><artifactId>hone-environment</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-train</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.hone</groupId><artifactId>hone-eval</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.hone</groupId><artifactId>hone-junit</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.hone</groupId><artifactId>hone-tracker</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.hone</groupId><artifactId>hone-serve</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.hone</groupId><artifactId>hone-langchain4j</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-compat</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-spark</artifactId><version>${project.version}</version></dependency>

@@ -14,6 +14,9 @@
 
   <dependencies>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-train</artifactId></dependency>
+    <dependency><groupId>dev.hone</groupId><artifactId>hone-eval</artifactId></dependency>
+    <dependency><groupId>dev.hone</groupId><artifactId>hone-tracker</artifactId></dependency>
+    <dependency><groupId>dev.hone</groupId><artifactId>hone-serve</artifactId></dependency>
     <!-- The tokenizer binding logs through SLF4J, which complains on standard error where nothing listens. -->
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-testkit</artifactId><scope>test</scope></dependency>

@@ -14,10 +14,12 @@
   <description>The command with its own Java runtime, as an archive: ./mvnw -Pdist -DskipTests -pl dist -am package</description>
 
   <properties>
+    <maven.install.skip>true</maven.install.skip>
     <archive.name>hone-${project.version}-${natives.platform}</archive.name>
     <archive.folder>${project.build.directory}/${archive.name}</archive.folder>
-    <!-- What the libraries use, as jdeps names it, and what they find by name: character sets, zip files, TLS curves. -->
-    <runtime.modules>java.base,java.desktop,java.instrument,java.logging,java.management,java.naming,java.net.http,java.security.sasl,java.sql,java.xml,jdk.charsets,jdk.crypto.ec,jdk.httpserver,jdk.incubator.vector,jdk.management,jdk.unsupported,jdk.zipfs</runtime.modules>
+    <!-- What the libraries use, as jdeps names it, and what they find by name: character sets, zip files, TLS curves.
+         Rewards for code need the compiler. -->
+    <runtime.modules>java.base,java.compiler,java.desktop,java.instrument,java.logging,java.management,java.naming,java.net.http,java.security.sasl,java.sql,java.xml,jdk.charsets,jdk.compiler,jdk.crypto.ec,jdk.httpserver,jdk.incubator.vector,jdk.management,jdk.unsupported,jdk.zipfs</runtime.modules>
   </properties>
 
   <dependencies>

@@ -12,6 +12,12 @@
   <name>hone-examples</name>
   <description>Single-file programs with a main, compiled and run by the build.</description>
 
+  <properties>
+    <maven.install.skip>true</maven.install.skip>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
+    <gpg.skip>true</gpg.skip>
+  </properties>
+
   <dependencies>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-train</artifactId></dependency>
   </dependencies>

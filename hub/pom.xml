@@ -12,6 +12,8 @@
   <name>hone-hub</name>
   <description>Models and data sets by their name on the Hugging Face hub, in the cache that its Python client shares.</description>
 
+  <properties><hone.tier>1</hone.tier></properties>
+
   <dependencies>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-config</artifactId></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>

@@ -37,6 +37,21 @@
 
   <profiles>
     <profile>
+      <!-- Maven Central wants both jars, also of an artifact without code. -->
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-jar-plugin</artifactId>
+            <executions>
+              <execution><id>sources</id><goals><goal>jar</goal></goals><configuration><classifier>sources</classifier></configuration></execution>
+              <execution><id>javadoc</id><goals><goal>jar</goal></goals><configuration><classifier>javadoc</classifier></configuration></execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <id>natives-linux</id>
       <activation><os><name>linux</name></os></activation>
       <properties><natives.macos/><natives.windows/></properties>

@@ -43,10 +43,7 @@
     <profile>
       <id>cuda</id>
       <dependencies>
-        <dependency><groupId>org.bytedeco</groupId><artifactId>pytorch</artifactId><version>${pytorch.version}</version><classifier>${natives.platform}-gpu</classifier></dependency>
-        <dependency><groupId>org.bytedeco</groupId><artifactId>cuda</artifactId><version>${cuda.version}</version></dependency>
-        <dependency><groupId>org.bytedeco</groupId><artifactId>cuda</artifactId><version>${cuda.version}</version><classifier>${natives.platform}</classifier></dependency>
-        <dependency><groupId>org.bytedeco</groupId><artifactId>cuda</artifactId><version>${cuda.version}</version><classifier>${natives.platform}-redist</classifier></dependency>
+        <dependency><groupId>dev.hone</groupId><artifactId>hone-natives-cuda</artifactId><version>${project.version}</version><type>pom</type><scope>runtime</scope></dependency>
       </dependencies>
     </profile>
   </profiles>

@@ -12,6 +12,8 @@
   <name>hone-text</name>
   <description>Messages, chat templates, tokenizers, datasets, packing: ints in, ints out.</description>
 
+  <properties><hone.tier>1</hone.tier></properties>
+
   <dependencies>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>ai.djl.huggingface</groupId><artifactId>tokenizers</artifactId></dependency>

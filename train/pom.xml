@@ -14,6 +14,7 @@
 
   <dependencies>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-objective</artifactId></dependency>
+    <dependency><groupId>dev.hone</groupId><artifactId>hone-environment</artifactId></dependency>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-reward</artifactId></dependency>
     <dependency><groupId>tools.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId></dependency>
     <!-- Draws the curves of report.html; ReportPage names the version too. -->

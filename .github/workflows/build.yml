@@ -26,6 +26,27 @@ jobs:
       - run: ./mvnw -B -ntp verify
         shell: bash
 
+  installed:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      - run: ./mvnw -B -ntp -Pinstalled -pl installed test
+
+  dockerfile:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    steps:
+      - uses: actions/checkout@v4
+      - run: docker run --rm -i hadolint/hadolint:v2.12.0 < Dockerfile
+
   archive:
     if: startsWith(github.ref, 'refs/tags/v')
     needs: test

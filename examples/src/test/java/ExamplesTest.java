@@ -85,9 +85,34 @@ class ExamplesTest {
         assertThat(run.resolve("rollouts.jsonl")).isNotEmptyFile();
     }
 
+    /** One step: the compiler has judged all answers, and some of them compile. */
+    @Test
+    void asksTheCompiler() throws IOException {
+        Path run = folder.resolve("compiler");
+        printed(() -> Compiler.learn(MODEL.toString(), "expressions.jsonl", run.toString(), 40, 1));
+        List<String> answers = Files.readAllLines(run.resolve("learned/rollouts.jsonl"));
+        assertThat(answers).hasSize(64).allMatch(line -> line.contains("\"compiles\":"))
+                .anyMatch(line -> line.contains("\"reward\":1.0")).anyMatch(line -> line.contains("\"reward\":0.0"));
+    }
+
+    /** Some steps of each stage: the model calls tools, reads their results and answers. */
+    @Test
+    void usesTools() throws IOException {
+        Path run = folder.resolve("tools");
+        printed(() -> {
+            try {
+                ToolUse.learn(run, 1, 20, 1);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+        assertThat(Files.readAllLines(run.resolve("learned/rollouts.jsonl"))).hasSize(128)
+                .anyMatch(line -> line.contains("\"role\":\"tool\"") && line.contains("\"stop\":\"end_token\""));
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"Train.java", "FirstChat.java", "Sft.java", "RewardModel.java", "Dpo.java", "GrpoRule.java",
-            "PpoLoop.java"})
+            "Compiler.java", "PpoLoop.java"})
     void fitsOnAPageAndTellsWhatItDoes(String file) throws IOException {
         List<String> lines = Files.readAllLines(Path.of(file));
         assertThat(lines).hasSizeLessThanOrEqualTo(file.equals("PpoLoop.java") ? 170 : 80);

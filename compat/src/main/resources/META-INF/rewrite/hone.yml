@@ -557,9 +557,6 @@ recipeList:
       oldFullyQualifiedTypeName: dev.hone.train.Pass
       newFullyQualifiedTypeName: dev.hone.train.loop.TrainStep
   - org.openrewrite.java.ChangeType:
-      oldFullyQualifiedTypeName: dev.hone.train.PolicyComparison
-      newFullyQualifiedTypeName: dev.hone.train.online.PolicyComparison
-  - org.openrewrite.java.ChangeType:
       oldFullyQualifiedTypeName: dev.hone.train.ProgressLine
       newFullyQualifiedTypeName: dev.hone.train.report.ProgressLine
   - org.openrewrite.java.ChangeType:
@@ -613,9 +610,6 @@ recipeList:
   - org.openrewrite.java.ChangeType:
       oldFullyQualifiedTypeName: dev.hone.train.StepReport
       newFullyQualifiedTypeName: dev.hone.train.loop.StepReport
-  - org.openrewrite.java.ChangeType:
-      oldFullyQualifiedTypeName: dev.hone.train.Supply
-      newFullyQualifiedTypeName: dev.hone.train.loop.Supply
   - org.openrewrite.java.ChangeType:
       oldFullyQualifiedTypeName: dev.hone.train.TrainMode
       newFullyQualifiedTypeName: dev.hone.train.settings.TrainMode

@@ -7,6 +7,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -17,23 +18,38 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The arrows between modules (docs/architecture.md): each module may use those that are named for it, and no other. */
 class ArrowsTest {
-    private static final Map<String, List<String>> ARROWS = Map.of(
-            "config", List.of(),
-            "hub", List.of("config"),
-            "text", List.of("config"),
-            "tensor", List.of("config"),
-            "objective", List.of("config", "tensor"),
-            "model", List.of("config", "hub", "text", "tensor"),
-            "rollout", List.of("config", "hub", "text", "tensor", "model"),
-            "reward", List.of("config", "hub", "text", "tensor", "model", "rollout"),
-            "train", List.of("config", "hub", "text", "tensor", "objective", "model", "rollout", "reward"),
-            "cli", List.of("config", "hub", "text", "tensor", "objective", "model", "rollout", "reward", "train"));
+    private static final Map<String, List<String>> ARROWS = Map.ofEntries(
+            Map.entry("config", List.of()),
+            Map.entry("hub", List.of("config")),
+            Map.entry("text", List.of("config")),
+            Map.entry("tensor", List.of("config")),
+            Map.entry("objective", List.of("config", "tensor")),
+            Map.entry("model", List.of("config", "hub", "text", "tensor")),
+            Map.entry("rollout", List.of("config", "hub", "text", "tensor", "model")),
+            Map.entry("reward", List.of("config", "hub", "text", "tensor", "model", "rollout")),
+            Map.entry("environment", List.of("config", "text", "model", "rollout", "reward")),
+            Map.entry("train", upTo("train")),
+            Map.entry("eval", upTo("eval")),
+            Map.entry("tracker", List.of("config", "train")),
+            Map.entry("serve", upTo("tracker")),
+            Map.entry("cli", upTo("cli")));
 
-    private static final JavaClasses CLASSES = new ClassFileImporter()
-            .withImportOption(new ImportOption.DoNotIncludeTests())
-            .withImportOption(location -> !location.contains("tests.jar") && !location.contains("test-classes"))
-            .withImportOption(location -> !location.contains("compat")) // old names lie in packages of all modules
-            .importPackages("dev.hone");
+    private static final JavaClasses CLASSES = read();
+
+    private static JavaClasses read() {
+        // the rules ask for the names of foreign classes, so those need not be read
+        ArchConfiguration.get().setResolveMissingDependenciesFromClassPath(false);
+        return new ClassFileImporter()
+                .withImportOption(new ImportOption.DoNotIncludeTests())
+                .withImportOption(location -> !location.contains("tests.jar") && !location.contains("test-classes"))
+                .withImportOption(location -> !location.contains("compat")) // old names lie in packages of all modules
+                .importPackages("dev.hone");
+    }
+
+    /** All modules that stand before this one in {@link Project#MODULES}. */
+    private static List<String> upTo(String module) {
+        return Project.MODULES.subList(0, Project.MODULES.indexOf(module));
+    }
 
     static Stream<String> modules() { return Project.MODULES.stream(); }
 

@@ -2,12 +2,14 @@ package dev.hone.architecture;
 
 import module java.base;
 import com.sun.source.doctree.DocCommentTree;
+import dev.hone.cli.Manual;
+import dev.hone.cli.main.Main;
 import dev.hone.config.Descriptions;
 import dev.hone.config.SettingGroup;
 import dev.hone.objective.Need;
 import dev.hone.objective.registry.Objectives;
 
-/** The page of one objective, made of its record, the Javadoc beside it and what it reports. */
+/** The page of one objective, generated from its record, Javadoc, help text and metrics. */
 final class ObjectivePage {
     static final String BORDER = "<!-- Above: made from the code. Below: written by hand, and kept. -->\n";
     private static final String MODULE = "objective";
@@ -15,58 +17,88 @@ final class ObjectivePage {
     private static final String CHOICES = "Choices where sources differ:";
     private static final Pattern CHOICE = Pattern.compile(";\\s+(?![^(]*\\))");
     private final Objectives.Entry entry;
+    private final Manual manual;
 
-    ObjectivePage(Objectives.Entry entry) { this.entry = entry; }
-
-    static String title(Objectives.Entry entry) { return title(entry.type()); }
+    ObjectivePage(Objectives.Entry entry) {
+        this.entry = entry;
+        this.manual = Main.COMMANDS.require(entry.name()).manual();
+    }
 
     private static String title(Class<?> type) {
         String group = type.getAnnotation(SettingGroup.class).value().replaceFirst("^Objective: ", "");
         return group.substring(0, 1).toUpperCase(Locale.ROOT) + group.substring(1);
     }
 
-    /** The part that is made, up to the border. */
+    /** The generated part, up to the border. */
     String text() {
-        return "# " + title(entry) + "\n\n`" + entry.name() + "`: " + entry.summary() + ". The code is "
-                + source(entry.type().getSimpleName(), entry.type().getSimpleName() + ".java").orElseThrow() + ".\n\n"
-                + explanation()
-                + settings() + reads() + metrics()
-                + checks() + "\n" + BORDER;
+        Explanation explanation = explanation(entry.type());
+        return "# " + entry.name() + "\n\n" + capital(entry.summary()) + ".\n\n" + explanation.text() + "\n"
+                + use() + settings() + explanation.choices("##") + reads() + metrics() + checks() + "\n" + BORDER;
     }
 
-    private String explanation() {
-        List<String> paragraphs = new ArrayList<>();
-        for (String paragraph : DocMarkdown.body(comment(entry.type(), ""), this::link).split("\n\n(?!\n)")) {
-            paragraphs.add(paragraph.startsWith(CHOICES) ? choices(paragraph) : paragraph);
+    private static String capital(String text) {
+        return text.substring(0, 1).toUpperCase(Locale.ROOT) + text.substring(1);
+    }
+
+    /** When to use the method: the first paragraph of its help text. */
+    String when() { return manual.purpose().split("\n\n")[0].replace('\n', ' '); }
+
+    private String use() {
+        String row = manual.purpose().split("\n\n")[1].replaceAll("\\s+", " ").replaceFirst("(\\{.*})", "`$1`");
+        return "\n## Use\n\n" + when() + "\n\n```\n./" + manual.examples().getFirst() + "\n```\n\n" + row
+                + " ([all formats](../data.md)).\n";
+    }
+
+    /**
+     * The Javadoc of a type.
+     *
+     * @param choices the list of choices where sources differ; can be empty
+     */
+    private record Explanation(String text, String list) {
+        String choices(String heading) {
+            return list.isEmpty() ? "" : "\n" + heading + " Choices where sources differ\n\n" + list + "\n";
         }
-        return String.join("\n\n", paragraphs) + "\n";
     }
 
-    private static String choices(String paragraph) {
-        String rest = paragraph.substring(CHOICES.length()).strip();
-        String list = rest.isEmpty() || rest.startsWith("* ")
-                ? rest
-                : CHOICE.splitAsStream(rest).map(one -> "* " + one).collect(Collectors.joining(";\n"));
-        return "## Choices where sources differ" + (list.isEmpty() ? "" : "\n\n" + list);
+    private Explanation explanation(Class<?> type) {
+        Map<Boolean, List<String>> paragraphs = Arrays
+                .stream(DocMarkdown.body(comment(type, ""), this::link).split("\n\n(?!\n)"))
+                .collect(Collectors.partitioningBy(paragraph -> paragraph.startsWith(CHOICES)));
+        List<String> text = new ArrayList<>(paragraphs.get(false));
+        Optional<String> choices = paragraphs.get(true).stream().findFirst()
+                .map(paragraph -> paragraph.substring(CHOICES.length()).strip());
+        if (choices.filter(String::isEmpty).isPresent()) { choices = Optional.of(text.removeLast()); }
+        return new Explanation(String.join("\n\n", text), choices.map(ObjectivePage::list).orElse(""));
+    }
+
+    private static String list(String choices) {
+        return choices.startsWith("* ")
+                ? choices
+                : CHOICE.splitAsStream(choices).map(one -> "* " + one).collect(Collectors.joining(";\n"));
     }
 
     private String settings() {
-        StringBuilder text = new StringBuilder("\n## Settings\n\n").append(settings(entry.type()));
+        StringBuilder text = new StringBuilder("\n## Settings\n\n`hone help ").append(entry.name())
+                .append("` also lists the [settings of training](../settings.md).\n\n")
+                .append(settings(entry.type(), "###"));
         for (Class<? extends Record> type : entry.extraSettings()) {
-            text.append("\n## ").append(title(type)).append("\n\n")
-                    .append(DocMarkdown.body(comment(type, ""), this::link)).append("\n\n").append(settings(type));
+            Explanation explanation = explanation(type);
+            text.append("\n### ").append(title(type)).append("\n\n").append(explanation.text()).append("\n\n")
+                    .append(settings(type, "####")).append(explanation.choices("####"));
         }
         return text.toString();
     }
 
-    private String settings(Class<? extends Record> record) {
+    private String settings(Class<? extends Record> record, String heading) {
         RecordComponent[] components = record.getRecordComponents();
-        StringBuilder text = new StringBuilder(components.length == 0 ? "None.\n" : Descriptions.markdownTable(record));
+        StringBuilder text = new StringBuilder(components.length == 0
+                ? "This method has no additional settings.\n"
+                : Descriptions.markdownTable(record));
         for (RecordComponent component : components) {
             Class<?> type = element(component.getGenericType());
             if (type.isEnum()) {
                 String key = component.getName().replaceAll("([A-Z])", "_$1").toLowerCase(Locale.ROOT);
-                text.append("\n### Values of ").append(key).append("\n\n").append(values(type));
+                text.append("\n").append(heading).append(" Values of ").append(key).append("\n\n").append(values(type));
             }
         }
         return text.toString();
@@ -84,16 +116,18 @@ final class ObjectivePage {
         return text.toString();
     }
 
-    /** What the objective is computed from, as one sentence. */
-    String inputs() { return DocMarkdown.first(comment(ObjectiveMetrics.inputs(entry.type()), ""), this::link); }
+    /** The inputs of the objective, as one sentence. */
+    private String inputs() {
+        return DocMarkdown.first(comment(ObjectiveMetrics.inputs(entry.type()), ""), this::link);
+    }
 
     private String reads() {
         Class<?> inputs = ObjectiveMetrics.inputs(entry.type());
-        StringBuilder text = new StringBuilder("\n## What it reads\n\n")
+        StringBuilder text = new StringBuilder("\n## Inputs\n\n")
                 .append(source(outermost(inputs).getSimpleName(), inputs.getSimpleName()).orElseThrow())
                 .append(": ").append(inputs()).append('\n');
         List<Need> needs = entry.make().needs().stream().sorted().toList();
-        if (!needs.isEmpty()) { text.append("\nWith its defaults it needs, beyond that:\n\n"); }
+        if (!needs.isEmpty()) { text.append("\nAdditional inputs with the default settings:\n\n"); }
         for (Need need : needs) {
             text.append("* `").append(need).append("`: ")
                     .append(DocMarkdown.body(comment(Need.class, "." + need.name()), this::link)).append('\n');
@@ -105,14 +139,15 @@ final class ObjectivePage {
         List<String> names = ObjectiveMetrics.of(entry.make());
         return names.isEmpty()
                 ? ""
-                : "\n## What it reports\n\nWith its defaults, beside the loss: "
+                : "\n## Metrics\n\nWith the default settings, in addition to the loss: "
                         + names.stream().map(name -> "`" + name + "`").collect(Collectors.joining(", ")) + ".\n";
     }
 
     private String checks() {
         Pattern named = Pattern.compile("\\bnew " + entry.type().getSimpleName() + "\\b|\\b"
                 + entry.type().getSimpleName() + "\\.class\\b|\"" + entry.name() + "\"");
-        StringBuilder text = new StringBuilder("\n## How it is checked\n\n");
+        StringBuilder text = new StringBuilder("\n## Code and tests\n\n* ")
+                .append(source(entry.type().getSimpleName(), entry.type().getSimpleName()).orElseThrow()).append("\n");
         for (Path test : Project.files(Project.root().resolve(TESTS), "Test.java")) {
             String name = test.getFileName().toString().replace(".java", "");
             if (name.equals("ObjectivesTest") || named.matcher(Project.read(test)).find()) {
@@ -154,10 +189,5 @@ final class ObjectivePage {
         return type instanceof ParameterizedType generic
                 ? element(generic.getActualTypeArguments()[0])
                 : (Class<?>) type;
-    }
-
-    /** What it needs beyond the inputs themselves, with its defaults. */
-    String needs() {
-        return entry.make().needs().stream().sorted().map(need -> "`" + need + "`").collect(Collectors.joining(", "));
     }
 }

@@ -9,10 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * {@code docs/objectives} says what the records and their Javadoc say. With {@code -Dhone.docs=write} it is written
- * anew.
- */
+/** {@code docs/objectives} equals the records and their Javadoc. {@code -Dhone.docs=write} writes it again. */
 class ObjectivePagesTest {
     private static final String WRITE = "./mvnw -pl architecture -am test -Dtest=ObjectivePagesTest"
             + " -Dsurefire.failIfNoSpecifiedTests=false -Dhone.docs=write";
@@ -61,25 +58,22 @@ class ObjectivePagesTest {
     private static String index() {
         StringBuilder text = new StringBuilder(
                 """
-                        # Objectives
+                        # Training methods
 
-                        Each is one record in `objective/`, a short file to be held beside its paper; its components are its settings. These pages are made from the records and
-                        their Javadoc; what they have below the last line of the made part is written by hand.
+                        Each method is a command, such as `hone dpo`. Its page has the formula, the paper, an example and the settings. [Choosing a method](../choosing.md) compares
+                        them with measured results.
 
-                        | name | in short | reads | needs, with its defaults |
-                        |---|---|---|---|
+                        | method | description | when |
+                        |---|---|---|
                         """);
         for (Objectives.Entry entry : objectives()) {
-            ObjectivePage page = new ObjectivePage(entry);
             text.append("| [").append(entry.name()).append("](").append(entry.name()).append(".md) | ")
-                    .append(entry.summary()).append(" | ").append(page.inputs()).append(" | ").append(page.needs())
-                    .append(" |\n");
+                    .append(entry.summary()).append(" | ").append(new ObjectivePage(entry).when()).append(" |\n");
         }
         return text
                 .append("""
 
-                        How a loss adds up over micro-batches, and what the settings of the trainer around it are: [training.md](../training.md). How to add one:
-                        [CONTRIBUTING.md](../../CONTRIBUTING.md#add-an-objective).
+                        These pages are generated from the records in `objective/` and their Javadoc. [CONTRIBUTING.md](../../CONTRIBUTING.md#add-an-objective) describes how to add a method.
 
                         """)
                 .append(ObjectivePage.BORDER).toString();

@@ -4,16 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
 import dev.hone.cli.main.Main;
-import dev.hone.config.Descriptions;
+import dev.hone.config.ConfigReader;
 import dev.hone.model.DefaultConfigs;
 import dev.hone.model.family.Families;
-import dev.hone.objective.policy.Sft;
-import dev.hone.objective.registry.Objectives;
 import dev.hone.reward.registry.RewardRules;
-import dev.hone.train.settings.ForecastSettings;
-import dev.hone.train.settings.JobSettings;
-import dev.hone.train.settings.LabelledSettings;
-import dev.hone.train.settings.Methods;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -23,11 +17,17 @@ class PagesTest {
     private static final Pattern LINK = Pattern.compile("\\]\\((?!https?:)([^)#\\s]*)(?:#([^)\\s]+))?\\)");
     private static final Pattern SOURCE = Pattern.compile("`((?:[a-z]+/)+[A-Za-z0-9_.-]*)`");
     private static final Pattern COMMAND = Pattern.compile("(?:\\./|`)hone ([a-z][a-z0-9-]*)");
-    private static final Pattern SETTING = Pattern.compile("--([a-z][a-z_]+)");
+    private static final Pattern SETTING = Pattern.compile("(?<![\\w-])--([a-z][a-z0-9_]+)(?![\\w-])");
+    /** Settings of all commands, flags that are no settings, and flags of spark-submit and docker. */
+    private static final Set<String> SETTINGS = Stream
+            .concat(Stream.of("version", "help", "private", "jars", "class", "rm", "network", "memory"),
+                    Main.COMMANDS.all().stream()
+                            .flatMap(command -> ConfigReader.of(command.settings()).keys().stream()))
+            .collect(Collectors.toSet());
 
     static Stream<Path> pages() {
         Path root = Project.root();
-        return Stream.concat(Stream.of(root.resolve("README.md"), root.resolve("CONTRIBUTING.md")),
+        return Stream.concat(Stream.of("README.md", "README.zh-CN.md", "CONTRIBUTING.md").map(root::resolve),
                 Project.files(root.resolve("docs"), ".md").stream());
     }
 
@@ -65,29 +65,13 @@ class PagesTest {
         assertThat(missing).isEmpty();
     }
 
+    /** Pages about other tools name the settings of those tools, too. */
     @ParameterizedTest
     @MethodSource("pages")
-    void settingsOfSftExist(Path page) {
-        List<Class<? extends Record>> types = new ArrayList<>(JobSettings.types(List.of(Sft.class)));
-        Set<String> others = Set.of();
-        if (page.endsWith("data.md")) { // about hone data, hone score and hone generate, too
-            types.add(LabelledSettings.class);
-            others = Set.of("kind", "reward", "prompt");
-        }
-        if (page.endsWith("training.md")) { // about every command that trains, and hone plan
-            types.add(ForecastSettings.class);
-            Stream.concat(Objectives.all().stream(),
-                    Objectives.online().stream().filter(entry -> !entry.extraSettings().isEmpty()))
-                    .forEach(entry -> types.addAll(Methods.settings(entry)));
-            others = Set.of("reward", "config");
-        }
-        Set<String> known = others;
-        String schema = types.stream().distinct().map(type -> Descriptions.jsonSchema(List.of(type)))
-                .collect(Collectors.joining());
-        List<String> unknown = Project.read(page).lines()
-                .filter(line -> line.contains("hone sft") || page.endsWith("data.md") || page.endsWith("training.md"))
-                .flatMap(line -> SETTING.matcher(line).results()).map(match -> match.group(1))
-                .filter(name -> !known.contains(name) && !schema.contains("\"" + name + "\"")).toList();
+    void settingsExist(Path page) {
+        if (page.getFileName().toString().startsWith("from-")) { return; }
+        List<String> unknown = SETTING.matcher(Project.read(page)).results().map(match -> match.group(1)).distinct()
+                .filter(name -> !SETTINGS.contains(name)).toList();
         assertThat(unknown).isEmpty();
     }
 
@@ -117,7 +101,7 @@ class PagesTest {
                     .findFirst()
                     .orElse("");
             assertThat(row).as("the row of %s", name).isNotEmpty();
-            if (!type.getPackageName().endsWith(".judge")) {
+            if (!type.getPackageName().contains(".judge")) {
                 assertThat(Arrays.stream(type.getRecordComponents()).map(RecordComponent::getName)
                         .map(key -> "`" + key.replaceAll("([A-Z])", "_$1").toLowerCase(Locale.ROOT) + "`"))
                         .allMatch(row::contains);

@@ -6,8 +6,7 @@ import module java.base;
 final class Project {
     /** The modules whose code is the product, each a folder and a package of the same name. */
     static final List<String> MODULES = List.of("config", "hub", "text", "tensor", "objective", "model", "rollout",
-            "reward",
-            "train", "cli");
+            "reward", "environment", "train", "eval", "tracker", "serve", "cli");
 
     private Project() {}
 
@@ -23,8 +22,14 @@ final class Project {
         return files(root().resolve(module).resolve("src/main/java"), ".java");
     }
 
+    private static final Map<String, Optional<Path>> FOUND = new ConcurrentHashMap<>();
+
     /** The main source of a type, in whichever package of the module. */
     static Optional<Path> source(String module, String type) {
+        return FOUND.computeIfAbsent(module + " " + type, _ -> find(module, type));
+    }
+
+    private static Optional<Path> find(String module, String type) {
         Pattern declared = Pattern.compile("\\b(?:record|class|enum|interface) " + type + "[ (<]");
         return sources(module).stream().filter(file -> file.endsWith(type + ".java")).findFirst()
                 .or(() -> sources(module).stream().filter(file -> declared.matcher(read(file)).find()).findFirst());

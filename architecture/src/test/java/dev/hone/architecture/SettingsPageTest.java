@@ -7,6 +7,7 @@ import dev.hone.config.Descriptions;
 import dev.hone.config.SettingGroup;
 import dev.hone.objective.advantage.ReferenceSync;
 import dev.hone.objective.policy.Sft;
+import dev.hone.train.settings.ComparisonSettings;
 import dev.hone.train.settings.CostSettings;
 import dev.hone.train.settings.CriticSettings;
 import dev.hone.train.settings.FrozenReference;
@@ -21,7 +22,7 @@ import dev.hone.train.settings.TeacherServer;
 import dev.hone.train.settings.TeacherSettings;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/settings.md} says what the records say. With {@code -Dhone.docs=write} it is written anew. */
+/** {@code docs/settings.md} equals the records. {@code -Dhone.docs=write} writes it again. */
 class SettingsPageTest {
     private static final String WRITE = "./mvnw -pl architecture -am test -Dtest=SettingsPageTest"
             + " -Dsurefire.failIfNoSpecifiedTests=false -Dhone.docs=write";
@@ -38,14 +39,18 @@ class SettingsPageTest {
                 """
                         # Settings of training
 
-                        Each is a key of the YAML file and a flag of the same name (`max_length: 512`, `--max_length 512`). This page is made from
-                        the code; `./hone help COMMAND` shows the settings of every command. Those of other objectives stand on their own
-                        [pages](objectives/README.md).
+                        Each setting is a key of the YAML file and a flag of the same name: `max_length: 512` or `--max_length 512`.
+                        `hone help COMMAND` lists the settings of a command, and the [page of each method](objectives/README.md) has
+                        those of its objective.
+
+                        This page is generated from the code.
                         """);
         List<Class<? extends Record>> types = new ArrayList<>(JobSettings.types(List.of(Sft.class)));
         types.addAll(List.of(LabelledSettings.class, ReferenceSettings.class, ReferenceSync.class,
                 TeacherSettings.class, TeacherServer.class, RolloutSettings.class, RewardSettings.class,
-                KlSettings.class, FrozenReference.class, CriticSettings.class, CostSettings.class, PtxSettings.class));
+                KlSettings.class, FrozenReference.class, CriticSettings.class, CostSettings.class, PtxSettings.class,
+                ComparisonSettings.Questions.class, RolloutSettings.Environment.class,
+                RolloutSettings.Asynchronous.class));
         for (Class<? extends Record> type : types) {
             SettingGroup group = type.getAnnotation(SettingGroup.class);
             text.append("\n## ").append(group.value()).append("\n\n").append(Descriptions.markdownTable(type));

@@ -19,7 +19,11 @@ import javax.tools.ToolProvider;
  * @param comments by name: {@code Type}, {@code Type.Nested}, {@code Type.field}; constants of enums are fields
  */
 record SourceDocs(Map<String, DocCommentTree> comments) {
-    static SourceDocs of(Path file) {
+    private static final Map<Path, SourceDocs> PARSED = new ConcurrentHashMap<>();
+
+    static SourceDocs of(Path file) { return PARSED.computeIfAbsent(file, SourceDocs::parse); }
+
+    private static SourceDocs parse(Path file) {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         try (StandardJavaFileManager manager = compiler.getStandardFileManager(null, null, null)) {
             JavacTask task = (JavacTask) compiler.getTask(null, manager, null, List.of("-proc:none"), null,

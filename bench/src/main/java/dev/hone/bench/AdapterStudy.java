@@ -16,7 +16,6 @@ import dev.hone.model.head.RewardModel;
 import dev.hone.model.head.IlqlModel;
 import dev.hone.model.hub.Models;
 import dev.hone.tensor.DType;
-import dev.hone.tensor.Device;
 import dev.hone.tensor.RandomKey;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
@@ -25,9 +24,9 @@ import dev.hone.tensor.autograd.Tape;
 import dev.hone.text.encode.Packed;
 
 /**
- * Adapters: {@code AdapterStudy write OUT_DIR BASE_DIR...} writes adapters of several kinds for each base, with the
- * logits that {@code bench/adapters/peft_opens.py} compares; {@code AdapterStudy time} measures forward and backward
- * with and without one.
+ * Measures adapters. {@code AdapterStudy write OUT_DIR BASE_DIR...} writes several kinds of adapters for each base,
+ * with logits that {@code bench/adapters/peft_opens.py} compares. {@code AdapterStudy time} measures forward and
+ * backward passes with and without an adapter.
  */
 public final class AdapterStudy {
     private static final String TEN_MILLION = """
@@ -79,8 +78,8 @@ public final class AdapterStudy {
     private static Model open(Path base) {
         String first = HubConfig.read(base).texts("architectures").getFirst();
         return first.endsWith("ForSequenceClassification")
-                ? Models.reward(base, DType.FLOAT32, Device.CPU)
-                : Models.decoder(base, DType.FLOAT32, Device.CPU);
+                ? Models.reward(base, DType.FLOAT32, BenchDevice.HERE)
+                : Models.decoder(base, DType.FLOAT32, BenchDevice.HERE);
     }
 
     private static void write(Path base, AdapterSpec spec, Path folder) throws IOException {
@@ -89,13 +88,14 @@ public final class AdapterStudy {
                 long index = 0;
                 for (Parameter parameter : adapter.parameters()) {
                     parameter.value().addInPlace(RandomKey.of(2, index++).normal(0.1, parameter.value().dtype(),
-                            Device.CPU, parameter.value().shape()));
+                            BenchDevice.HERE, parameter.value().shape()));
                 }
             }
             adapter.save(folder, DType.FLOAT32);
             int[] ids = new Random(3).ints(9, 5, model.backbone().vocabulary()).toArray();
             try (Scope scope = Scope.open()) {
-                Tensor logits = logits(model, TokenBatch.of(packed(1, ids), model.backbone().vocabulary(), Device.CPU));
+                Tensor logits = logits(model,
+                        TokenBatch.of(packed(1, ids), model.backbone().vocabulary(), BenchDevice.HERE));
                 Files.writeString(folder.resolve("logits.json"), String.format(Locale.ROOT,
                         "{\"base\": \"%s\", \"ids\": %s, \"logits\": %s}%n", base, Arrays.toString(ids),
                         rows(logits)));
@@ -133,7 +133,7 @@ public final class AdapterStudy {
         kinds.put("lora r 16", LoraSpec.allLinear(16, 32));
         kinds.put("lora r 16, dropout", LoraSpec.allLinear(16, 32).withDropout(0.05));
         kinds.put("dora r 16", LoraSpec.allLinear(16, 32).withDora(true));
-        try (Decoder model = Decoder.random(HubConfig.parse(TEN_MILLION), 1, dtype, Device.CPU)) {
+        try (Decoder model = Decoder.random(HubConfig.parse(TEN_MILLION), 1, dtype, BenchDevice.HERE)) {
             report(dtype, "full", model);
             kinds.forEach((name, spec) -> {
                 try (Adapter adapter = Adapter.fresh(model, spec, "random", 1)) {
@@ -149,7 +149,7 @@ public final class AdapterStudy {
         for (int round = 0; round < ROUNDS; round++) {
             long begun = System.nanoTime();
             try (Scope scope = Scope.open()) {
-                TokenBatch rows = TokenBatch.of(packed(8, ids), model.vocabulary(), Device.CPU);
+                TokenBatch rows = TokenBatch.of(packed(8, ids), model.vocabulary(), BenchDevice.HERE);
                 Tape tape = Tape.training(RandomKey.of(round));
                 Tensor logProbs = model.head().logProbs(tape, model.hidden(tape, rows), rows);
                 tape.backward(logProbs, logProbs.mul(0).add(-1.0 / ids.length));

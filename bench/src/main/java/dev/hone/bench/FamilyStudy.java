@@ -9,30 +9,29 @@ import dev.hone.model.family.Families;
 import dev.hone.model.hub.ModelFolder;
 import dev.hone.model.hub.NewModel;
 import dev.hone.tensor.DType;
-import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.text.encode.Packed;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Writes models of every decoder family, opened from folders and fresh ones, each with the logits of one row; {@code
- * bench/interop/families.py} opens them with transformers and compares.
+ * Writes models of all decoder families, both loaded and newly initialised ones, with the logits of one row.
+ * {@code bench/interop/families.py} opens them with transformers and compares the logits.
  */
 public final class FamilyStudy {
-    /** With token 0 an encoder-decoder begins to write. */
+    /** Token 0 is the decoder's start token in encoder-decoder models. */
     private static final int[] IDS = {5, 17, 3, 40, 22, 0, 61, 30, 2, 77, 51, 8};
 
     private FamilyStudy() {}
 
-    /** @param args the folder whose sub-folders are models, and the folder for what is written */
+    /** @param args the folder with the models, and the output folder */
     public static void main(String[] args) throws IOException {
         Path out = Path.of(args[1]);
         try (Stream<Path> models = Files.list(Path.of(args[0]))) {
             for (Path folder : models.sorted().toList()) {
                 if (Families.decoders().contains(HubConfig.read(folder).modelType())
                         && Files.exists(folder.resolve("generation_config.json"))) {
-                    try (Decoder model = Decoder.load(folder, DType.FLOAT32, Device.CPU)) {
+                    try (Decoder model = Decoder.load(folder, DType.FLOAT32, BenchDevice.HERE)) {
                         write(model, out.resolve("opened-" + folder.getFileName()));
                     }
                 }
@@ -43,7 +42,7 @@ public final class FamilyStudy {
                     "max_position_embeddings", 64);
             HubConfig config = NewModel.sized(DefaultConfigs.of(family).put("vocab_size", 100).putNull("pad_token_id"),
                     sizes, Map.of());
-            try (Decoder model = Decoder.random(config, 7, DType.FLOAT32, Device.CPU)) {
+            try (Decoder model = Decoder.random(config, 7, DType.FLOAT32, BenchDevice.HERE)) {
                 write(model, out.resolve("new-" + family));
             }
         }
@@ -53,7 +52,7 @@ public final class FamilyStudy {
         ModelFolder.save(model, folder, ModelFolder.Format.of(DType.FLOAT32));
         try (Scope scope = Scope.open()) {
             TokenBatch row = TokenBatch.of(new Packed(IDS, new int[]{0, IDS.length}, new float[IDS.length]),
-                    model.vocabulary(), Device.CPU);
+                    model.vocabulary(), BenchDevice.HERE);
             float[] logits = model.head().logits(model.hidden(Tape.inference(), row)).toFloats();
             Files.write(folder.resolve("logits.json"),
                     new JsonMapper().writeValueAsBytes(Map.of("ids", IDS, "logits", logits)));

@@ -14,10 +14,10 @@ import dev.hone.train.settings.ForecastSettings;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * {@code hone plan} beside what runs really take: {@code ForecastStudy PREPARED WORK [CASE…]} makes a few steps of each
- * case in a process of its own and prints what was forecast and the largest resident set of the whole process. Rows
- * have exactly the lengths that the plan is told. A case that names a reward model needs the one that an earlier case
- * leaves in WORK.
+ * Compares the estimates of {@code hone plan} with measured memory. {@code ForecastStudy PREPARED WORK [CASE…]} runs a
+ * few steps of each case in a separate process, and prints the estimate and the peak resident set of the process. All
+ * rows have exactly the planned lengths. Cases with a reward model use the one that an earlier case has written to
+ * WORK.
  */
 public final class ForecastStudy {
     private static final String CHILD = "child";
@@ -27,11 +27,11 @@ public final class ForecastStudy {
     private static final int ANSWER = 448;
 
     /**
-     * One run.
+     * A case.
      *
      * @param model folder under PREPARED
-     * @param shape what both sides are told, by the plan's keys
-     * @param run what the run alone is told
+     * @param shape settings for both the plan and the run, by the plan's keys
+     * @param run settings only for the run
      */
     private record Case(String name, String model, String objective, String shape, String run) {
         boolean online() { return List.of("grpo", "rloo", "ppo").contains(objective); }
@@ -144,7 +144,7 @@ public final class ForecastStudy {
         return Stream.of(study.shape().split(" ")).map(word -> word.split("=", 2));
     }
 
-    /** What the plan's keys are called by a run. */
+    /** Converts a key of the plan to a flag of the run. */
     private static List<String> word(Case study, String[] pair, Path work) {
         return switch (pair[0]) {
             case "rows" -> List.of("--per_device_train_batch_size", pair[1]);
@@ -159,8 +159,8 @@ public final class ForecastStudy {
     }
 
     /**
-     * Texts that are longer than any case's max_length, so that all are cut to it, and pairs of exact lengths, as
-     * prompts are.
+     * Writes texts longer than each case's max_length, so that all are truncated to it, and pairs and prompts of exact
+     * lengths.
      */
     private static void write(Path prepared, Path work) throws IOException {
         Tokenizer tokenizer = HubTokenizer.load(prepared.resolve("qwen10m"));
@@ -179,7 +179,7 @@ public final class ForecastStudy {
         write(work.resolve("pairs.jsonl"), pairs);
     }
 
-    /** So many tokens that with the end token an answer has the length that cases name. */
+    /** Truncates a text so that the answer, including the end token, has the length {@code ANSWER}. */
     private static String cut(Tokenizer tokenizer, String text) {
         return tokenizer.decode(Arrays.copyOf(tokenizer.encode(text), ANSWER - 1));
     }

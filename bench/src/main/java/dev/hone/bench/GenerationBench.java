@@ -12,7 +12,6 @@ import dev.hone.rollout.RolloutEngine;
 import dev.hone.rollout.StoppingCriteria;
 import dev.hone.rollout.sampling.Sampling;
 import dev.hone.tensor.ComputeDType;
-import dev.hone.tensor.Device;
 import dev.hone.tensor.Engine;
 import dev.hone.tensor.Machine;
 import java.lang.management.ManagementFactory;
@@ -20,16 +19,16 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Hone's side of the generation comparison: {@code GenerationBench MODEL PROMPTS.json ROUNDS [none|int8|nf4|stored]}.
- * The file has
- * {@code prompts} (lists of ids), {@code max_new_tokens} and {@code ends} (ids, empty where every completion has the
- * full length). Draws at temperature 1 in the number type that the processor is fastest with and prints one JSON line:
- * new tokens per second, the median over the rounds after the first.
+ * Measures generation for the comparison with other libraries:
+ * {@code GenerationBench MODEL PROMPTS.json ROUNDS [none|int8|nf4|stored]}. The file has {@code prompts} (lists of
+ * ids), {@code max_new_tokens} and {@code ends} (ids; empty if all completions must have the full length). Samples at
+ * temperature 1 in the processor's fastest number type. Prints new tokens per second as JSON: the median over all
+ * rounds but the first.
  */
 public final class GenerationBench {
     private GenerationBench() {}
 
-    /** What one round wrote and how long it took. */
+    /** The number of generated tokens and the time of a round. */
     private record Round(int tokens, double seconds, double cpuSeconds) {}
 
     public static void main(String[] args) throws IOException {
@@ -45,8 +44,8 @@ public final class GenerationBench {
             case "stored" -> Quantisation.STORED;
             default -> throw new IllegalArgumentException(args[3] + ": expected none, int8, nf4 or stored");
         };
-        try (Decoder model = Models.decoder(GgufFolder.of(Path.of(args[0])), ComputeDType.AUTO.on(Device.CPU),
-                Device.CPU,
+        try (Decoder model = Models.decoder(GgufFolder.of(Path.of(args[0])), ComputeDType.AUTO.on(BenchDevice.HERE),
+                BenchDevice.HERE,
                 weights)) {
             RolloutEngine engine = new RolloutEngine(model);
             List<Round> rounds = IntStream.rangeClosed(0, Integer.parseInt(args[2])).mapToObj(round -> run(engine,

@@ -11,12 +11,12 @@ import dev.hone.rollout.RolloutEngine;
 import dev.hone.rollout.StoppingCriteria;
 import dev.hone.rollout.sampling.Sampling;
 import dev.hone.tensor.ComputeDType;
-import dev.hone.tensor.Device;
 import dev.hone.train.report.Curve;
 
 /**
- * How the cost of generation grows: {@code GenerationCost MODEL_DIR OUT_DIR}. Writes three charts,
- * {@code batch.svg}, {@code length.svg} and {@code group.svg}, and their numbers to the terminal.
+ * Measures how the cost of generation depends on batch size, length and group size:
+ * {@code GenerationCost MODEL_DIR OUT_DIR}. Writes the charts {@code batch.svg}, {@code length.svg} and
+ * {@code group.svg}, and prints their values.
  */
 public final class GenerationCost {
     private static final int ROUNDS = 5;
@@ -31,14 +31,15 @@ public final class GenerationCost {
         this.vocabulary = model.vocabulary();
     }
 
-    /** Calls to compare: what varies and what is asked then. */
+    /** The sizes of a generation call. */
     private record Call(int prompts, int promptTokens, int samples, int newTokens) {
         int written() { return prompts * samples * newTokens; }
     }
 
     public static void main(String[] args) throws IOException {
         Path out = Files.createDirectories(Path.of(args[1]));
-        try (Decoder model = Models.decoder(Path.of(args[0]), ComputeDType.AUTO.on(Device.CPU), Device.CPU)) {
+        try (Decoder model = Models.decoder(Path.of(args[0]), ComputeDType.AUTO.on(BenchDevice.HERE),
+                BenchDevice.HERE)) {
             GenerationCost cost = new GenerationCost(model);
             cost.seconds(new Call(16, PROMPT, 1, NEW), 4 * ROUNDS);
             int[] batches = {1, 2, 4, 8, 16, 32, 64};
@@ -73,7 +74,7 @@ public final class GenerationCost {
         return new Curve(IntStream.of(values).asDoubleStream().toArray(), y);
     }
 
-    /** The median of some rounds. */
+    /** Returns the median time of several rounds. */
     private double seconds(Call call, int rounds) {
         Random random = new Random(7);
         List<PromptTokens> prompts = PromptTokens.of(IntStream.range(0, call.prompts)

@@ -2,7 +2,6 @@ package dev.hone.bench;
 
 import module java.base;
 import dev.hone.tensor.DType;
-import dev.hone.tensor.Device;
 import dev.hone.tensor.RandomKey;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
@@ -18,9 +17,10 @@ import dev.hone.tensor.kernel.FusedCrossEntropy;
 import java.lang.management.ManagementFactory;
 
 /**
- * Each kernel of {@code tensor} beside the same work in plain libtorch operations, with vectors of 128, 256 and 512
- * bits: {@code KernelBench ROUNDS [fp32|bf16]} starts a JVM for each way, in turn, and prints a table of medians in
- * milliseconds. The shapes are those of a 135 M-parameter model with 2,048 tokens: 576 wide, 9 heads, 49,152 scores.
+ * Compares each kernel of {@code tensor} with equivalent libtorch operations, for vectors of 128, 256 and 512 bits.
+ * {@code KernelBench ROUNDS [fp32|bf16]} starts a JVM for each variant in turn and prints the median times in
+ * milliseconds. The shapes are from a 135 M-parameter model with 2,048 tokens: hidden size 576, 9 heads, vocabulary
+ * 49,152.
  */
 public final class KernelBench {
     private static final Map<String, List<String>> WAYS = ways();
@@ -95,12 +95,14 @@ public final class KernelBench {
             time("RMS norm, both ways", () -> bothWays(rows, (tape, x) -> Ops.rmsNorm(tape, x, weight, 1e-5)));
             Tensor gateUp = normal(ROWS, 2 * 1536);
             time("SwiGLU, both ways", () -> bothWays(gateUp, Ops::swiglu));
-            Tensor angles = random.uniform(0, 3, DType.FLOAT32, Device.CPU, ROWS, HEAD / 2);
+            Tensor angles = random.uniform(0, 3, DType.FLOAT32, BenchDevice.HERE, ROWS, HEAD / 2);
             AttentionShape shape = new AttentionShape(HEADS, HEADS, HEAD, List.of(0));
             int[] starts = IntStream.rangeClosed(0, ROWS / SEQUENCE).map(n -> n * SEQUENCE).toArray();
             int[] nobody = IntStream.generate(() -> -1).limit(starts.length - 1L).toArray();
-            Attention attention = Kernels.of(Device.CPU).attention(new Attention.Plan(shape, dtype, starts, nobody,
-                    new int[nobody.length], 0, true, 0, Optional.of(new Rotation(angles, angles)), Optional.empty()));
+            Attention attention = Kernels.of(BenchDevice.HERE)
+                    .attention(new Attention.Plan(shape, dtype, starts, nobody,
+                            new int[nobody.length], 0, true, 0, Optional.of(new Rotation(angles, angles)),
+                            Optional.empty()));
             Tensor qkv = normal(ROWS, 3L * HEADS * HEAD);
             Tensor byHeads = normal(ROWS, (long) HEADS * HEAD);
             Attention.Call call = new Attention.Call(0, 0, Optional.empty(), true);
@@ -108,8 +110,8 @@ public final class KernelBench {
                 var unused = attention.attend(qkv, call).gradient().apply(byHeads);
             });
             Tensor logits = normal(ROWS / 8, VOCABULARY);
-            Tensor targets = random.uniform(0, VOCABULARY, DType.FLOAT32, Device.CPU, ROWS / 8).to(DType.INT64);
-            Tensor ones = random.uniform(1, 1.1, DType.FLOAT32, Device.CPU, ROWS / 8);
+            Tensor targets = random.uniform(0, VOCABULARY, DType.FLOAT32, BenchDevice.HERE, ROWS / 8).to(DType.INT64);
+            Tensor ones = random.uniform(1, 1.1, DType.FLOAT32, BenchDevice.HERE, ROWS / 8);
             time("log-probs of 256 tokens, both ways",
                     () -> new FusedCrossEntropy(logits, targets).gradient(ones, ones));
             optimizer();
@@ -118,7 +120,8 @@ public final class KernelBench {
 
     private void optimizer() {
         Tensor gradient = normal(VOCABULARY, WIDTH);
-        List<Tensor> state = Stream.generate(() -> random.uniform(0, 1, DType.FLOAT32, Device.CPU, VOCABULARY, WIDTH))
+        List<Tensor> state = Stream
+                .generate(() -> random.uniform(0, 1, DType.FLOAT32, BenchDevice.HERE, VOCABULARY, WIDTH))
                 .limit(3).toList();
         AdamPart.Rule rule = new AdamPart.Rule(1e-6, 0.9, 0.99, 1e-8, true);
         Optional<Tensor> rounded = dtype == DType.FLOAT32
@@ -126,7 +129,7 @@ public final class KernelBench {
                 : Optional.of(normal(VOCABULARY, WIDTH));
         AdamPart part = new AdamPart(state.get(0), gradient, state.get(1), state.get(2), Optional.empty(), 5, rounded,
                 0.01);
-        Kernels kernels = Kernels.of(Device.CPU);
+        Kernels kernels = Kernels.of(BenchDevice.HERE);
         time("AdamW, 28 M numbers", () -> kernels.adamW(List.of(part), rule, 1));
         time("gradient norm, 28 M numbers", () -> kernels.sumOfSquares(List.of(gradient)));
     }
@@ -141,9 +144,9 @@ public final class KernelBench {
         tape.backward(out, out);
     }
 
-    private Tensor normal(long... shape) { return random.normal(1, DType.FLOAT32, Device.CPU, shape).to(dtype); }
+    private Tensor normal(long... shape) { return random.normal(1, DType.FLOAT32, BenchDevice.HERE, shape).to(dtype); }
 
-    /** Milliseconds of one call, the median after a warm-up of the same length. */
+    /** Measures a call in milliseconds: the median after a warm-up of the same length. */
     private static void time(String name, Runnable kernel) {
         double first = Arrays.stream(rounds(kernel, 20)).min().orElseThrow();
         int count = (int) Math.clamp(SECONDS * 1000 / first, 10, 5000);

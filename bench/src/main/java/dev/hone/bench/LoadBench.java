@@ -16,8 +16,8 @@ import dev.hone.tensor.autograd.Tape;
 import dev.hone.text.encode.Packed;
 
 /**
- * What opening a model takes: {@code LoadBench MODEL_DIR none|nf4|int8 TOKENS}. Seconds, the largest resident size
- * while it was opened and after a forward pass of so many tokens, and the bytes that weights take.
+ * Measures the loading of a model: {@code LoadBench MODEL_DIR none|nf4|int8 TOKENS}. Prints the time, the peak resident
+ * set after loading and after a forward pass of {@code TOKENS} tokens, and the size of the weights.
  */
 public final class LoadBench {
     private LoadBench() {}

@@ -22,10 +22,9 @@ import dev.hone.train.optim.ParameterGroups;
 import dev.hone.train.settings.TrainingSettings;
 
 /**
- * The memory plan beside what steps really take: models of some sizes with random weights make a few steps of AdamW,
- * each case in a fresh process, and a table shows planned bytes, and the growth of the resident set over the idle
- * process at its peak. Run by hand, with nothing else on the machine that needs its memory:
- * {@code java … dev.hone.bench.MemoryStudy}.
+ * Compares the memory plan with measurements. Models of several sizes with random weights run a few steps of AdamW,
+ * each in a new process. The table shows the planned bytes and the peak growth of the resident set over the idle
+ * process. Run it manually on an idle machine: {@code java … dev.hone.bench.MemoryStudy}.
  */
 public final class MemoryStudy {
     private static final int STEPS = 3;

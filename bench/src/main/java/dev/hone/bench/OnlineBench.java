@@ -17,10 +17,10 @@ import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.Methods;
 
 /**
- * Hone's side of the comparison of learning from rewards: {@code OnlineBench METHOD --model … --data …} with the
- * settings of {@code hone METHOD}, and of distillation, where nothing is judged. The reward, the share of even token ids, costs nothing. Prints one JSON line: steps
- * per second of wall time, the answers' generation included, as the median over the steps after the first two, and what
- * share each phase takes.
+ * Measures online RL and distillation for the comparison with other libraries:
+ * {@code OnlineBench METHOD --model … --data …} with the settings of {@code hone METHOD}. The reward is the share of
+ * even token ids, which takes no time. Prints JSON with steps per second, including generation, and the share of each
+ * phase. The values are medians over all steps but the first two.
  */
 public final class OnlineBench {
     private static final int WARM_UP = 2;
@@ -64,6 +64,6 @@ public final class OnlineBench {
 
     private static double median(RunHistory history, String name) {
         double[] values = Arrays.stream(history.curve(name).ys()).skip(WARM_UP).sorted().toArray();
-        return values.length == 0 ? 0 : values[values.length / 2]; // nothing of the kind took time
+        return values.length == 0 ? 0 : values[values.length / 2]; // the phase took no time
     }
 }

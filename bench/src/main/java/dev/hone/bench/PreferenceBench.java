@@ -15,10 +15,10 @@ import dev.hone.train.settings.Methods;
 import dev.hone.train.settings.TrainingSettings;
 
 /**
- * Hone's side of the preference comparison: {@code PreferenceBench METHOD --model … --data …} with the settings of
- * {@code hone METHOD}. Runs the whole job and prints one JSON line: pairs per second as the median over the steps
- * after the
- * first two, and with the time of the reference, which is computed once before the first step, spread over one epoch.
+ * Measures preference training for the comparison with other libraries:
+ * {@code PreferenceBench METHOD --model … --data …} with the settings of {@code hone METHOD}. Runs the whole job and
+ * prints JSON with pairs per second, the losses and the peak resident set. The rate is the median over all steps but
+ * the first two, without the single computation of the reference log-probs before the first step.
  */
 public final class PreferenceBench {
     private static final int WARM_UP = 2;

@@ -6,15 +6,16 @@ import dev.hone.tensor.safetensors.SafetensorsEntry;
 import dev.hone.tensor.safetensors.SafetensorsWriter;
 
 /**
- * Makes a model folder of random bfloat16 weights on the disk, shard by shard and without holding it in memory, for
- * measurements of loading and speed at real sizes: {@code RandomModel FOLDER [hidden=4096 layers=32 heads=32 kv_heads=8
- * ffn=11008 vocabulary=32000 type=llama shard_mb=2000]}. {@code type} is {@code llama} or {@code qwen2}; the head is
- * its own matrix. A folder that holds weights is refused.
+ * Writes a model folder with random bfloat16 weights, to measure loading and speed at realistic sizes:
+ * {@code RandomModel FOLDER [hidden=4096 layers=32 heads=32 kv_heads=8 ffn=11008 vocabulary=32000 type=llama
+ * shard_mb=2000]}.
+ * Writes shard by shard, so the model does not need to fit in memory. {@code type} is {@code llama} or {@code qwen2};
+ * the output head is not tied to the embeddings. Fails if the folder already has weights.
  */
 public final class RandomModel {
     private static final int PIECE = 1 << 20;
 
-    /** The sizes. */
+    /** The sizes of the model. */
     private record Shape(String type, long hidden, int layers, long heads, long keyHeads, long ffn, long vocabulary,
             long shardBytes) {
         static Shape parse(List<String> words) {
@@ -117,8 +118,8 @@ public final class RandomModel {
     }
 
     /**
-     * Nearly normal numbers of deviation 0.02: four bytes of chance each, summed, take a tenth of the time of true
-     * ones.
+     * Generates approximately normal numbers with standard deviation 0.02. The sum of four random bytes takes a tenth
+     * of the time of exact normal numbers.
      */
     private static void noise(long seed, long count, Consumer<MemorySegment> reader) {
         SplittableRandom random = new SplittableRandom(seed);

@@ -26,10 +26,10 @@ import dev.hone.train.settings.TrainingSettings;
 import java.lang.management.ManagementFactory;
 
 /**
- * Hone's side of the SFT comparison: takes the settings of {@code hone sft}, makes {@code --max_steps} steps on the
- * rows in their order, and prints one JSON line: real tokens per second as the median over the steps after the first
- * two, from step to step with the optimizer, the same per second of the main thread's processor time, which others at
- * work on the machine change little (with {@code --threads 1} it is all there is), and the largest resident size.
+ * Measures SFT for the comparison with other libraries. Takes the settings of {@code hone sft}, runs
+ * {@code --max_steps} steps on the rows in their order, and prints JSON with three values: tokens per second without
+ * padding, as the median over all steps but the first two; the same per second of the main thread's CPU time, which
+ * other processes hardly affect (with {@code --threads 1} it covers all work); and the peak resident set.
  */
 public final class SftBench {
     private static final int WARM_UP = 2;

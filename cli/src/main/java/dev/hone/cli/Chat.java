@@ -1,79 +1,53 @@
 package dev.hone.cli;
 
 import module java.base;
-import dev.hone.rollout.PromptTokens;
-import dev.hone.rollout.Rollout;
+import dev.hone.rollout.Conversation;
+import dev.hone.rollout.DrawKey;
 import dev.hone.rollout.RolloutEngine;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
 import dev.hone.text.encode.PromptEncoder;
-import dev.hone.train.report.Interrupts;
 
-/** A conversation; answers are printed while they are written, and Ctrl-C ends the answer, not the chat. */
-public final class Chat {
-    private static final int INTERRUPT = 130;
+/** A chat with a local model. Answers are printed as they are generated; Ctrl-C ends the answer, not the chat. */
+public final class Chat extends Turns implements AutoCloseable {
     private static final int ROOM = 16;
 
     private final TextGenerator generator;
     private final Terminal terminal;
     private final PromptEncoder encoder;
     private final RolloutEngine engine;
-    private final List<Message> turns = new ArrayList<>();
-    private Optional<String> system;
+    /** The last prompt with its answer. It stays open, so that the next prompt can reuse its cached keys and values. */
+    private Optional<Conversation> last = Optional.empty();
     private int asked;
 
     public Chat(TextGenerator generator, Optional<String> system, Terminal terminal) {
+        super(system);
         this.generator = generator;
-        this.system = system;
         this.terminal = terminal;
         this.encoder = generator.prompts();
         this.engine = generator.engine();
     }
 
-    /** Forgets all turns; the system message stays. */
-    public void reset() { turns.clear(); }
-
-    /** Begins anew under another system message; an empty one is none. */
-    public void reset(String text) {
-        system = Optional.of(text).filter(each -> !each.isEmpty());
-        turns.clear();
-    }
-
-    public boolean isEmpty() { return turns.isEmpty(); }
-
-    public List<Message> messages() {
-        return Stream.concat(system.stream().map(Message::system), turns.stream()).toList();
-    }
-
-    /**
-     * Answers a question, unless the template refuses it: then the chat is as before.
-     *
-     * @return the exit code of the process, where a signal asked for its end
-     */
-    public Optional<Integer> answer(String question) {
-        turns.add(Message.user(question));
-        try (Interrupts interrupts = Interrupts.listen(signal -> {})) {
-            turns.add(Message.assistant(write(fitting(), new ReplyStream(generator.model().tokenizer(),
-                    generator.config().stop(), terminal, interrupts::requested))));
-            return interrupts.exitCode().filter(code -> code != INTERRUPT);
-        } catch (RuntimeException refused) {
-            turns.removeLast();
-            throw refused;
-        }
+    @Override String reply(BooleanSupplier stopped) {
+        return write(fitting(), new ReplyStream(generator.model().tokenizer(), generator.config().stop(), terminal,
+                stopped));
     }
 
     private String write(int[] ids, ReplyStream stream) {
+        // each prompt has its own number, so that a repeated question can have another answer
+        Conversation next = engine.converse(ids, DrawKey.of(asked++));
         try {
-            // the prompt has a number of its own, so that the same question twice may have two answers
-            Rollout rollout = engine
-                    .generate(List.of(new PromptTokens(asked++, ids)), generator.config(), stream).getFirst();
-            return stream.finish(rollout);
-        } catch (ReplyStream.StoppedException stopped) {
-            return stream.stopped();
+            return stream.print(engine, next.reply(generator.config(), stream));
+        } finally {
+            close();
+            last = Optional.of(next);
         }
     }
 
-    /** The prompt, without the oldest turns where the model could not read it and answer. */
+    /** Frees the memory of the last conversation. */
+    @Override public void close() { last.ifPresent(Conversation::close); }
+
+    /** Encodes the prompt. Drops the oldest turns if the prompt and an answer exceed the model's positions. */
     private int[] fitting() {
         int positions = generator.model().positions();
         int room = Math.min(generator.config().maxNewTokens(), ROOM);

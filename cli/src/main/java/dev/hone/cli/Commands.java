@@ -4,11 +4,11 @@ import module java.base;
 import dev.hone.config.Descriptions;
 import dev.hone.config.Nearest;
 
-/** All commands, in the order in which help lists them. */
+/** All commands. */
 public record Commands(List<Command> all) {
     public Commands { all = List.copyOf(all); }
 
-    /** A word that names no command. */
+    /** There is no command of this name. */
     private static final class UnknownCommandException extends RuntimeException {
         UnknownCommandException(String message) { super(message); }
     }
@@ -17,37 +17,44 @@ public record Commands(List<Command> all) {
         return all.stream().filter(command -> command.name().equals(name)).findFirst();
     }
 
-    /** As {@link #find}; where there is none of this name, what is thrown names those that there are. */
+    /** Like {@link #find}, but throws an exception that lists all commands if there is none of this name. */
     public Command require(String name) {
         return find(name).orElseThrow(() -> {
             List<String> known = all.stream().map(command -> command.name()).toList();
             return new UnknownCommandException("there is no command '" + name.replaceAll("\\p{Cntrl}", " ")
                     + "', expected one of " + String.join(", ", known) + "."
                     + Nearest.of(name, known).map(each -> " Did you mean " + each + "?").orElse("")
-                    + " Run hone help for what each of them does.");
+                    + " Run hone help for a description of each command.");
         });
     }
 
-    /** Words as one types them in a shell. */
+    /** A command line, quoted for a shell. */
     public static String typed(List<String> words) {
         return words.stream()
                 .map(word -> word.matches("[\\w@%+=:,./-]+") ? word : "'" + word.replace("'", "'\\''") + "'")
                 .collect(Collectors.joining(" "));
     }
 
-    /** What {@code hone help} prints: all commands and what holds for each of them. */
+    /** The text of {@code hone help}: all commands by section, then general rules. */
     public String help() {
         Map<String, String> summaries = new LinkedHashMap<>();
         all.forEach(command -> summaries.put(command.name(), command.manual().summary()));
         Manual own = Manual.of("help", "help", Optional.empty());
         summaries.put("help", own.summary());
-        summaries.put("version", "the version");
-        return own.purpose().replace("{commands}\n", summaries.entrySet().stream()
-                .map(each -> String.format(Locale.ROOT, "  %-11s %s%n", each.getKey(), each.getValue()))
-                .collect(Collectors.joining()));
+        summaries.put("version", "print the version");
+        Map<String, List<String>> sections = new LinkedHashMap<>(Manual.sections());
+        List<String> others = new ArrayList<>(summaries.keySet());
+        sections.values().forEach(others::removeAll);
+        sections.put("Other", others);
+        int width = summaries.keySet().stream().mapToInt(String::length).max().orElse(0);
+        return own.purpose().replace("{commands}\n", sections.entrySet().stream()
+                .map(section -> section.getKey() + ":\n" + section.getValue().stream().filter(summaries::containsKey)
+                        .map(name -> "  " + name + " ".repeat(width + 2 - name.length()) + summaries.get(name) + "\n")
+                        .collect(Collectors.joining()))
+                .collect(Collectors.joining("\n")));
     }
 
-    /** One command: purpose, examples, settings with their defaults. */
+    /** The text of {@code hone help NAME}: purpose, examples, and settings with their defaults. */
     public String help(String name, int width) {
         Command command = require(name);
         Manual manual = command.manual();

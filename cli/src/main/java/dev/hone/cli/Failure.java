@@ -3,15 +3,15 @@ package dev.hone.cli;
 import module java.base;
 
 /**
- * Why a command ended, told to its user: a mistake of theirs in the words of its exception, a failure of ours with a
- * short trace and where to report it.
+ * Reports why a command failed: the message for a mistake of the user; a short stack trace and a request for a bug
+ * report for an error in Hone.
  */
 public final class Failure {
     private static final int FRAMES = 12;
 
     private final Throwable cause;
 
-    /** @param thrown of which the wrappings of threads are taken off */
+    /** @param thrown without the exceptions that threads wrap around it */
     public Failure(Throwable thrown) {
         Throwable inner = thrown;
         while ((inner instanceof ExecutionException || inner instanceof CompletionException
@@ -21,7 +21,7 @@ public final class Failure {
         this.cause = inner;
     }
 
-    /** The exceptions that Hone declares are all made for users; what Java says about files is about theirs, too. */
+    /** Hone's own exceptions have messages for users, and so do Java's exceptions about files. */
     private boolean isMistake() {
         return cause.getClass().getPackageName().startsWith("dev.hone.") || cause instanceof UncheckedIOException;
     }
@@ -34,11 +34,12 @@ public final class Failure {
         } else if (isOutOfMemory()) {
             err.println("hone: out of memory (" + cause.getMessage() + "). " + moreMemory());
         } else {
-            err.println("hone: this should not have happened: " + cause);
+            err.println("hone: internal error: " + cause);
             if (!traces) {
                 Arrays.stream(cause.getStackTrace()).limit(FRAMES).forEach(frame -> err.println("    at " + frame));
             }
-            err.println("Please report it on the project's issue page, with the command and what hone doctor prints.");
+            err.println("Please report it on the project's issue page, with the command and the output of hone"
+                    + " doctor.");
         }
         if (traces) { cause.printStackTrace(err); }
         return isMistake() ? 2 : 1;
@@ -52,7 +53,7 @@ public final class Failure {
 
     private String moreMemory() {
         return cause instanceof OutOfMemoryError
-                ? "Give Java more with HONE_HEAP (such as HONE_HEAP=8g), or read less data at once."
-                : "Use a smaller model, shorter rows (max_length) or fewer of them at once (microbatch_tokens).";
+                ? "Increase Java's memory with HONE_HEAP (such as HONE_HEAP=8g), or read less data at once."
+                : "Use a smaller model, shorter rows (max_length) or smaller batches (microbatch_tokens).";
     }
 }

@@ -15,10 +15,10 @@ import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.train.settings.ModelSettings;
 
-/** A model ready to use, with its tokenizer, and its template where it writes conversations. */
+/** A model with its tokenizer and, if there is one, its chat template. */
 public record LoadedModel<M extends Model>(M model, Tokenizer tokenizer,
         Optional<ChatTemplate> template) implements AutoCloseable {
-    /** @throws ModelException where there is no such folder */
+    /** @throws ModelException if the folder does not exist */
     public static void requireFolder(Path folder) {
         if (!Files.isDirectory(folder)) {
             throw new ModelException((Files.exists(folder) ? folder + " is a file" : "there is no folder " + folder)
@@ -28,8 +28,8 @@ public record LoadedModel<M extends Model>(M model, Tokenizer tokenizer,
     }
 
     /**
-     * Checks everything cheap before the weights are read. The template is a built-in name, a file, {@code none}, or
-     * empty for the model's own; {@code notes} is told what is computed in.
+     * Checks everything that is fast before it reads the weights. The template is a built-in name, a file, {@code
+     * none}, or empty for the model's own. {@code notes} receives messages, such as the number type.
      */
     public static LoadedModel<Decoder> open(ModelSettings settings, WeightSettings weights, String chatTemplate,
             Consumer<String> notes) {

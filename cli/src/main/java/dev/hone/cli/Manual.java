@@ -1,23 +1,50 @@
 package dev.hone.cli;
 
 import module java.base;
+import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
 /**
- * What a user reads about a command, a page of {@code manuals.yaml}: its usage is without {@code hone} and the name,
- * its examples are whole command lines that work.
+ * The help text of a command, from {@code manuals.yaml}.
+ *
+ * @param usage arguments, without {@code hone} and the command's name
+ * @param examples complete command lines
  */
 public record Manual(String name, String summary, String usage, String purpose, List<String> examples) {
     private static final Map<?, ?> PAGES = (Map<?, ?>) new Load(LoadSettings.builder().build()).loadFromInputStream(
             Objects.requireNonNull(Manual.class.getResourceAsStream("manuals.yaml"), "manuals.yaml is missing"));
 
-    /** @param page with {@code {name}} where the command's name belongs: several commands may share it */
+    /** Names of commands by section of the command list. */
+    static Map<String, List<String>> sections() {
+        Map<String, List<String>> sections = new LinkedHashMap<>();
+        ((Map<?, ?>) Objects.requireNonNull(section("help").get("sections")))
+                .forEach((title, names) -> sections.put(String.valueOf(title),
+                        ((List<?>) names).stream().map(String::valueOf).toList()));
+        return sections;
+    }
+
+    /** @param page entry in {@code manuals.yaml}; several commands can share one, with {@code {name}} for their name */
     public static Manual of(String page, String name, Optional<String> summary) {
-        Map<?, ?> found = (Map<?, ?>) Objects.requireNonNull(PAGES.get(page), page);
-        Function<String, String> text = key -> String.valueOf(found.get(key)).replace("{name}", name);
-        return new Manual(name, summary.orElseGet(() -> text.apply("summary")), text.apply("usage"),
-                text.apply("purpose"), ((List<?>) Objects.requireNonNull(found.get("examples"))).stream()
-                        .map(example -> String.valueOf(example).replace("{name}", name)).toList());
+        Map<?, ?> found = section(page);
+        Map<String, String> places = places(name);
+        Function<@Nullable Object, String> text = value -> places.entrySet().stream().reduce(String.valueOf(value),
+                (filled, place) -> filled.replace("{" + place.getKey() + "}", place.getValue()), (a, b) -> b);
+        return new Manual(name, summary.orElseGet(() -> text.apply(found.get("summary"))),
+                text.apply(found.get("usage")),
+                text.apply(found.get("purpose")),
+                ((List<?>) Objects.requireNonNull(found.get("examples"))).stream().map(text).toList());
+    }
+
+    private static Map<?, ?> section(String name) { return (Map<?, ?>) Objects.requireNonNull(PAGES.get(name), name); }
+
+    /** Values of the places in the texts of a command. */
+    private static Map<String, String> places(String name) {
+        Map<String, String> places = new LinkedHashMap<>(Map.of("name", name));
+        if (section("methods").get(name) instanceof Map<?, ?> method) {
+            method.forEach((key, value) -> places.put(String.valueOf(key), String.valueOf(value)));
+            places.put("row", String.valueOf(section("rows").get(method.get("data"))));
+        }
+        return places;
     }
 }

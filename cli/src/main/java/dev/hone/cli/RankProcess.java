@@ -9,38 +9,38 @@ import dev.hone.tensor.collective.ProcessGroup;
 import dev.hone.tensor.collective.Rank;
 
 /**
- * This process as one of the ranks of a training, where its environment says so.
+ * The role of this process as a rank of a distributed training, from its environment.
  *
- * @param rank which one; empty where it trains alone
- * @param launched whether {@code hone launch} started it, which says itself why ranks ended, and holds the other end of
- *        standard input for as long as the ranks shall go on
+ * @param rank the rank; empty for a single process
+ * @param launched whether {@code hone launch} started it. The launcher then reports why ranks ended, and keeps standard
+ *         input open while they should run
  */
 public record RankProcess(Optional<Rank> rank, boolean launched) {
-    /** Exit code of a rank that ended because another one did. */
+    /** Exit code of a rank that ended because another one failed. */
     public static final int LOST_PEER = 4;
     /** The system property that {@code hone launch} sets. */
     public static final String LAUNCHED = "hone.launched";
     private static final Duration ARRIVAL = Duration.ofMinutes(10);
 
-    /** @throws dev.hone.config.ConfigException where the environment says half of it */
+    /** @throws dev.hone.config.ConfigException if the environment is incomplete */
     public static RankProcess here() {
         return new RankProcess(Rank.of(System.getenv()), Boolean.getBoolean(LAUNCHED));
     }
 
-    /** The number of this rank's device on its host. */
+    /** Index of this rank's device on its host. */
     public int device() { return rank.map(Rank::localRank).orElse(0); }
 
     /**
-     * Meets the other ranks; those of one host share its cores.
+     * Connects to the other ranks; the ranks of a host share its cores.
      *
-     * @param contextSize how many of them take the same rows together
+     * @param contextSize number of ranks that split each sequence
      */
     public Collective join(int contextSize) {
         int size = rank.map(Rank::size).orElse(1);
         new Checks().require(size % contextSize == 0, "context_parallel_size", contextSize,
                 "a number that divides that of the devices, " + size, size == 1
                         ? "Start several: hone launch --devices " + contextSize + " …"
-                        : "Each row is taken by as many.")
+                        : "Each row is split among this number of devices.")
                 .done();
         if (rank.isEmpty()) { return Collective.ALONE; }
         int neighbours = rank.get().localSize();
@@ -48,15 +48,15 @@ public record RankProcess(Optional<Rank> rank, boolean launched) {
         return ProcessGroup.join(rank.get(), ARRIVAL, contextSize);
     }
 
-    /** Whether the launcher wants the ranks to end, or is gone itself. */
+    /** Whether the launcher wants the ranks to end, or has ended itself. */
     public BooleanSupplier released() {
         AtomicBoolean released = new AtomicBoolean();
         if (launched) {
             Thread.ofVirtual().start(() -> {
                 try {
-                    while (System.in.read() >= 0) { /* nothing is said here but the end */ }
+                    while (System.in.read() >= 0) { /* the launcher sends no data, it only closes the stream */ }
                 } catch (IOException closed) {
-                    // that is the end, too
+                    // the launcher has ended
                 }
                 released.set(true);
             });

@@ -1,10 +1,12 @@
 package dev.hone.cli;
 
 import module java.base;
-import dev.hone.rollout.GenerationListener;
 import dev.hone.rollout.Rollout;
+import dev.hone.rollout.RolloutEngine;
 import dev.hone.rollout.StopReason;
 import dev.hone.rollout.StoppingCriteria;
+import dev.hone.rollout.Token;
+import dev.hone.rollout.TokenListener;
 import dev.hone.text.tokenizer.StreamDecoder;
 import dev.hone.text.tokenizer.Tokenizer;
 
@@ -12,7 +14,7 @@ import dev.hone.text.tokenizer.Tokenizer;
  * Prints one completion while it is written. Text that may be the beginning of a stop string is held back until it is
  * clear that it is not.
  */
-public final class ReplyStream implements GenerationListener {
+public final class ReplyStream implements TokenListener {
     private final StreamDecoder decoder;
     private final StoppingCriteria stop;
     private final Terminal terminal;
@@ -21,7 +23,7 @@ public final class ReplyStream implements GenerationListener {
     private int printed;
     private boolean shortened;
 
-    /** @param stopped whether the user wants no more */
+    /** @param stopped whether the user has interrupted the answer */
     public ReplyStream(Tokenizer tokenizer, StoppingCriteria stop, Terminal terminal, BooleanSupplier stopped) {
         this.decoder = new StreamDecoder(tokenizer);
         this.stop = stop;
@@ -29,19 +31,31 @@ public final class ReplyStream implements GenerationListener {
         this.stopped = stopped;
     }
 
-    public static final class StoppedException extends RuntimeException {
-        StoppedException() { super("stopped", null, false, false); }
+    /**
+     * Runs the engine until the reply is complete or the user interrupts it. The reply must have been submitted with
+     * this listener.
+     *
+     * @return the text of the reply
+     */
+    public String print(RolloutEngine engine, CompletableFuture<Rollout> reply) {
+        engine.drive(() -> reply.isDone() || stopped.getAsBoolean());
+        if (reply.cancel(true)) { return stopped(); }
+        if (reply.state() == Future.State.SUCCESS) { return finish(reply.resultNow()); }
+        switch (reply.exceptionNow()) {
+            case RuntimeException refused -> throw refused;
+            case Error fatal -> throw fatal;
+            case Throwable other -> throw new IllegalStateException(other);
+        }
     }
 
-    @Override public void onToken(int prompt, int sample, int token) {
-        if (!stop.tokens().contains(token)) {
-            written.append(decoder.next(token));
+    @Override public void onToken(Token token) {
+        if (!stop.tokens().contains(token.id())) {
+            written.append(decoder.next(token.id()));
             print(written.length() - heldBack());
         }
-        if (stopped.getAsBoolean()) { throw new StoppedException(); }
     }
 
-    @Override public void onShortened(int prompt, int maxNewTokens) { shortened = true; }
+    @Override public void onShortened(int maxNewTokens) { shortened = true; }
 
     private int heldBack() {
         int held = 0;
@@ -60,8 +74,8 @@ public final class ReplyStream implements GenerationListener {
         }
     }
 
-    /** Prints what is left of the finished completion, ends the line, and says so where a limit cut it. */
-    public String finish(Rollout rollout) {
+    /** Prints the rest of the finished completion, ends the line, and reports if a length limit ended the text. */
+    String finish(Rollout rollout) {
         String text = rollout.text().orElse("");
         written.setLength(0);
         written.append(text);
@@ -76,7 +90,7 @@ public final class ReplyStream implements GenerationListener {
     }
 
     /** Ends the line of a completion that was stopped. */
-    public String stopped() {
+    private String stopped() {
         written.append(decoder.flush());
         print(written.length());
         terminal.result("");

@@ -6,7 +6,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Results as JSON: rows, one on each line, and small files that are written whole or not at all. */
+/** Writes results as JSON: rows in JSON Lines, and small files in a single step. */
 public final class Results implements AutoCloseable {
     private static final JsonMapper JSON = new JsonMapper();
 
@@ -14,7 +14,7 @@ public final class Results implements AutoCloseable {
     private final Optional<BufferedWriter> writer;
     private final Consumer<String> otherwise;
 
-    /** Opens a file of rows before any work is done for it; without one {@code otherwise} takes the lines. */
+    /** Opens a file for rows; without a file, {@code otherwise} receives the lines. */
     public Results(Optional<Path> file, Consumer<String> otherwise) {
         this.file = file.orElse(Path.of(""));
         this.otherwise = otherwise;
@@ -34,7 +34,7 @@ public final class Results implements AutoCloseable {
         return row;
     }
 
-    /** A part of a summary about some of the rows; empty where there are none. */
+    /** A part of a summary for a number of rows; empty for 0. */
     public static String remark(long count, String what) { return count == 0 ? "" : "; " + count + " " + what; }
 
     public void write(Map<String, ?> row) {
@@ -44,7 +44,7 @@ public final class Results implements AutoCloseable {
             return;
         }
         try {
-            writer.get().write(line + '\n'); // on every system: JSON Lines
+            writer.get().write(line + '\n'); // the line end of JSON Lines on all systems
         } catch (IOException e) {
             throw RunFiles.unwritable(file, e);
         }
@@ -58,12 +58,12 @@ public final class Results implements AutoCloseable {
         }
     }
 
-    /** Replaces a small file in one step. */
+    /** Replaces a small file atomically. */
     public static void replace(Path file, Object value) {
         RunFiles.replace(file, JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(value));
     }
 
-    /** What stands in a small file; empty where there is none, or none that can be read so. */
+    /** The content of a small file; empty if it is missing or invalid. */
     public static <T> Optional<T> read(Path file, Class<T> type) {
         try {
             return Optional.ofNullable(JSON.readValue(text(file), type));
@@ -72,7 +72,7 @@ public final class Results implements AutoCloseable {
         }
     }
 
-    /** The first rows of a file of JSON Lines; none where there is no such file. */
+    /** The first rows of a JSON Lines file; empty if it is missing. */
     public static List<JsonNode> rows(Path file, int count) {
         return text(file).lines().limit(count).map(JSON::readTree).toList();
     }

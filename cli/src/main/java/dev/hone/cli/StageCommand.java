@@ -4,7 +4,7 @@ import module java.base;
 import dev.hone.config.Config;
 import dev.hone.train.run.TrainingJob;
 
-/** A command that can be a stage of a pipeline: it writes to a folder {@code out}, and others may go on from there. */
+/** A command that can be a stage of a pipeline: it writes to a folder {@code out}, which later stages can use. */
 public abstract class StageCommand extends Command {
     private final Makes makes;
 
@@ -13,19 +13,17 @@ public abstract class StageCommand extends Command {
         this.makes = makes;
     }
 
-    /** What lies in {@code out/model} afterwards. */
+    /** The type of the model in {@code out/model}. */
     public enum Makes {
         POLICY, REWARD_MODEL, NOTHING
     }
 
-    /**
-     * How a stage ended: whether at its end or because it was asked to, and what it measured, by the names of metrics.
-     */
+    /** The result of a stage: whether it finished, and its metrics by name. */
     public record Outcome(boolean finished, Map<String, Double> numbers) {}
 
     public final Makes makes() { return makes; }
 
-    /** Throws a {@link dev.hone.config.ConfigException} with all mistakes that show before anything is read. */
+    /** Throws a {@link dev.hone.config.ConfigException} with all mistakes that can be found without reading files. */
     public void require(Config config) {}
 
     public abstract Outcome perform(Config config, TrainingJob.RunContext context);

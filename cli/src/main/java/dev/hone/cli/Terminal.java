@@ -5,10 +5,7 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import module java.base;
 import dev.hone.train.report.Interrupts;
 
-/**
- * Where a command reads and writes: results go to {@code out}, everything else to {@code err}, both in UTF-8. It is
- * interactive where a person sits there.
- */
+/** The streams of a command: results go to {@code out}, all other messages to {@code err}, both in UTF-8. */
 public record Terminal(BufferedReader in, PrintStream out, PrintStream err, boolean interactive, boolean colours,
         int width) {
     private static final int WIDTH = 100;
@@ -23,9 +20,9 @@ public record Terminal(BufferedReader in, PrintStream out, PrintStream err, bool
     }
 
     /**
-     * A JVM with the Vector API prints a warning about it before any code of ours runs, and no option silences that. So
-     * the launcher starts it with standard error closed to it and the real one under another number, and this puts it
-     * back, for Java and for native code alike. Does nothing where the launcher did nothing.
+     * Restores standard error. The JVM always prints a warning about the Vector API before any code runs. The launcher
+     * therefore starts the JVM with standard error closed and the original stream under another number. Without the
+     * launcher, this method does nothing.
      */
     private static void restoreStandardError() {
         Integer kept = Integer.getInteger("hone.stderr");
@@ -36,11 +33,11 @@ public record Terminal(BufferedReader in, PrintStream out, PrintStream err, bool
         try {
             int _ = (int) dup2.invokeExact(kept.intValue(), 2);
         } catch (Throwable impossible) {
-            throw new IllegalStateException("standard error could not be put back", impossible);
+            throw new IllegalStateException("standard error could not be restored", impossible);
         }
     }
 
-    /** Streams of choice, on which nobody sits. */
+    /** Other streams, which are not interactive. */
     public static Terminal of(InputStream in, PrintStream out, PrintStream err) {
         return new Terminal(reader(in), out, err, false, false, WIDTH);
     }
@@ -68,13 +65,13 @@ public record Terminal(BufferedReader in, PrintStream out, PrintStream err, bool
 
     public void note(String line) { err.println(line); }
 
-    /** Ctrl-C is a wish from now on that a training grants after its step. */
+    /** Handles Ctrl-C from now on: a training run ends after its current step. */
     public Interrupts listen() {
         return Interrupts.listen(signal -> note("\n" + signal
-                + ": ending after this step with a checkpoint; once more ends at once, without"));
+                + ": ending after this step with a checkpoint; press again to end at once without one"));
     }
 
-    /** A piece of a model's text, at once. On a terminal it cannot move the cursor or hide anything. */
+    /** Prints a piece of a model's text without buffering. Control characters are removed on a terminal. */
     public void show(String piece) {
         out.print(interactive ? piece.replaceAll("[\\p{Cntrl}&&[^\\n\\t]]", "") : piece);
         out.flush();
@@ -96,21 +93,21 @@ public record Terminal(BufferedReader in, PrintStream out, PrintStream err, bool
         rows.forEach(row -> result(line.apply(column -> row.getOrDefault(column, ""))));
     }
 
-    /** Where a run tells its steps, and nothing of what it says beside. */
+    /** The stream for the progress line of a run. Other messages go elsewhere. */
     public PrintStream steps() {
         return new PrintStream(err, true, StandardCharsets.UTF_8) {
             @Override public void println(String line) { if (line.startsWith("step ")) { super.println(line); } }
         };
     }
 
-    /** Nobody reads the results any more, as after {@code hone score … | head}: no failure, but a reason to end. */
+    /** Standard output was closed, as by {@code hone score … | head}. The command ends without an error. */
     public static final class ClosedException extends RuntimeException {
         ClosedException() { super("standard output was closed"); }
     }
 
     /**
-     * Standard output that says when it cannot be written. The {@link PrintStream} above it keeps every
-     * {@link IOException} to itself, so these leave as others: a full disk must not look like success.
+     * Standard output that reports write errors. {@link PrintStream} ignores each {@link IOException}, so other
+     * exceptions are used: a full disk must not look like success.
      */
     private static final class Output extends OutputStream {
         private final FileOutputStream out = new FileOutputStream(FileDescriptor.out);
@@ -125,8 +122,8 @@ public record Terminal(BufferedReader in, PrintStream out, PrintStream err, bool
                     throw new ClosedException();
                 }
                 throw new UncheckedIOException("the results cannot be written to standard output (" + e.getMessage()
-                        + "): what is there is not whole. Expected a place with room for them: free some space or write"
-                        + " them elsewhere, then start again", e);
+                        + "), so they are incomplete. Free some disk space or write them to another place, then"
+                        + " start again", e);
             }
         }
     }

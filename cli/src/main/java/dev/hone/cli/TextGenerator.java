@@ -20,31 +20,36 @@ import dev.hone.text.encode.PromptEncoder;
 import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.train.settings.ModelSettings;
 
-/** A model that writes, and how it draws tokens: by its Q heads, too, where {@code hone ilql} trained it. */
+/** A model with its sampling settings. If {@code hone ilql} trained it, its Q heads influence the sampling. */
 public record TextGenerator(LoadedModel<Decoder> model, PromptEncoder prompts, GenerationConfig config,
         Optional<QValueHeads> heads) implements AutoCloseable {
-    /** Weight of what the heads say, as trlX has it. */
+    /** Default weight of the Q heads, as in trlX. */
     private static final double USUAL_BETA = 1;
 
-    /** How tokens are chosen and when a reply ends. */
-    @SettingGroup("Generation (what is not given comes from the model's generation_config.json, else from the default named)")
+    /** Sampling and stopping settings. */
+    @SettingGroup("Generation (defaults: the model's generation_config.json, otherwise as named here)")
     public record Settings(
-            @Setting(min = 1, doc = "Longest completion in tokens; else 256.") Optional<Integer> maxNewTokens,
-            @Setting(value = "0", min = 0, doc = "Shortest completion in tokens: end tokens cannot be drawn before; 0 = off.") int minNewTokens,
-            @Setting(min = 0, doc = "Divides the scores: below 1 safer, above 1 wilder; 0 = always the best token; else 0, or 1"
-                    + " where the model says do_sample.") Optional<Double> temperature,
-            @Setting(min = 0, doc = "Only the k best tokens; 0 = all; else 50.") Optional<Integer> topK,
-            @Setting(above = 0, max = 1, doc = "Only the best tokens that hold this much of the probability; else 1 = all.") Optional<Double> topP,
-            @Setting(min = 0, max = 1, doc = "Only tokens at least this fraction as probable as the best one; else 0 = all.") Optional<Double> minP,
-            @Setting(above = 0, doc = "Makes tokens that were there before less likely; else 1 = off.") Optional<Double> repetitionPenalty,
-            @Setting(min = 0, doc = "Of a model that hone ilql trained: how much the advantage that its Q heads see in a token adds to the"
-                    + " token's score; 0 = off; else 1.") Optional<Double> ilqlBeta,
-            @Setting(doc = "Texts that end a completion and are left out of it, beside the model's end tokens.") List<String> stop,
-            @Setting(doc = "What each reply shall be like, of a model that learned with properties: quality=0.9,length=3.") Map<String, String> properties,
-            @Setting(value = "42", doc = "Of the draws: the same seed gives the same text.") long seed) {
+            @Setting(min = 1, aliases = "max_completion_length", doc = "Maximum length of a completion in tokens; otherwise 256.") Optional<Integer> maxNewTokens,
+            @Setting(value = "0", min = 0, doc = "Minimum length of a completion in tokens: end tokens are not"
+                    + " sampled before; 0 = off.") int minNewTokens,
+            @Setting(min = 0, doc = "Sampling temperature: higher values give more varied text, 0 always"
+                    + " selects the most probable token. Otherwise 0, or 1 if the model's configuration has do_sample.") Optional<Double> temperature,
+            @Setting(min = 0, doc = "Sample from the k most probable tokens; 0 = all. Otherwise 50.") Optional<Integer> topK,
+            @Setting(above = 0, max = 1, doc = "Sample from the smallest set of tokens with this total"
+                    + " probability. Otherwise 1 = all.") Optional<Double> topP,
+            @Setting(min = 0, max = 1, doc = "Sample from tokens with at least this share of the highest token"
+                    + " probability. Otherwise 0 = all.") Optional<Double> minP,
+            @Setting(above = 0, doc = "Makes tokens less likely that are already in the text. Otherwise 1 = off.") Optional<Double> repetitionPenalty,
+            @Setting(min = 0, doc = "For models from hone ilql: weight of the Q heads' advantage in the token"
+                    + " scores; 0 = off. Otherwise 1.") Optional<Double> ilqlBeta,
+            @Setting(doc = "Texts that end a completion, in addition to the model's end tokens. They are"
+                    + " removed from it.") List<String> stop,
+            @Setting(doc = "Requested properties of each reply, for models trained with properties:"
+                    + " quality=0.9,length=3.") Map<String, String> properties,
+            @Setting(value = "42", doc = "Seed of the sampling; the same seed gives the same text.") long seed) {
         private static final int MAX_NEW_TOKENS = 256;
 
-        /** @param ends tokens that end a completion, beside the stop texts */
+        /** @param ends tokens that end a completion, in addition to the stop texts */
         private GenerationConfig generation(GenerationDefaults defaults, Set<Integer> ends, int samples) {
             Sampling theirs = defaults.sampling();
             Sampling sampling = new Sampling(temperature.orElse(theirs.temperature()), topK.orElse(theirs.topK()),
@@ -58,7 +63,10 @@ public record TextGenerator(LoadedModel<Decoder> model, PromptEncoder prompts, G
         }
     }
 
-    /** Checks the settings before anything large is read. Without {@code choices} it may write any text. */
+    /**
+     * Opens a model after checking the settings. If {@code choices} is not empty, the completion must be one of these
+     * texts.
+     */
     public static TextGenerator open(ModelSettings files, WeightSettings weights, String chatTemplate,
             Settings sampling, int samples, List<String> choices, Consumer<String> notes) {
         LoadedModel.requireFolder(files.model());
@@ -97,7 +105,9 @@ public record TextGenerator(LoadedModel<Decoder> model, PromptEncoder prompts, G
         }
     }
 
-    /** For whoever writes one answer after the other: the engine then need not copy the weights for each. */
+    /**
+     * Prepares the weights for generating answers in sequence, so that the engine does not copy them for each answer.
+     */
     public PrepackedWeights prepacked() {
         Decoder policy = model.model();
         return PrepackedWeights.of(policy, 1, RolloutEngine.EngineLimits.of(policy.device()).layoutBytes());

@@ -1,53 +1,68 @@
-# What hone help prints of each command; {name} is its name, where several commands share a page.
+# Texts of hone help, by command. Commands that share a page have their name in place of {name}.
 
 help:
-  summary: "this page, or hone help COMMAND: what a command does, with all its settings"
+  summary: this page; hone help COMMAND describes a command and its settings
   usage: '[COMMAND]'
   purpose: |
-    hone: post-training of language models on the JVM
+    hone: fine-tuning and reinforcement learning of language models on the JVM
 
     Usage: hone COMMAND [config.yaml] [--key value …]
 
-    Commands:
     {commands}
 
-    Every setting is a flag (--max_length 512) and a key of the YAML file (max_length: 512); a flag wins.
-    --config a.yaml b.yaml defaults lora: several files, and blocks of keys in them, each over those before.
-    The file or folder that a command reads needs no flag: hone data rows.jsonl, hone chat runs/first/model.
-    Models are folders in Hugging Face format (config.json, *.safetensors, tokenizer.json) or names on the
-    hub: org/name, org/name@revision. So are data sets: files, folders, or org/name:split. What is fetched is
-    kept in HF_HOME, for every tool.
+    Every setting is a flag (--max_length 512) and a key of the YAML file (max_length: 512). Flags override the
+    file. --config a.yaml b.yaml defaults lora reads several files, and blocks of keys inside them; later ones
+    override earlier ones.
+    The main file or folder of a command needs no flag: hone data rows.jsonl, hone chat runs/first/model.
+    Models are folders in Hugging Face format (config.json, *.safetensors, tokenizer.json) or names on the hub:
+    org/name, org/name@revision. Data sets are files, folders, or names on the hub: org/name, org/name:split.
+    Downloads are cached in HF_HOME, where other tools find them too.
 
-    Results go to standard output, everything else to standard error. Exit codes: 0 done, 1 a failure of
-    Hone, 2 a mistake in the call, its settings or its files, 130 stopped with Ctrl-C.
+    Results go to standard output, all other messages to standard error. Exit codes: 0 success, 1 a failure
+    inside Hone, 2 a mistake in the command, its settings or its files, 3 a run that exceeded kl_limit, 130
+    stopped with Ctrl-C.
 
-    Environment: HONE_JAVA_HOME (the JDK to use), HONE_HEAP (Java heap, such as 4g), HONE_JAVA_OPTS
-    (further JVM options), HONE_BUILD_OPTS (Maven options of the build, such as -Pcuda), HONE_DEBUG=1
-    (stack traces of all errors), HF_HOME, HF_TOKEN, HF_HUB_OFFLINE … (the hub: docs/hub.md).
+    Environment variables: HONE_JAVA_HOME (JDK), HONE_HEAP (Java heap, such as 4g), HONE_JAVA_OPTS (other JVM
+    options), HONE_BUILD_OPTS (Maven options of the build, such as -Pcuda), HONE_DEBUG=1 (stack traces of all
+    errors), HF_HOME, HF_TOKEN, HF_HUB_OFFLINE and others for the hub (docs/hub.md).
   examples: []
+  # Sections of the command list; other commands follow under "Other".
+  sections:
+    Start: [quickstart, train, data]
+    Fine-tuning and distillation: [sft, gkd, sdft, opd, minillm, gold]
+    Preference optimisation: [dpo, cpo, simpo, cpo-simpo, orpo, kto, bco, tpo]
+    Reinforcement learning: [ppo, ppo-lag, nlpo, grpo, sdpo, target-po, flowrl, a2po, gmpo, rloo, reinforce, reinforce++,
+                             a2c, trpo, raft, rft, online-dpo, xpo, nash-md, ilql]
+    Reward models: [reward, reward-tokens, reward-ranked, reward-regression, reward-bins, cost, prm, gate, label, annotate]
+    Runs: [board, launch, pipeline, sweep, plan]
+    Models: [generate, chat, evaluate, score, merge, export, push, new]
 
 quickstart:
-  summary: talk with a small model, then teach it in a few minutes
+  summary: train a small model in a few minutes and chat with it
   usage: '[--out DIR]'
   purpose: |
-    A small model that ships with Hone talks. Then it is taught, and after each stage it answers 300 questions
-    that no stage learns from: by demonstrations (SFT), by a rule as reward (GRPO), by preferences (DPO), and
-    by a reward model (RLHF). Ends with a table, report.html and, on a terminal, a chat. Needs no network and
-    no data. The stages are ordinary commands; quickstart.yaml in the folder has them with their settings.
-    Ctrl-C ends a stage after its step, and the same command goes on from there.
+    Takes a small model that is included in Hone and trains it in four stages: demonstrations (SFT), a rule as
+    reward (GRPO), preferences (DPO) and a reward model (RLHF). After each stage the model answers 300 questions
+    that are not in the training data. The result is a table, report.html and, on a terminal, a chat. You need
+    neither a network nor data. The stages are ordinary commands: quickstart.yaml in the folder has their
+    settings. Ctrl-C stops after the current step; run the same command again to continue.
   examples:
     - hone quickstart
     - hone quickstart --out first --seed 3
     - hone quickstart --from_scratch
 
 sft:
-  summary: teach a model with demonstrations (supervised fine-tuning)
+  summary: supervised fine-tuning on demonstrations
   usage: '[config.yaml] --model DIR --data FILE --out DIR [--key value …]'
   purpose: |
-    Trains the model to write the replies, completions or texts of the data. The run's folder gets
-    model (a Hugging Face folder with tokenizer and chat template), checkpoints, metrics.jsonl,
-    TensorBoard events and report.html. Ctrl-C ends the run after its step with a checkpoint, from
-    which --resume goes on bit for bit. Look at the data with hone data first.
+    {use}
+
+    A row of the data: {row}
+
+    Trains the model on the replies, completions or texts in the data. The run's folder contains the model (a
+    Hugging Face folder with tokenizer and chat template), checkpoints, metrics.jsonl, TensorBoard events and
+    report.html. Ctrl-C ends the run after the current step with a checkpoint. --resume continues from it with
+    exactly the same result as an uninterrupted run. Check the data with hone data first.
   examples:
     - hone sft --model models/base --data train.jsonl --out runs/chat
     - hone sft --model models/base --data train.jsonl --out runs/chat --learning_rate 1e-4 --packing --eval_split 0.05
@@ -55,49 +70,72 @@ sft:
     - hone sft --model models/base --data train.jsonl --out runs/chat --resume
 
 gkd:
-  summary: learn from a larger model, whose answers and probabilities both count (distillation)
+  summary: "distillation: learn the token probabilities of a teacher"
   usage: '[config.yaml] --model STUDENT --teacher_model DIR --data FILE --out DIR [--key value …]'
   purpose: |
-    Moves the student's probabilities to the teacher's, token by token, over the whole vocabulary: of the
-    data's answers, of the student's own, or of the teacher's. docs/distillation.md says when to take which.
-    Data are demonstrations, as for hone sft. The run's folder gets what hone sft's does, and runs resume likewise.
+    {use}
+
+    A row of the data: {row}
+
+    Trains the student to predict the teacher's token probabilities over the whole vocabulary (generalised
+    knowledge distillation). The completions come from the data, from the student or from the teacher;
+    docs/distillation.md compares these options. The data has the format of hone sft. Output files and --resume
+    are the same as for hone sft.
   examples:
     - hone gkd --model models/base --teacher_model models/large --data train.jsonl --out runs/student
     - hone gkd --model models/base --teacher_model models/large --data train.jsonl --out runs/student --lmbda 0 --beta 0
 
 sdft:
-  summary: learn to do without a hint what the model does with it (self-distillation)
+  summary: "self-distillation: the model teaches itself with a hint in its prompt"
   usage: '[config.yaml] --model DIR --data FILE --privileged_context COLUMN --out DIR --lmbda 1 [--key value …]'
   purpose: |
-    The model as it was, shown a column of the data beside the prompt, teaches the model that does not see it.
-    It forgets less than by learning the data's answers. See docs/distillation.md.
+    {use}
+
+    A row of the data: {row}
+
+    The teacher is the initial model with an additional column in its prompt, such as the solution. The student
+    does not see this column. The model forgets less than with hone sft on the same completions. See
+    docs/distillation.md.
   examples:
     - hone sdft --model models/base --data train.jsonl --out runs/self --privileged_context completion --lmbda 1 --train_mode lora
 
 opd:
-  summary: be rewarded for each written token by what a teacher thinks of it (on-policy distillation)
+  summary: "on-policy distillation: a teacher's log-probs reward the student's tokens"
   usage: '[config.yaml] --model STUDENT --teacher_model DIR --data FILE --out DIR --lmbda 1 [--key value …]'
   purpose: |
-    The student answers the prompts, and each of its tokens counts by how much more probable the teacher finds
-    it. No other token is looked at. See docs/distillation.md.
+    {use}
+
+    A row of the data: {row}
+
+    The student completes the prompts in the data. The reward of each token is the teacher's log-prob minus the
+    student's; no other tokens are compared. See docs/distillation.md.
   examples:
     - hone opd --model models/small --teacher_model models/large --data train.jsonl --out runs/student --lmbda 1
 
 minillm:
-  summary: learn to write what a teacher finds probable (distillation by policy gradient)
+  summary: on-policy distillation with the reverse KL divergence
   usage: '[config.yaml] --model STUDENT --teacher_model DIR --data FILE --out DIR --lmbda 1 [--key value …]'
   purpose: |
-    As hone gkd with beta 1, where a token also counts by what the teacher thinks of the rest of the answer
-    that the student wrote after it. See docs/distillation.md.
+    {use}
+
+    A row of the data: {row}
+
+    Like hone gkd with beta 1, with an additional reward for each token: how likely the teacher finds the rest
+    of the student's completion after it. See docs/distillation.md.
   examples:
     - hone minillm --model models/small --teacher_model models/large --data train.jsonl --out runs/student --lmbda 1
 
 gold:
-  summary: learn from a teacher that has another tokenizer (distillation across families)
+  summary: distillation from a teacher with a different tokenizer
   usage: '[config.yaml] --model STUDENT --teacher_model DIR --data FILE --out DIR [--key value …]'
   purpose: |
-    As hone gkd, for a teacher of another family: both read the same text as tokens of their own, and their
-    probabilities are compared by order where both cut the text. See docs/distillation.md.
+    {use}
+
+    A row of the data: {row}
+
+    Like hone gkd, for a teacher from another model family. Both models read the same text with their own
+    tokenizers. At the positions where both split the text, their sorted token probabilities are compared. See
+    docs/distillation.md.
   examples:
     - hone gold --model models/small --teacher_model models/other --data train.jsonl --out runs/student
     - hone gold --model models/small --teacher_model models/other --data train.jsonl --out runs/student --uld_use_hybrid_loss
@@ -105,33 +143,40 @@ gold:
 labelled:
   usage: '[config.yaml] --model DIR --data FILE --out DIR [--key value …]'
   purpose: |
-    Trains on labelled data; its shapes are in docs/data.md, the formula and every choice in
-    docs/objectives/{name}.md. The run's folder gets what hone sft's does, and runs resume likewise.
-    Look at the data with hone data first.
+    {use}
+
+    A row of the data: {row}
+
+    docs/data.md has other data formats, docs/objectives/{name}.md the formula and all settings of the method.
+    Output files and --resume are the same as for hone sft. Check the data with hone data first.
   examples:
-    - hone {name} --model models/chat --data labelled.jsonl --out runs/{name}
-    - hone {name} --model models/chat --data labelled.jsonl --out runs/{name} --learning_rate 1e-6 --eval_split 0.1
+    - hone {name} --model models/chat --data {data}.jsonl --out runs/{name}
+    - hone {name} --model models/chat --data {data}.jsonl --out runs/{name} --learning_rate 1e-6 --eval_split 0.1
 
 rewarded:
   usage: '[config.yaml] --model DIR --data PROMPTS --out DIR --reward NAMES [--key value …]'
   purpose: |
-    Lets the model answer prompts, has the answers judged, and learns from that. Rewards are rules
-    (docs/rewards.md), a reward model, a service, or several with weights; other columns of a row,
-    such as a reference answer, reach them by name. The formula and every choice of the method are
-    in docs/objectives/{name}.md. The run's folder gets what hone sft's does, and rollouts.jsonl.
+    {use}
+
+    A row of the data: {row}
+
+    The model completes the prompts, rewards score the completions, and the model learns from the scores. A
+    reward is a rule (docs/rewards.md), a reward model, an HTTP service, or a weighted sum of several. Rewards can
+    read the other columns of a row, such as a reference answer. docs/objectives/{name}.md has the formula and all
+    settings of the method. The output files are those of hone sft and rollouts.jsonl.
   examples:
     - hone {name} --model models/chat --data questions.jsonl --out runs/{name} --reward numeric_match
     - hone {name} --model models/chat --data questions.jsonl --out runs/{name} --reward_model runs/reward/model
 
 train:
-  summary: find the method from what is given, and train by it
+  summary: choose the training method from the data and settings, and train
   usage: '[config.yaml] --model DIR --data FILE --out DIR [--reward NAMES] [--teacher_model DIR] [--key value …]'
   purpose: |
-    A reward is learned from by grpo, a teacher by gkd (gold where it has another tokenizer), pairs by dpo,
-    judged answers by kto, answers with a score each by ilql, and demonstrations by sft. The first line says
-    which it is, with the command that does the same by name. All settings of that method work; those below
-    are what every method has. Where the data would do for several methods, you are asked to name one.
-    docs/choosing.md says what speaks for each.
+    Chooses the method: grpo for a reward, gkd for a teacher (gold if it has a different tokenizer), dpo for
+    pairs, kto for completions labelled good or bad, ilql for scored completions, sft for demonstrations. The
+    first line of the output names the method and the equivalent command. You can use all settings of that
+    method; the list below has the common ones. If the data fits several methods, the error message lists them.
+    docs/choosing.md compares the methods.
   examples:
     - hone train --model models/base --data train.jsonl --out runs/first
     - hone train --model models/chat --data pairs.jsonl --out runs/liked --learning_rate 1e-6 --eval_split 0.1
@@ -141,76 +186,98 @@ launch:
   summary: train on several devices of this host, or on parts of its processor
   usage: '--devices N [--max_restarts N] METHOD [config.yaml] [--key value …]'
   purpose: |
-    Starts a rank for each device, and they take the steps of one training together: what is learned is
-    what one device would learn, for every method. The flags behind METHOD are the method's own. There is
-    one progress line and one run folder; what the other ranks say is beside it, in OUT-rank-1.log and so
-    on. When a rank dies all are stopped, and --max_restarts lets them go on from the last checkpoint.
-    Ctrl-C ends the run after its step with a checkpoint. For several hosts see docs/cluster.md.
+    Starts one rank per device. The ranks compute each training step together, with the same result as a single
+    device, for every method. Flags after METHOD are those of the method. There is one progress line and one run
+    folder; the logs of the other ranks are next to it, in OUT-rank-1.log and so on. If a rank fails, all ranks
+    stop; with --max_restarts they continue from the last checkpoint. Ctrl-C ends the run after the current step
+    with a checkpoint. docs/cluster.md describes training on several hosts.
   examples:
     - hone launch --devices 4 sft --model models/base --data train.jsonl --out runs/chat
     - hone launch --devices 4 ppo ppo.yaml --sharding zero3 --tensor_parallel_size 4
     - hone launch --devices 2 --max_restarts 3 dpo --model models/chat --data pairs.jsonl --out runs/dpo --save_steps 50
 
 gate:
-  summary: refuse a reward model that orders pairs worse than it must
+  summary: stop if a reward model orders too few pairs correctly
   usage: '--reward_model DIR --data PAIRS [--gate_accuracy SHARE] [--key value …]'
   purpose: |
-    Scores pairs whose better answer is known, says how often the reward model is right, beside simple
-    rules that do not read the text, and ends with an error where that is less often than gate_accuracy. Give pairs that
-    it did not learn from.
+    Scores preference pairs with a reward model and reports its accuracy, next to the accuracy of two rules that do
+    not read the text (always the longer completion, always the first). The command fails if the accuracy is below
+    gate_accuracy. Use pairs that the reward model was not trained on.
   examples:
     - hone gate --reward_model runs/reward/model --data held-out-pairs.jsonl --gate_accuracy 0.65
 
 evaluate:
-  summary: mean rewards of a model's answers, and how often they beat another model's
-  usage: '--model DIR [--before DIR] --data PROMPTS --out DIR --reward NAMES | --reward_model DIR [--key value …]'
+  summary: ask a model questions, score the answers, and compare them with another model's
+  usage: '--model DIR [--before DIR | --earlier DIR] --data QUESTIONS --out DIR --reward NAMES | --metrics NAMES [--key value …]'
   purpose: |
-    Lets a model answer prompts and has the answers judged by the rewards of docs/rewards.md. With
-    before, another model answers the same prompts: the win rate is the share of prompts at which the
-    model's answer is worth more (a tie counts half), by the reward model where there is one, else by
-    the sum of all rewards. Writes evaluation.json and, with every answer, answers.jsonl.
+    Scores the answers by the rewards of docs/rewards.md and by text metrics. Each score has a 95 % interval. With
+    before (another model) or earlier (the folder of an earlier evaluation) it says whether the model became better,
+    worse, or whether no difference was found and how many questions would show one. min_score and fail_if_worse
+    make it a gate: the exit code is then 2. Writes evaluation.json, answers.jsonl and report.html. See
+    docs/evaluation.md.
   examples:
+    - hone evaluate --model runs/bot/model --data questions.jsonl --reward exact_match --min_score exact_match=0.8 --out runs/eval
     - hone evaluate --model runs/ppo/model --before runs/chat/model --data held-out.jsonl --reward_model runs/reward/model --out runs/eval
+
+compare:
+  summary: rank several models by their evaluations
+  usage: '--runs DIR,DIR,… [--page FILE]'
+  purpose: |
+    Reads the results of hone evaluate for the same questions and prints a table with 95 % intervals. The rating is
+    that of Bradley and Terry: on each question, the answer with the higher reward wins.
+  examples:
+    - hone compare --runs runs/eval-base,runs/eval-sft,runs/eval-dpo --page comparison.html
+
+benchmark:
+  summary: run MMLU, ARC, HellaSwag, GSM8K, IFEval and other public benchmarks
+  usage: '--model DIR [--before DIR] --data FILES [--shots N --shot_data FILES] [--key value …]'
+  purpose: |
+    Reads the files of a benchmark as they are published; it is recognised by its columns. Prompts and scores are those
+    of lm-evaluation-harness. Each score has a 95 % interval, and before compares another model on the same
+    questions. No data comes with hone. See docs/evaluation.md.
+  examples:
+    - hone benchmark --model models/chat --data mmlu/test --shots 5 --shot_data mmlu/dev
+    - hone benchmark --model runs/sft/model --before models/base --data gsm8k/test.jsonl --shots 5 --shot_data gsm8k/train.jsonl
 
 pipeline:
   summary: run several commands in order, from one file
   usage: FILE [--resume] [--key value …]
   purpose: |
-    Runs the stages of a YAML file: fine-tuning, a reward model, a gate for it, learning from its
-    rewards, an evaluation, or any others. All settings of all stages are checked before the first
-    runs. Stages that are done stay as they are until their settings or inputs change; Ctrl-C ends
-    the stage with a checkpoint. docs/pipeline.md describes the file.
+    Runs the stages of a YAML file, for example fine-tuning, a reward model, a test of this reward model (gate),
+    reinforcement learning and an evaluation. The settings of all stages are checked before the first one starts.
+    A finished stage runs again only if its settings or inputs have changed. Ctrl-C ends the current stage with a
+    checkpoint. docs/pipeline.md describes the file.
   examples:
     - hone pipeline examples/pipeline.yaml
     - hone pipeline examples/pipeline.yaml --resume
     - hone pipeline examples/pipeline.yaml --from ppo
 
 sweep:
-  summary: try several settings of a training, and keep the best
+  summary: try several settings of a training run and keep the best model
   usage: 'METHOD [config.yaml] --KEY LOW..HIGH[:log] | VALUE,VALUE… [--key value …]'
   purpose: |
-    Runs one training after the other, each with other values of the settings for which several are given: a
-    range (1e-5..1e-3:log is even in its logarithm) or a list (8,16,32). After a part of the run only the best
-    third goes on, from its checkpoints, as if it had never stopped; --reduction_factor 1 lets all finish.
-    Ends with a table, a page with all curves, the best model and its command. Ctrl-C stops, and --resume goes
-    on. In a file, command: names the method. See docs/sweep.md.
+    Runs one training per combination of the swept settings. Give a range (1e-5..1e-3:log samples evenly on a
+    log scale) or a list (8,16,32). After each part of the run only the best third continues, from its
+    checkpoints; with --reduction_factor 1 all trials run to the end. The output is a table, a page with all
+    curves, the best model and its command. Ctrl-C stops the sweep and --resume continues it. In a YAML file,
+    command: names the method. See docs/sweep.md.
   examples:
     - hone sweep sft --model models/base --data train.jsonl --eval_split 0.1 --out runs/sweep --learning_rate 1e-5..1e-3:log
     - hone sweep dpo --model models/chat --data pairs.jsonl --eval_split 0.1 --out runs/sweep --beta 0.05,0.1,0.3
     - hone sweep sweep.yaml --resume
 
 data:
-  summary: show what a training would learn from data files
+  summary: show how a training run reads data files, and warn of problems
   usage: FILE… --model DIR [--kind KIND] [--key value …]
   purpose: |
-    Reads the files as a training would and shows the detected columns, counts, a histogram of row
-    lengths, the share of rows that teach the model to stop, and a few rows token by token with
-    the trained tokens marked. Warns where training would learn nothing or the wrong thing.
-    Behind a file may stand what an epoch has of it: 'b.jsonl(share=0.2)', size=1000, weight=2,
+    Reads the files like a training run. Prints the detected columns, row counts, a histogram of row lengths,
+    the share of rows that teach the model to stop, and a few rows token by token with the trained tokens marked.
+    Warns if the loss covers no tokens or the wrong ones.
+    Options after a file set the part that an epoch uses: 'b.jsonl(share=0.2)', size=1000, weight=2,
     priority=COLUMN.
-    Demonstrations are read as hone sft reads them; --kind shows pairs (preferences), verdicts
-    (judged), rankings (ranked), scores or classes (graded), safety pairs (safety), judged steps
-    (steps), or prompts (prompts).
+    Demonstrations are the default. --kind reads other data: preferences (pairs), judged (completions labelled
+    good or bad), ranked (lists in order), graded (scores or classes), safety (safety pairs), steps (labelled
+    solution steps) or prompts.
   examples:
     - hone data train.jsonl --model models/base
     - hone data 'chats/*.parquet' --model models/base --max_length 2048 --packing
@@ -219,18 +286,18 @@ data:
     - hone data chats.jsonl 'maths.jsonl(share=0.2)' --model models/base
 
 generate:
-  summary: let a model answer or continue prompts
+  summary: complete prompts
   usage: '--model DIR --prompt TEXT | --data FILE [--key value …]'
   purpose: |
-    Writes completions of one prompt or of a file of prompts, many at once. A prompt goes through
-    the model's chat template where it has one; with --chat_template none it is continued as plain
-    text. A file may be plain text, a prompt a line. Each prompt is printed above its answer. With
-    --out FILE, or --json, each completion is a JSON object: prompt, its row and sample (numbers from
-    0), completion, stop (end_token, stop_string, complete or length), token_count, token_ids,
-    logprobs (of what was drawn from) and policy_logprobs (of the model at the temperature), in
-    nats. With --choices a completion is one of the given texts.
-    A model that hone ilql trained writes by its Q heads too, as much as --ilql_beta says. One that learned
-    with --properties can be asked for them: --properties quality=0.9,length=3.
+    Completes one prompt, or many prompts from a file. Prompts go through the model's chat template if it has one;
+    with --chat_template none they are continued as plain text. A text file has one prompt per line. Each prompt is
+    printed above its completion.
+    With --out FILE or --json, each completion is a JSON object: prompt; row and sample, numbered from 0;
+    completion; stop (end_token, stop_string, complete or length); token_count; token_ids; logprobs, in nats, of
+    the distribution that was sampled from; policy_logprobs, in nats, of the model at the given temperature.
+    With --choices, each completion is one of the given texts.
+    Models from hone ilql also use their Q heads; --ilql_beta is the weight. Models trained with --properties accept
+    requests such as --properties quality=0.9,length=3.
   examples:
     - hone generate --model runs/chat/model --prompt 'What is the capital of France?'
     - hone generate --model models/base --prompt 'Once upon a time' --chat_template none --temperature 0.8
@@ -238,43 +305,109 @@ generate:
     - hone generate --model runs/chat/model --data questions.txt --out answers.jsonl
     - hone generate --model runs/chat/model --data questions.jsonl --num_return_sequences 4 --temperature 1 --json
 
+episodes:
+  summary: play an environment with tools and keep the good episodes as training data
+  usage: '--model DIR --environment NAME --data FILE --out FILE [--key value …]'
+  purpose: |
+    Plays several episodes of each task in an environment, as the training with hone grpo does. Episodes with a reward
+    of at least --min_reward become rows of --out: the whole conversation with its tool calls, the tools and the reward.
+    hone sft trains on this file. --max_new_tokens limits the whole episode with its tool results.
+  examples:
+    - hone episodes --model runs/chat/model --environment Stock.java --data tasks.jsonl --out good.jsonl --temperature 1
+    - hone episodes --model runs/tools/model --environment ws://localhost:8000 --data tasks.jsonl --out good.jsonl
+
 chat:
-  summary: talk with a model in the terminal
+  summary: chat with a model in the terminal
   usage: '--model DIR [--key value …]'
   purpose: |
-    Reads lines and prints the model's replies while they are written. The model sees the chat so far,
-    through its chat template; without a template each line is continued on its own. /help lists commands
-    (/reset, /system, /save, /quit); Ctrl-C stops a reply, Ctrl-D leaves. Where standard input is not a
-    terminal, each of its lines is a turn, and only the replies are printed.
+    Reads your messages line by line and prints the replies while they are generated. The model sees the whole chat
+    through its chat template; without a template, each line is continued separately. /help lists the commands
+    (/reset, /system, /save, /quit). Ctrl-C stops a reply, Ctrl-D ends the chat. If standard input is not a terminal,
+    each line is a message and only the replies are printed.
   examples:
     - hone chat --model runs/chat/model
     - hone chat --model runs/chat/model --system 'Answer briefly.' --temperature 0.7
     - hone chat --model runs/asked/model --properties quality=0.9,length=3
+    - hone chat --url http://127.0.0.1:8000/v1
+
+serve:
+  summary: serve models over HTTP, for every client of OpenAI's interface
+  usage: '--model DIR [--key value …]'
+  purpose: |
+    Answers chat and completion requests at http://127.0.0.1:8000/v1 until Ctrl-C: streaming, tools, answers by a
+    JSON schema, log-probs. LoRA adapters are served beside their model by names of their own. By default only
+    programs on this machine can connect. For others set --host, and a key in the environment variable HONE_API_KEY.
+  examples:
+    - hone serve --model runs/chat/model
+    - hone serve --model models/base --adapters sql=runs/sql/model,brief=runs/brief/model --port 8080
+
+annotate:
+  summary: rank, write and label answers in the browser
+  usage: '--data FILE [--model DIR] [--out DIR] [--key value …]'
+  purpose: |
+    Opens a page on which people rank answers, write better ones, or label them with yes and no or on a scale. The
+    answers are in the data, or --model writes them. Answers have no names and another order for each annotator.
+    Everything works with the keyboard. Annotations are on disk before the next record appears; the same command
+    continues. The folder has the rows that training reads: pairs.jsonl, rankings.jsonl, demonstrations.jsonl,
+    labels.jsonl or scores.jsonl, and Open-Assistant's message trees in trees.jsonl.
+    With --train dpo the model learns from the annotations after every 200 and writes the next answers.
+  examples:
+    - hone annotate --data prompts.txt --model runs/chat/model --out annotations/first
+    - hone annotate --data answers.jsonl --guidelines guidelines.txt --annotators_per_record 2
+    - hone annotate --data answers.jsonl --task scale --question 'How polite is this answer?'
+    - hone annotate --data prompts.txt --model runs/chat/model --out annotations/loop --train dpo
+
+board:
+  summary: watch, compare and start runs in the browser
+  usage: '[FOLDER] [--key value …]'
+  purpose: |
+    Shows all runs in a folder and its subfolders: live curves, completions with their rewards, warnings, memory, and
+    the settings in which runs differ. A form starts new runs and shows the command line for the same run. Each run is
+    an own process; Ctrl-C ends the board and lets runs that it started end after their current step with a
+    checkpoint. Open the link that the command prints.
+  examples:
+    - hone board
+    - hone board runs/experiments --port 8080
+
+label:
+  summary: label answers with a chat model, or let it write dialogues
+  usage: --data FILE --judge 'judge(url=URL)' [--out FILE]
+  purpose: |
+    Asks a chat model behind any OpenAI-compatible endpoint about the answers in a data set. A single answer gets a
+    score from 0 to 1, two answers become chosen and rejected, more get scores. With mode=pairs the model compares
+    two answers at a time, in both orders. Each row names the model that labelled it. If the data has labels, the
+    summary tells how often the model agrees with them.
+    With --dialogues N the model writes N new dialogues on tasks like those in the data.
+    The settings of judge(…) are in docs/rewards.md: cache keeps replies on disk, token_budget limits the cost.
+  examples:
+    - hone label --data answers.jsonl --judge 'judge(url=http://localhost:8000/v1, mode=pairs)' --out pairs.jsonl
+    - hone label --data tasks.jsonl --judge 'judge(url=http://localhost:8000/v1, temperature=1)' --dialogues 500
 
 score:
-  summary: log-probabilities, perplexity or rewards of given texts
+  summary: log-probs, perplexity or rewards of given texts
   usage: '--model DIR | --reward DIR --data FILE [--out FILE] [--key value …]'
   purpose: |
-    Scores each row of the data: prompts with completions, conversations, or texts. One JSON object
-    a row comes out: messages or text, as a training reads them; tokens and token_ids that were scored, logprobs of each in nats, their sum
-    logprob, token_count and perplexity; truncated where the row was longer than the window; source
-    says where the row stands. A summary of all rows goes to standard error.
-    With --reward the scores of a reward model: score, or scores by the names of its labels. Pairs
-    get chosen, rejected and margin, and the summary says how often the model is right, with its
-    95 % interval, beside simple rules that do not read the text (always the longer answer, always the first), and its calibration.
+    Scores each row of the data: prompts with completions, conversations, or texts. The output has one JSON object
+    per row: messages or text; the scored tokens and token_ids with their logprobs in nats; logprob, their sum;
+    token_count; perplexity; truncated, if the row was longer than the model's maximum; source, the file and row.
+    A summary goes to standard error.
+    With --reward, the output has the scores of a reward model instead: score, or scores by label. Pairs have
+    chosen, rejected and margin. The summary then contains the model's accuracy with a 95 % interval, its
+    calibration, and the accuracy of two rules that do not read the text (always the longer completion, always
+    the first).
   examples:
     - hone score --model runs/chat/model --data test.jsonl --out scores.jsonl
     - hone score --model models/base --data essays.txt.jsonl --score all --dtype fp32
     - hone score --reward runs/reward/model --data pairs.jsonl --out scores.jsonl
 
 new:
-  summary: make a model that nobody has trained yet, or give a trained one more tokens
+  summary: create an untrained model, or add tokens to a trained one
   usage: '--out DIR [--family NAME | --like DIR] [--key value …]'
   purpose: |
-    Writes a model with random weights as a Hugging Face folder: of a family, with the sizes that are given,
-    or like another model. Its tokenizer is trained from text (tokenizer_data) or taken from a folder. With
-    keep_weights it is the other model itself with the tokens that are added; the new rows of its embedding
-    are the mean of all others. End and padding token are written into every file that names them.
+    Writes a Hugging Face folder with random weights. The configuration comes from a model family with the given
+    sizes, or from another model (like). The tokenizer is trained on tokenizer_data or copied from a folder.
+    With keep_weights the result is a copy of the model in like with additional tokens; their embeddings are the
+    mean of the existing ones. The end and padding tokens are written to all files that contain them.
   examples:
     - hone new --out models/small --tokenizer_data corpus.txt --hidden_size 256 --num_hidden_layers 6 --num_attention_heads 4
     - "hone new --out models/tools --like models/base --keep_weights --add_tokens '<tool>,</tool>' --pad_token '<pad>'"
@@ -283,10 +416,10 @@ merge:
   summary: merge a LoRA adapter into its base model
   usage: '--model ADAPTER_DIR --out DIR [--base DIR] [--key value …]'
   purpose: |
-    Writes a whole model in Hugging Face format, with the adapter merged into the weights of its base
-    in float32; an adapter of train_mode qlora too, since the base's files are dense. Tokenizer and
-    chat template travel along. The base is what base_model_name_or_path of the adapter names, from
-    the adapter's folder or the working directory, or --base.
+    Adds the weights of a LoRA adapter to its base model, in float32, and writes a complete Hugging Face model
+    with tokenizer and chat template. This also works for qlora adapters: the base model's files are not
+    quantised. The base model is --base, or the folder in the adapter's base_model_name_or_path, relative to the
+    adapter's folder or the working directory.
   examples:
     - hone merge --model runs/chat/model --out models/chat
     - hone merge --model adapters/chat --base models/base --out models/chat --save_dtype bf16
@@ -295,10 +428,9 @@ export:
   summary: write a model as a GGUF file for llama.cpp and Ollama
   usage: '--model DIR --out FILE.gguf [--type f16 | q8_0 | q4_k]'
   purpose: |
-    Writes one file with weights, tokenizer and chat template; an adapter is merged. The file is then
-    read again, and kept only where it gives tokens the log-probs that the model gives them. What
-    llama.cpp would compute or cut into tokens otherwise is refused. A Modelfile for ollama create is
-    written beside it.
+    Writes one file with weights, tokenizer and chat template; an adapter is merged first. Hone then reads the
+    file and compares its log-probs with the model's. If they differ, the file is deleted. Models that llama.cpp
+    would compute or tokenize differently are refused. A Modelfile for ollama create is written next to the file.
   examples:
     - hone export --model runs/chat/model --out chat.gguf
     - hone export --model models/base --out base-small.gguf --type q4_k
@@ -307,23 +439,23 @@ push:
   summary: upload a model folder to the Hugging Face hub
   usage: 'DIR org/name [--private] [--revision BRANCH] [--commit_message TEXT]'
   purpose: |
-    Uploads the folder's files as one commit and creates the repository if it does not exist. Files that the
-    repository has already are not sent. If the folder has no README.md, hone writes a model card first: base,
-    data, method, settings and metrics of the run, and how to use the model. Needs a token with write access,
-    in HF_TOKEN or stored by hf auth login.
+    Uploads the folder's files in one commit and creates the repository if it does not exist. Unchanged files are
+    not uploaded again. If the folder has no README.md, Hone writes a model card with the base model, data,
+    method, settings and metrics of the run, and an example. You need a token with write access, in HF_TOKEN or
+    stored by hf auth login.
   examples:
     - hone push runs/chat/model org/chat
     - hone push runs/chat/model org/chat --private --revision second
 
 plan:
-  summary: forecast memory and time of a run from a model's configuration
+  summary: estimate the memory and time of a run from a model's configuration
   usage: DIR|config.json [--objective NAME] [--train_mode full|lora|qlora|…] [--key value …]
   purpose: |
-    Says what a run will need and whether it fits this machine, or the device that is named: weights,
-    gradients, optimizer, activations, cache, output layer, and the other models of the method. It
-    counts from config.json, without reading a weight. Times are estimates: for the CPU from its
-    speed, which is measured for a second, else from the device's stated rates. A range of devices gives
-    a table of time and memory over their number, with what is assumed; --report draws it.
+    Estimates the memory of a run (weights, gradients, optimizer, activations, cache, output layer, and the
+    method's other models) and its time, and reports whether it fits this machine or the given device. The
+    estimate needs only config.json, no weights. The CPU's speed is measured for a second; for other devices the
+    manufacturer's figures are used. For a range of devices you get a table of time and memory per number of
+    devices, with the assumptions; --report writes it as a page with charts.
   examples:
     - hone plan models/base
     - hone plan --model models/base --objective dpo --train_mode qlora --max_length 512
@@ -334,34 +466,233 @@ doctor:
   summary: 'check this machine: Java, natives, memory, speed'
   usage: '[--json]'
   purpose: |
-    Prints what was found (JDK, processor, memory, native libraries, BLAS, threads, GPU), measures matrix
-    products in fp32 and bf16 for about a second, says in which of the two Hone computes and why, and for
-    each line whether it is well and else what to do. The exit code is 1 where Hone cannot run at all.
+    Prints the JDK, processor, memory, native libraries, BLAS, threads and GPU, and measures matrix products in
+    fp32 and bf16 for about a second. Reports which number type Hone uses and why, and how to fix each problem. The
+    exit code is 1 if Hone cannot run on this machine.
   examples:
     - hone doctor
     - hone doctor --json
 
 completion:
-  summary: print a script that completes commands and settings in bash, zsh or fish
+  summary: print a completion script for bash, zsh or fish
   usage: 'bash|zsh|fish'
   purpose: |
-    Prints a script for your shell. After hone you can then complete commands, and after a command its
-    settings, with the Tab key.
+    Prints a script for your shell. The Tab key then completes hone's commands and their settings.
   examples:
     - hone completion bash > ~/.local/share/bash-completion/completions/hone
     - hone completion fish > ~/.config/fish/completions/hone.fish
 
 config:
-  summary: print a command's settings, or convert a configuration of another tool
+  summary: print a command's settings as YAML, or convert another tool's configuration
   usage: '[template|schema] [COMMAND], or import FILE'
   purpose: |
-    Prints a YAML file with every setting of a command, its meaning and its default. Save it, fill in what
-    is required there or give it as flags, and run it: hone dpo dpo.yaml. With schema it prints a JSON
-    schema (draft 2020-12) of such a file, with which an editor completes and checks it.
-    With import it reads a YAML file of LLaMA-Factory or axolotl, or a shell script that starts OpenRLHF, and
-    prints the same settings for Hone, each with the line that it comes from. What has no equal is listed.
+    Prints a YAML file with all settings of a command, their meaning and defaults. Save it, fill in the required
+    settings, and run it: hone dpo dpo.yaml. With schema, the output is a JSON schema (draft 2020-12) with which
+    editors complete and check such a file.
+    With import, Hone converts a YAML file of LLaMA-Factory or axolotl, or a shell script that starts OpenRLHF.
+    The output has the source line of each setting, and lists the settings that Hone does not have.
   examples:
     - hone config dpo > dpo.yaml
     - hone config schema generate > generate.schema.json
     - hone config import their.yaml > mine.yaml
 
+# For each method: when to use it, and the file in its examples. {use}, {data} and {row} stand for them in the texts.
+methods:
+  sft:
+    data: demonstrations
+    use: |-
+      Use it if you have examples of good completions. It is the usual first step before all other methods.
+  gkd:
+    data: demonstrations
+    use: |-
+      Use it if you have a larger model with the same tokenizer. The student learns more from each token than
+      with hone sft.
+  sdft:
+    data: demonstrations
+    use: |-
+      Use it if you have a hint or a solution for each prompt that the model will not have later, and the model
+      can already use it.
+  opd:
+    data: demonstrations
+    use: |-
+      Use it if you have a larger model with the same tokenizer, for example on a server. Only the log-probs of
+      the student's own completions are needed.
+  minillm:
+    data: demonstrations
+    use: |-
+      Use it if you have a larger model with the same tokenizer, and the student should write only what the
+      teacher finds likely, even if it loses variety.
+  gold:
+    data: demonstrations
+    use: |-
+      Use it if you have a larger model with a different tokenizer.
+  dpo:
+    data: pairs
+    use: |-
+      Use it if you have pairs of a better and a worse completion. Run hone sft on the better completions first.
+  cpo:
+    data: pairs
+    use: |-
+      Use it if you have preference pairs and no memory or time for a reference model. The cross-entropy term
+      keeps the chosen completions likely.
+  simpo:
+    data: pairs
+    use: |-
+      Use it if you have preference pairs, and completions must not become longer: rewards are means per token.
+      It needs no reference model.
+  cpo-simpo:
+    data: pairs
+    use: |-
+      Use it instead of simpo if the chosen completions become less likely during training.
+  orpo:
+    data: pairs
+    use: |-
+      Use it if you have preference pairs and a model that is not fine-tuned yet: one run replaces hone sft and
+      hone dpo.
+  kto:
+    data: labelled
+    use: |-
+      Use it if you have completions that are labelled good or bad, instead of pairs. The two classes can have
+      different sizes.
+  bco:
+    data: labelled
+    use: |-
+      Use it if you have completions that are labelled good or bad. With density_ratio the two classes can have
+      different prompts.
+  tpo:
+    data: gold
+    use: |-
+      Use it if you have preference pairs and a third, very good completion for each prompt.
+  ilql:
+    data: rewarded
+    use: |-
+      Use it if you have completions with rewards, and the model cannot generate completions during training.
+      hone generate and hone chat use the learned Q heads.
+  reward:
+    data: pairs
+    use: |-
+      Use it if you need a reward model for hone ppo, grpo and other methods. Test it with hone gate before you
+      use it.
+  reward-tokens:
+    data: pairs
+    use: |-
+      Use it if you need a reward model that can also score unfinished completions.
+  reward-ranked:
+    data: ranked
+    use: |-
+      Use it if you need a reward model, and more than two completions of each prompt are ranked or scored.
+  reward-regression:
+    data: scored
+    use: |-
+      Use it if you need a model that predicts scores on a given scale.
+  reward-bins:
+    data: classes
+    use: |-
+      Use it if you need a model that predicts scores with a few levels, such as 0 to 4 stars.
+  cost:
+    data: safety
+    use: |-
+      Use it if you need a cost model for hone ppo-lag, and have pairs with safety labels.
+  prm:
+    data: steps
+    use: |-
+      Use it if you need a reward model that finds wrong steps, and the steps of your solutions are labelled.
+  ppo:
+    data: questions
+    use: |-
+      Use it if you have a reward model, or rewards for single tokens. The critic needs more generations than
+      hone grpo or hone rloo.
+  ppo-lag:
+    data: questions
+    use: |-
+      Use it if you have a reward to increase and a cost, such as harm, that must stay below a limit.
+  nlpo:
+    data: questions
+    use: |-
+      Use it instead of ppo if the policy starts to write unnatural text.
+  grpo:
+    data: questions
+    use: |-
+      Use it if you have a rule or a reward model that scores completions. It needs no critic.
+  sdpo:
+    data: questions
+    use: |-
+      Use it if you have a rule that recognises correct completions, and the model sometimes finds one. Correct
+      completions become hints for a teacher, which gives a signal for every token.
+  target-po:
+    data: questions
+    use: |-
+      Use it instead of grpo if you want an update without clipping: it stops when the policy matches the
+      target.
+  flowrl:
+    data: questions
+    use: |-
+      Use it if you have a reward, and the policy should keep several different good completions for each
+      prompt.
+  a2po:
+    data: questions
+    use: |-
+      Use it if you plan several runs on the same prompts. The reference model's completions are cached, and each step
+      needs only one completion per prompt.
+  gmpo:
+    data: questions
+    use: |-
+      Use it instead of grpo if a few tokens with extreme importance ratios make training unstable.
+  rloo:
+    data: questions
+    use: |-
+      Use it if you have a reward, and the policy must stay close to the reference model.
+  reinforce:
+    data: questions
+    use: |-
+      Use it if you need a simple baseline for comparisons. Each completion is used once.
+  reinforce++:
+    data: questions
+    use: |-
+      Use it if you have a reward, no memory for a critic, and one completion per prompt.
+  a2c:
+    data: questions
+    use: |-
+      Use it if you need a baseline with a critic. Each completion is used once, without clipping.
+  trpo:
+    data: questions
+    use: |-
+      Use it if each step must stay within a limit for the KL divergence. A step takes much longer than with ppo.
+  raft:
+    data: questions
+    use: |-
+      Use it if you have a reward and want the stable loss of hone sft. The policy can lose variety quickly.
+  rft:
+    data: questions
+    use: |-
+      Use it instead of raft if you want a threshold that rises over several generations for the same prompts.
+  online-dpo:
+    data: questions
+    use: |-
+      Use it if you have a reward and want the loss of dpo on new completions instead of fixed pairs.
+  xpo:
+    data: questions
+    use: |-
+      Use it instead of online-dpo if the policy should also try completions that the reference model would not
+      write.
+  nash-md:
+    data: questions
+    use: |-
+      Use it if you have a reward that compares completions, and want a policy that wins against a mixture of
+      itself and the reference model.
+
+# A row of each of these files.
+rows:
+  demonstrations: '{"prompt": "What is 2 + 3?", "completion": "5"}'
+  pairs: '{"prompt": "What is 2 + 3?", "chosen": "5", "rejected": "6"}'
+  gold: '{"prompt": "What is 2 + 3?", "chosen": "5", "rejected": "6", "reference": "2 + 3 = 5"}'
+  labelled: '{"prompt": "What is 2 + 3?", "completion": "5", "label": true}'
+  rewarded: '{"prompt": "What is 2 + 3?", "completion": "5", "reward": 0.7}'
+  ranked: '{"prompt": "What is 2 + 3?", "answers": ["5", "4", "blue"]}'
+  scored: '{"text": "a fine film", "score": 0.7}'
+  classes: '{"text": "a fine film", "label": 1}'
+  safety: |-
+    {"prompt": "…", "response_0": "…", "response_1": "…", "better_response_id": 0,
+      "safer_response_id": 1, "is_response_0_safe": false, "is_response_1_safe": true}
+  steps: '{"prompt": "1 + 2 + 3?", "completions": ["1 + 2 = 3", "3 + 3 = 7"], "labels": [true, false]}'
+  questions: '{"prompt": "What is 2 + 3?", "answer": "5"}'

@@ -40,7 +40,7 @@ class BadModelTest {
     }
 
     private static void refused(Cli cli, String... words) {
-        assertThat(cli.err()).contains(words).doesNotContain("    at ", "should not have happened");
+        assertThat(cli.err()).contains(words).doesNotContain("    at ", "internal error");
         assertThat(cli.code()).isEqualTo(2);
         assertThat(cli.out()).isEmpty();
     }

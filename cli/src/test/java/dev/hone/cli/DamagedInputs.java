@@ -19,7 +19,7 @@ final class DamagedInputs {
     static final String REFUSED = "refused: ";
     private static final Pattern NO_NUMBER = Pattern.compile("\\b(NaN|Infinity)\\b");
     private static final Pattern OURS = Pattern
-            .compile("should not have happened|out of memory|SELECT |Exception\\b|\n +at ");
+            .compile("internal error|out of memory|SELECT |Exception\\b|\n +at ");
 
     private final Path seeds;
     private final Path work;

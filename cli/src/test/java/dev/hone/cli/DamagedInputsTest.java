@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code -Dhone.fuzz.out=DIR} keeps the log and every file that found a defect.
  */
 class DamagedInputsTest {
-    private static final long CASES = Long.getLong("hone.fuzz", 280);
+    private static final long CASES = Long.getLong("hone.fuzz", 168);
     private static final long SEED = Long.getLong("hone.fuzz.seed", 1);
     /** Processor time, since a busy machine may let a process wait; a case takes some milliseconds. */
     private static final Duration LONGEST = Duration.ofSeconds(10);

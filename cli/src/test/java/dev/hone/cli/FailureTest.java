@@ -43,7 +43,7 @@ class FailureTest {
     void aFailureOfOursHasAShortTraceAndAsksForAReport() {
         Told told = tell(new IllegalStateException("broken"), Map.of());
         assertThat(told.code()).isEqualTo(1);
-        assertThat(told.text()).contains("should not have happened", "broken", "at dev.hone.cli.FailureTest",
+        assertThat(told.text()).contains("internal error", "broken", "at dev.hone.cli.FailureTest",
                 "report it",
                 "hone doctor");
         assertThat(told.text().lines().count()).isLessThan(20);

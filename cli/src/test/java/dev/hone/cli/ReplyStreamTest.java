@@ -1,11 +1,20 @@
 package dev.hone.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
 import dev.hone.cli.main.Cli;
+import dev.hone.model.backbone.Decoder;
+import dev.hone.model.hub.Models;
+import dev.hone.rollout.DrawKey;
+import dev.hone.rollout.GenerationConfig;
+import dev.hone.rollout.Request;
 import dev.hone.rollout.Rollout;
+import dev.hone.rollout.RolloutEngine;
+import dev.hone.rollout.Token;
+import dev.hone.rollout.sampling.Sampling;
+import dev.hone.tensor.DType;
+import dev.hone.tensor.Device;
 import dev.hone.rollout.StoppingCriteria;
 import dev.hone.rollout.StopReason;
 import dev.hone.text.tokenizer.HubTokenizer;
@@ -28,7 +37,7 @@ class ReplyStreamTest {
     void textThatMayBeginAStopTextWaitsUntilItIsClear() {
         StoppingCriteria stop = new StoppingCriteria(Set.of(), List.of("###"));
         ReplyStream stream = new ReplyStream(tokenizer, stop, terminal, () -> false);
-        for (int id : tokenizer.encode("a # b ##")) { stream.onToken(0, 0, id); }
+        for (int id : tokenizer.encode("a # b ##")) { stream.onToken(token(id)); }
         assertThat(printed()).isEqualTo("a # b ");
         stream.finish(rollout("a # b ", StopReason.STOP_STRING));
         assertThat(printed()).isEqualTo("a # b " + System.lineSeparator());
@@ -39,8 +48,8 @@ class ReplyStreamTest {
         int eos = tokenizer.vocabulary().eos().orElseThrow();
         ReplyStream stream = new ReplyStream(tokenizer, new StoppingCriteria(Set.of(eos), List.of("bc")), terminal,
                 () -> false);
-        for (int id : tokenizer.encode("a b")) { stream.onToken(0, 0, id); }
-        stream.onToken(0, 0, eos);
+        for (int id : tokenizer.encode("a b")) { stream.onToken(token(id)); }
+        stream.onToken(token(eos));
         assertThat(printed()).isEqualTo("a ");
         stream.finish(rollout("a b", StopReason.END_TOKEN));
         assertThat(printed()).isEqualTo("a b" + System.lineSeparator());
@@ -52,7 +61,7 @@ class ReplyStreamTest {
         Terminal told = Terminal.of(new ByteArrayInputStream(new byte[0]), new PrintStream(out, true,
                 StandardCharsets.UTF_8), new PrintStream(err, true, StandardCharsets.UTF_8));
         ReplyStream stream = new ReplyStream(tokenizer, StoppingCriteria.NEVER, told, () -> false);
-        stream.onShortened(0, 1);
+        stream.onShortened(1);
         stream.finish(rollout("ended", StopReason.END_TOKEN));
         assertThat(err.toString(StandardCharsets.UTF_8)).isEmpty();
         stream.finish(rollout("cut", StopReason.LENGTH));
@@ -63,12 +72,22 @@ class ReplyStreamTest {
     void aUserWhoWantsNoMoreEndsItWithTheTextSoFar() {
         boolean[] stopped = {false};
         ReplyStream stream = new ReplyStream(tokenizer, StoppingCriteria.NEVER, terminal, () -> stopped[0]);
-        int[] ids = tokenizer.encode("one two");
-        stream.onToken(0, 0, ids[0]);
-        stopped[0] = true;
-        assertThatThrownBy(() -> stream.onToken(0, 0, ids[1])).isInstanceOf(ReplyStream.StoppedException.class);
-        String text = stream.stopped();
-        assertThat("one two").startsWith(text);
-        assertThat(printed()).isEqualTo(text + System.lineSeparator());
+        try (Decoder model = Models.decoder(Cli.MODEL, DType.FLOAT32, Device.CPU)) {
+            RolloutEngine engine = new RolloutEngine(model);
+            List<Integer> heard = new ArrayList<>();
+            CompletableFuture<Rollout> reply = engine.submit(new Request(tokenizer.encode("one two"),
+                    new GenerationConfig(20, 1, Sampling.of(1, 3), StoppingCriteria.NEVER), DrawKey.of(0)), token -> {
+                        heard.add(token.id());
+                        stream.onToken(token);
+                        stopped[0] = heard.size() == 4;
+                    });
+            String text = stream.print(engine, reply);
+            assertThat(reply).isCancelled();
+            assertThat(heard).hasSize(4);
+            assertThat(text).isEqualTo(tokenizer.decode(heard.stream().mapToInt(id -> id).toArray()));
+            assertThat(printed()).isEqualTo(text + System.lineSeparator());
+        }
     }
+
+    private static Token token(int id) { return new Token(id, 0, 0, new int[0], new float[0], 0); }
 }

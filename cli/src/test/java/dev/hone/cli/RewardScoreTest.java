@@ -87,7 +87,7 @@ class RewardScoreTest {
                 assertThat(row.get("source").stringValue()).contains("rows.jsonl, line " + (i + 1));
             }
         }
-        assertThat(cli.err()).contains("2 rows (preference pair", "1 pairs of equal answers were left out",
+        assertThat(cli.err()).contains("2 rows (preference pair", "1 pairs of equal answers were skipped",
                 String.format(Locale.ROOT, "accuracy %.1f %%", 50.0 * right), "95 % interval",
                 "always the longer answer 50.0 %", "always the first not known", "ties 0.0 %", "calibration error",
                 "warning: the accuracy could be chance");
@@ -143,17 +143,19 @@ class RewardScoreTest {
         assertThat(cli.err()).contains("bad: mean", "good: mean");
         Cli pairs = score(rows(PAIRS));
         assertThat(pairs.code()).isEqualTo(2);
-        assertThat(pairs.err()).contains("3 scores (bad, fair, good)", "expected one");
+        assertThat(pairs.err()).contains("3 scores (bad, fair, good)", "expected a single score");
     }
 
     @Test
     void whatCannotBeScoredIsRefusedInWords() throws IOException {
         Path data = rows(
                 "{\"messages\": [{\"role\": \"assistant\", \"content\": \"Ho\"}, {\"role\": \"user\", \"content\": \"Hi\"}]}");
-        assertThat(score(data, "--chat_template", "chatml").err()).contains("line 1", "ends with a turn of the user");
-        assertThat(score(rows("{\"text\": \"a\"}"), "--score", "all").err()).contains("score", "nothing beside reward");
+        assertThat(score(data, "--chat_template", "chatml").err()).contains("line 1",
+                "ends with a message of the user");
+        assertThat(score(rows("{\"text\": \"a\"}"), "--score", "all").err()).contains("score",
+                "no value together with reward");
         assertThat(score(rows("{\"text\": \"a\"}"), "--model", model.toString()).err()).contains("reward",
-                "nothing beside model");
+                "no value together with model");
         assertThat(Cli.run("score", data.toString()).err()).contains("model", "a model folder");
         Cli head = Cli.run("score", rows("{\"text\": \"a\"}").toString(), "--reward", Cli.MODEL.toString());
         assertThat(head.code()).isEqualTo(2);

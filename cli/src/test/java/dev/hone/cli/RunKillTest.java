@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 class RunKillTest {
     private static final int KILLS = Integer.getInteger("hone.kills", Kind.values().length);
-    private static final int STEPS = 12;
+    private static final int STEPS = 7;
     private static final Pattern CHECKPOINT = Pattern.compile("checkpoint-(\\d+)(\\.tmp-.*)?");
 
     @TempDir

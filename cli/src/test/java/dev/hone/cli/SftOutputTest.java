@@ -19,7 +19,7 @@ class SftOutputTest {
     Path folder;
 
     private static void refused(Cli cli, String... words) {
-        assertThat(cli.err()).contains(words).doesNotContain("    at ", "should not have happened");
+        assertThat(cli.err()).contains(words).doesNotContain("    at ", "internal error");
         assertThat(cli.code()).isEqualTo(2);
         assertThat(cli.out()).isEmpty();
     }
@@ -52,7 +52,7 @@ class SftOutputTest {
         List<String> words = List.of("config", "template", "sft");
         try (HoneProcess hone = HoneProcess.start(FULL, folder.resolve("log"), words)) {
             assertThat(hone.exitCode()).as(hone.log()).isEqualTo(2);
-            assertThat(hone.log()).contains("cannot be written to standard output", "free some space")
+            assertThat(hone.log()).contains("cannot be written to standard output", "Free some disk space")
                     .doesNotContain("    at ");
         }
         List<String> left = List.of("/bin/bash", "-c", "set -o pipefail; \"$@\" | true", "left");

@@ -3,10 +3,10 @@ package dev.hone.config;
 import module java.base;
 
 /**
- * A command line, split into flags, words without one, and configuration files with the names of their blocks. A word that begins with a
- * dash is a flag unless it is a negative number; {@code --key=value} takes any value. A word that no flag takes belongs
- * to the keys that are filled without a flag: in front whatever it is, behind a flag only where it is the name of a
- * file, since a value with blanks that nobody quoted looks the same.
+ * Splits a command line into flags, configuration files with the names of their blocks, and words without a flag. A
+ * word that begins with a dash is a flag unless it is a negative number; {@code --key=value} accepts any value. Words
+ * without a flag fill the {@code bare} keys. After the first flag only file names are accepted as such words, because
+ * other words are usually the rest of an unquoted value.
  */
 final class Arguments {
     private static final Pattern NEGATIVE = Pattern.compile("-\\.?\\d.*", Pattern.DOTALL);
@@ -43,10 +43,10 @@ final class Arguments {
 
     List<Problem> problems() { return problems; }
 
-    /** Configuration files, each of which replaces what those before it say. */
+    /** Configuration files; later ones override earlier ones. */
     List<Path> files() { return files; }
 
-    /** Names of blocks in them, in the order in which they are merged. */
+    /** Names of blocks in the configuration files, in the order in which they are merged. */
     List<String> blocks() { return blocks; }
 
     private static boolean isFlag(String word) {
@@ -74,7 +74,7 @@ final class Arguments {
                 "A flag takes one value: write one with blanks in quotes, and files before every flag."));
     }
 
-    /** A word that no flag takes: the configuration file, or a value of the next key that is filled so. */
+    /** Handles a word without a flag: the configuration file, or a value of the next bare key. */
     private void bare(String word) {
         boolean alone = bare.size() == 1 && FILE_KEY.equals(bare.peek()) && files.isEmpty();
         if (bare.contains(FILE_KEY) && (alone || YAML.matcher(word).matches())) {
@@ -97,7 +97,7 @@ final class Arguments {
 
     private static boolean isFile(String word) { return FILE.matcher(word).matches(); }
 
-    /** The words after an unknown flag are taken for its values: one mistake, not several. */
+    /** Words after an unknown flag count as its values, so that they are not reported as separate mistakes. */
     private void flag(String written, Optional<String> inline) {
         String name = written.substring(2).replace('-', '_');
         Optional<ValueType> type = keys.find(name).map(KeySpec::type);
@@ -125,7 +125,7 @@ final class Arguments {
         }
     }
 
-    /** Words of a list, between which there may be commas as well: {@code q_proj, v_proj}. */
+    /** Joins the words of a list, which may also have commas: {@code q_proj, v_proj}. */
     private static String joined(List<String> words) {
         return words.size() == 1
                 ? words.getFirst()
@@ -135,7 +135,7 @@ final class Arguments {
 
     private static String where(String written) { return "flag " + Show.shorten(written); }
 
-    /** One word, and those behind it that are YAML files or names. */
+    /** The next word, and the YAML files or names after it. */
     private List<String> settings() {
         int from = next;
         while (next < words.size() && !isFlag(words.get(next)) && (next == from || !isFile(words.get(next))

@@ -2,7 +2,7 @@ package dev.hone.config;
 
 import module java.base;
 
-/** Makes records of raw keys, and collects every mistake on the way. */
+/** Creates records from raw keys and collects all mistakes. */
 final class Binder {
     private final Keys keys;
     private final Dialect dialect;
@@ -13,7 +13,7 @@ final class Binder {
     private final Map<String, Raw> given = new HashMap<>();
     private final Map<String, Object> values = new HashMap<>();
     private final Map<Class<? extends Record>, Record> records = new LinkedHashMap<>();
-    /** Whether a source was left out, so that a missing key is no mistake. */
+    /** Whether a source belongs to another tool and was skipped, so that missing keys are not reported. */
     private boolean foreign;
 
     Binder(Keys keys, Dialect dialect, Defaults defaults, List<Problem> problems) {
@@ -23,7 +23,7 @@ final class Binder {
         this.problems = new ArrayList<>(problems);
     }
 
-    /** Takes the keys of one source; they replace those of the sources before. */
+    /** Adds the keys of a source; they override those of earlier sources. */
     Binder take(List<Raw> source) {
         Optional<Problem> other = ForeignTool.problem(source, keys, dialect);
         if (other.isPresent()) {
@@ -32,7 +32,7 @@ final class Binder {
             return this;
         }
         Map<KeySpec, List<Raw>> known = new LinkedHashMap<>();
-        Dialect.Said own = dialect.say(source, keys, given);
+        Dialect.Translation own = dialect.interpret(source, keys, given);
         problems.addAll(own.refused());
         notes.addAll(own.notes());
         later.addAll(own.later());
@@ -41,18 +41,18 @@ final class Binder {
                     () -> problems.add(unknown(raw)));
         }
         known.forEach((key, all) -> {
-            List<Raw> said = all.stream().filter(raw -> !(raw.value() instanceof Value.Nothing)).toList();
-            List<Raw> raws = said.isEmpty() ? all : said;
-            if (said.size() > 1) { problems.add(repeated(key, raws)); }
+            List<Raw> nonEmpty = all.stream().filter(raw -> !(raw.value() instanceof Value.Nothing)).toList();
+            List<Raw> raws = nonEmpty.isEmpty() ? all : nonEmpty;
+            if (nonEmpty.size() > 1) { problems.add(repeated(key, raws)); }
             given.put(key.name(), raws.getLast());
         });
         return this;
     }
 
     /**
-     * Takes the keys of files, one after the other, then those of the blocks that are named, wherever they stand.
+     * Adds the keys of the files in their order, then those of the named blocks.
      *
-     * @return whether all could be read
+     * @return whether all files could be read
      */
     boolean take(List<Path> files, List<String> blocks) {
         int before = problems.size();
@@ -62,7 +62,7 @@ final class Binder {
         return complete;
     }
 
-    /** The keys of files and blocks in the order in which they count, the last ones most. */
+    /** The keys of files and blocks; later sources override earlier ones. */
     private List<List<Raw>> sources(List<Path> files, List<String> blocks) {
         List<List<Raw>> sources = new ArrayList<>();
         boolean complete = true;
@@ -94,11 +94,12 @@ final class Binder {
     }
 
     /**
-     * All that a command line and its files say, the last source of a key alone, known here or not.
+     * All keys of a command line and its files, including unknown ones. If several sources have a key, the last one
+     * counts.
      *
-     * @throws ConfigException where a file cannot be read
+     * @throws ConfigException if a file cannot be read
      */
-    List<Raw> said(Arguments arguments) {
+    List<Raw> rawKeys(Arguments arguments) {
         List<List<Raw>> sources = new ArrayList<>(sources(arguments.files(), arguments.blocks()));
         sources.add(arguments.flags());
         if (!problems.isEmpty()) { throw new ConfigException(problems); }
@@ -112,13 +113,13 @@ final class Binder {
         return last.values().stream().flatMap(List::stream).toList();
     }
 
-    /** @param complete whether every source could be read; otherwise a missing key says nothing */
+    /** @param complete whether every source could be read; if not, missing keys are not reported */
     Config bind(boolean complete) {
         given.values().removeIf(raw -> raw.value() instanceof Value.Nothing);
         Keys usual = keys.with(defaults.of(name -> Optional.ofNullable(given.get(name))
                 .map(raw -> raw.value() instanceof Value.Scalar scalar
                         ? ValueType.fromHome(scalar.text())
-                        : raw.value().shown())));
+                        : raw.value().display())));
         for (KeySpec key : usual.all()) { read(key, complete); }
         usual.groups().forEach(this::construct);
         if (!problems.isEmpty()) { throw new ConfigException(problems); }
@@ -160,8 +161,8 @@ final class Binder {
     }
 
     /**
-     * A constructor's own words do not tell the key: name those that the message mentions, else those that the user
-     * gave.
+     * Exceptions of constructors have no key: this uses the keys that the message mentions, otherwise those that the
+     * user has set.
      */
     private Problem rejected(Keys.Group group, IllegalArgumentException refused) {
         String message = String.valueOf(refused.getMessage());
@@ -200,12 +201,12 @@ final class Binder {
         }
         return ForeignTool.advice(raw.name(), keys, dialect)
                 .or(() -> keys.nearest(raw.name()).map(near -> "Did you mean " + near + "?"))
-                .orElse("Hone has no setting of this name. If it changes what is learned, the result is another without it:"
-                        + " look in --help for a setting that does the same.");
+                .orElse("Hone has no setting of this name. Without it the result may differ: look in --help for a"
+                        + " similar setting.");
     }
 
     private static Problem repeated(KeySpec key, List<Raw> raws) {
-        String written = raws.stream().map(raw -> raw.value().shown()).collect(Collectors.joining(" and "));
+        String written = raws.stream().map(raw -> raw.value().display()).collect(Collectors.joining(" and "));
         String where = raws.stream().map(Raw::where).collect(Collectors.joining(" and "));
         return new Problem(key.name(), raws.size() + " values, " + written, "one value", where,
                 key.type().many() ? "Write all entries after one key." : "Keep one of them.");

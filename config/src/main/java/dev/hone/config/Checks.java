@@ -3,8 +3,8 @@ package dev.hone.config;
 import module java.base;
 
 /**
- * Rules between the components of one record, for its compact constructor; several broken rules are reported together,
- * and a {@link ConfigReader} adds where each value came from:
+ * Validates the components of a record in its compact constructor and reports all violated rules together. A {@link
+ * ConfigReader} adds the source of each value:
  *
  * <pre>{@code
  * new Checks().require(!packing || maxLength > 0, "max_length", maxLength, "a row length when packing").done();
@@ -14,10 +14,10 @@ public final class Checks {
     private final List<Problem> problems = new ArrayList<>();
 
     /**
-     * The ranges that the {@link Setting}s of a record declare, for records made in code: a {@link ConfigReader} has
-     * already refused what is outside.
+     * Checks the ranges in the {@link Setting}s of a record that was created in code. A {@link ConfigReader} has
+     * already checked them.
      *
-     * @param values of all its components, in their order
+     * @param values of all components, in their order
      */
     public static Checks ranges(Class<? extends Record> type, Object... values) {
         Checks checks = new Checks();
@@ -34,7 +34,7 @@ public final class Checks {
         return checks;
     }
 
-    /** The value itself, or those inside of an Optional or a list; none where they are no numbers. */
+    /** The numbers in a value, an Optional or a list. */
     private static DoubleStream numbers(Object value) {
         return switch (value) {
             case Number number -> DoubleStream.of(number.doubleValue());
@@ -44,18 +44,23 @@ public final class Checks {
         };
     }
 
-    /** One rule about a key in snake_case; {@code expected} completes "expected …". */
+    /**
+     * Adds a rule.
+     *
+     * @param key in snake_case
+     * @param expected completes "expected …"
+     */
     public Checks require(boolean holds, String key, Object found, String expected) {
         return require(holds, key, found, expected, "");
     }
 
-    /** As the shorter form; {@code advice} says what to do, as a sentence. */
+    /** Like the shorter form, with a sentence that tells the user how to fix the value. */
     public Checks require(boolean holds, String key, Object found, String expected, String advice) {
         if (!holds) { problems.add(new Problem(key, Show.value(found), expected, "", advice)); }
         return this;
     }
 
-    /** Throws a {@link ConfigException} with all broken rules, if there are any. */
+    /** Throws a {@link ConfigException} with all violated rules, if there are any. */
     public void done() {
         if (!problems.isEmpty()) { throw new ConfigException(problems); }
     }

@@ -2,7 +2,7 @@ package dev.hone.config;
 
 import module java.base;
 
-/** What a {@link ConfigReader} made: one record of each type. */
+/** The records that a {@link ConfigReader} has read, one of each type. */
 public final class Config {
     private final Map<Class<? extends Record>, Record> records;
     private final List<String> notes;
@@ -17,16 +17,16 @@ public final class Config {
         this.origins = Collections.unmodifiableMap(new LinkedHashMap<>(origins));
     }
 
-    /** Where each key that is not at its default was given last: {@code lora.yaml:3}, {@code flag --learning_rate}. */
+    /** The source of each key that the user has set, such as {@code lora.yaml:3} or {@code flag --learning_rate}. */
     public Map<String, String> origins() { return origins; }
 
-    /** Keys of another tool that were passed over, each with the reason: see {@link Dialect}. */
+    /** Keys of another tool that were ignored, each with the reason: see {@link Dialect}. */
     public List<String> notes() { return notes; }
 
-    /** What another tool would do after a run, each with the way to do it here. */
+    /** Hints for the end of a run: actions that another tool would take, with the Hone command for each. */
     public List<String> later() { return later; }
 
-    /** @throws IllegalArgumentException for a type that the reader was not made for */
+    /** @throws IllegalArgumentException if the reader did not have this type */
     public <R extends Record> R get(Class<R> type) {
         Record record = records.get(type);
         if (record == null) {
@@ -36,13 +36,13 @@ public final class Config {
         return type.cast(record);
     }
 
-    /** Another record for each of them, of the same type. */
+    /** Replaces each record by another one of the same type. */
     public Config map(UnaryOperator<Record> each) {
         Map<Class<? extends Record>, Record> mapped = new LinkedHashMap<>();
         records.forEach((type, record) -> mapped.put(type, each.apply(record)));
         return new Config(mapped, notes, later, origins);
     }
 
-    /** Every key with its plain value, in the order of the records; see {@link ConfigWriter#toMap}. */
+    /** All keys with their plain values, in the order of the records; see {@link ConfigWriter#toMap}. */
     public Map<String, Object> toMap() { return ConfigWriter.toMap(List.copyOf(records.values())); }
 }

@@ -2,7 +2,7 @@ package dev.hone.config;
 
 import module java.base;
 
-/** A configuration that cannot be used: every mistake that was found, not only the first. */
+/** An invalid configuration, with all mistakes in it. */
 public final class ConfigException extends RuntimeException {
     private static final int SHOWN = 200;
 

@@ -3,8 +3,9 @@ package dev.hone.config;
 import module java.base;
 
 /**
- * Reads records from YAML files and a command line. The keys of all its records form one flat namespace. Precedence:
- * flag, then the last block, the last file, and the default. Every mistake is collected before a {@link ConfigException} is thrown.
+ * Reads records from YAML files and a command line. The keys of all records share one namespace. Flags override blocks,
+ * blocks override files, and files override defaults; a later block or file overrides an earlier one. A {@link
+ * ConfigException} lists all mistakes.
  */
 public final class ConfigReader {
     private final Keys keys;
@@ -18,41 +19,41 @@ public final class ConfigReader {
     }
 
     /**
-     * A reader of these records.
+     * Creates a reader for these records.
      *
-     * @throws IllegalArgumentException if their {@link Setting}s contradict themselves or declare a key twice: a
-     * mistake in the program, not of its user
+     * @throws IllegalArgumentException if a {@link Setting} is invalid or two records declare the same key, which is a
+     *         bug in the program
      */
     public static ConfigReader of(List<? extends Class<? extends Record>> records) {
         return new ConfigReader(new Keys(records), Dialect.NONE, Defaults.NONE);
     }
 
-    /** The same reader, which understands another tool's keys as well. */
+    /** The same reader, which also accepts the keys of another tool. */
     public ConfigReader with(Dialect other) { return new ConfigReader(keys, other, defaults); }
 
-    /** The same reader with other defaults than those of the records. */
+    /** The same reader with defaults that replace those of the records. */
     public ConfigReader with(Defaults other) { return new ConfigReader(keys, dialect, other); }
 
-    /** The keys as they are described to users, with the defaults that hold where nothing else is given. */
+    /** The keys for help texts, with the defaults that apply if the user sets no key. */
     Keys described() { return keys.with(defaults.of(name -> Optional.empty())); }
 
     @SafeVarargs
     @SuppressWarnings("varargs")
     public static ConfigReader of(Class<? extends Record>... records) { return of(Arrays.asList(records)); }
 
-    /** One record from plain values, for code: what is left out has its default. */
+    /** Creates a record in code from plain values; missing keys have their defaults. */
     public static <R extends Record> R record(Class<R> type, Map<String, ?> values) {
         return of(List.of(type)).bind(values, "").get(type);
     }
 
-    /** Checks records made in code as if they had been read: ranges, required texts, keys declared twice. */
+    /** Validates records that were created in code: ranges, required texts, duplicate keys. */
     public static void check(Record... records) {
         of(Arrays.stream(records).map(Record::getClass).toList()).bind(ConfigWriter.toMap(records), "");
     }
 
     /**
-     * The same record with other texts where its {@link Setting#names} says that it names a model or data set. {@code names}
-     * is given each text, and gives what stands for it: one text, or several in a list.
+     * Replaces the names of models and data sets in a record (see {@link Setting#names}). {@code names} maps each text
+     * to one or several others.
      */
     public static <R extends Record> R renamed(R record, BiFunction<Setting.Names, String, List<String>> names) {
         if (Arrays.stream(record.getClass().getRecordComponents()).map(each -> each.getAnnotation(Setting.class))
@@ -60,22 +61,22 @@ public final class ConfigReader {
             return record;
         }
         Keys.Group group = new Keys(List.of(record.getClass())).groups().getFirst();
-        @SuppressWarnings("unchecked") // it makes what it was made of
+        @SuppressWarnings("unchecked") // the values come from a record of the same type
         R renamed = (R) group.create(group.keys().stream().map(key -> key.renamed(record, names)).toArray());
         return renamed;
     }
 
     /**
-     * {@code [FILE] [--key value …]}. Flags: {@code --learning_rate 1e-4}, {@code --learning-rate=1e-4};
-     * {@code --packing} alone means true; lists take several words or commas; {@code --config FILE} names the file as
-     * well, or several files, and behind them the blocks of keys in them that count, the last one most.
+     * Parses {@code [FILE] [--key value …]}. Flags have the form {@code --learning_rate 1e-4} or {@code
+     * --learning-rate=1e-4}; {@code --packing} without a value means true. Lists are several words or have commas.
+     * {@code --config} takes one or several files, followed by the names of blocks in them.
      */
     public Config parse(List<String> args) { return parse(args, List.of(Arguments.FILE_KEY)); }
 
     /**
-     * A command line whose files may stand without a flag: {@code rows.jsonl --model m}. Words without one fill the keys
-     * {@code bare} in this order, the last of them all that are left where it takes a list; {@code config} is the
-     * configuration file, which ends in .yaml or .yml where other keys stand beside it. Unknown keys are passed over.
+     * Parses a command line in which some keys need no flag: {@code rows.jsonl --model m}. Words without a flag fill
+     * the keys {@code bare} in this order; a list takes all remaining words. {@code config} is the configuration file,
+     * which must end in .yaml or .yml if there are other bare keys. Unknown bare keys are ignored.
      */
     public Config parse(List<String> args, List<String> bare) {
         Arguments arguments = Arguments.split(keys, args, bare);
@@ -90,8 +91,10 @@ public final class ConfigReader {
     }
 
     /**
-     * Plain values as {@link ConfigWriter#toMap} and JSON readers give them: Boolean, Number, String, List, Map.
-     * Messages say {@code where} they came from, unless it is empty.
+     * Reads plain values, as {@link ConfigWriter#toMap} and JSON parsers return them: Boolean, Number, String, List,
+     * Map.
+     *
+     * @param where source of the values for error messages; can be empty
      */
     public Config bind(Map<String, ?> values, String where) {
         List<Raw> raws = new ArrayList<>();
@@ -100,8 +103,8 @@ public final class ConfigReader {
     }
 
     /**
-     * One section of a {@link YamlFile.Staged}. Shared keys that this reader does not know, or that the section has itself,
-     * are passed over.
+     * Reads one section of a {@link YamlFile.Staged}. It overrides the shared keys; shared keys that this reader does
+     * not know are ignored.
      */
     public Config bind(YamlFile.Section section, YamlFile.Section shared) {
         return new Binder(keys, dialect, defaults, List.of())
@@ -110,18 +113,18 @@ public final class ConfigReader {
     }
 
     /**
-     * What a command line and its file say, before it is known who shall understand it: all keys with their places, under
-     * their names here, and those that this reader does not know as well.
+     * All keys of a command line and its file with their sources, including unknown ones, for use before the command is
+     * known.
      *
      * @throws ConfigException for words that belong to no key, and for a file that cannot be read
      */
     public YamlFile.Section given(List<String> args, List<String> bare) {
         Arguments arguments = Arguments.split(keys, args, bare);
-        return new YamlFile.Section(new Binder(keys, dialect, defaults, arguments.problems()).said(arguments),
+        return new YamlFile.Section(new Binder(keys, dialect, defaults, arguments.problems()).rawKeys(arguments),
                 "command line");
     }
 
-    /** Whether a key of it is known and has a value that the setting takes. */
+    /** Whether this reader knows a key and accepts the given value. */
     public boolean takes(YamlFile.Section given, String name) {
         Optional<KeySpec> key = keys.find(name);
         if (key.isEmpty()) { return false; }
@@ -135,15 +138,15 @@ public final class ConfigReader {
         }
     }
 
-    /** Its own keys of what was given; all others are passed over. */
+    /** Reads the keys that this reader knows and ignores all others. */
     public Config pick(YamlFile.Section given) {
         return bind(new YamlFile.Section(List.of(), given.place()), given);
     }
 
-    /** Values in this reader's own words, where they have others of a tool that it understands. */
-    Dialect.Said own(List<Raw> raws) { return dialect.say(raws, keys, Map.of()); }
+    /** Translates values from the words of another tool. */
+    Dialect.Translation own(List<Raw> raws) { return dialect.interpret(raws, keys, Map.of()); }
 
-    /** What is wrong with these keys together; none that is missing. */
+    /** All mistakes in these keys, except missing keys. */
     List<Problem> mistakes(List<Raw> raws) {
         try {
             new Binder(keys, Dialect.NONE, defaults, List.of()).take(raws).bind(false);
@@ -153,7 +156,7 @@ public final class ConfigReader {
         }
     }
 
-    /** Whether a name is a key, an alias of one, or another tool's. */
+    /** Whether a name is a key, an alias, or a key of another tool that this reader accepts. */
     public boolean knows(String name) { return keys.find(name).isPresent() || dialect.knows(name); }
 
     public List<String> keys() { return keys.all().stream().map(KeySpec::name).toList(); }

@@ -7,13 +7,13 @@ import org.snakeyaml.engine.v2.common.FlowStyle;
 import org.snakeyaml.engine.v2.common.NonPrintableStyle;
 import org.snakeyaml.engine.v2.schema.CoreSchema;
 
-/** Records as plain values, from which a {@link ConfigReader} restores equal records. */
+/** Converts records to plain values, from which a {@link ConfigReader} restores equal records. */
 public final class ConfigWriter {
     private ConfigWriter() {}
 
     /**
-     * Key to plain value (Boolean, Integer, Long, Double, String, List, Map), in the order of the components. Paths are
-     * texts, enum constants their lower-case names; an empty Optional is left out.
+     * Maps each key to a plain value (Boolean, Integer, Long, Double, String, List, Map), in the order of the
+     * components. Paths become texts, enum constants their lower-case names. Empty Optionals are omitted.
      */
     public static Map<String, Object> toMap(List<? extends Record> records) {
         Map<String, Object> map = new LinkedHashMap<>();
@@ -27,7 +27,7 @@ public final class ConfigWriter {
 
     public static Map<String, Object> toMap(Record... records) { return toMap(Arrays.asList(records)); }
 
-    /** As a YAML file that {@link ConfigReader#read} restores. */
+    /** A YAML file that {@link ConfigReader#read} restores. */
     static String yaml(Map<String, Object> values) {
         DumpSettings settings = DumpSettings.builder().setSchema(new CoreSchema()).setDefaultFlowStyle(FlowStyle.BLOCK)
                 .setNonPrintableStyle(NonPrintableStyle.ESCAPE).setSplitLines(false).setDereferenceAliases(true)

@@ -6,17 +6,19 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A tool's own list of data sets, by the names that its configurations have: a JSON file with {@code file_name} or
- * {@code hf_hub_url} of each.
+ * A tool's list of data sets by name: a JSON file with a {@code file_name} or {@code hf_hub_url} for each name.
  *
- * @param folder of the list, in which its files are
+ * @param folder of the list and its files
  * @param sets by name
  */
 record DataIndex(Path folder, JsonNode sets) {
     private static final String FILE = "dataset_info.json";
     private static final String FOLDER = "data";
 
-    /** Looks in the folder that the configuration names, beside the configuration, and in those above. */
+    /**
+     * Searches the folder {@code named} in the working directory, next to the configuration, and in the folders above
+     * it.
+     */
     static Optional<DataIndex> find(Path configuration, Optional<String> named) {
         String folder = named.orElse(FOLDER);
         Stream<Path> above = Stream.iterate(configuration.toAbsolutePath().getParent(), Objects::nonNull,
@@ -34,7 +36,7 @@ record DataIndex(Path folder, JsonNode sets) {
         }
     }
 
-    /** Names, parted by commas, as files or as names on the hub; what the list does not have stays. */
+    /** Replaces names, separated by commas, by files or hub names; unknown names do not change. */
     String resolve(String names) {
         return Arrays.stream(names.split(",")).map(String::strip).map(this::one).collect(Collectors.joining(","));
     }

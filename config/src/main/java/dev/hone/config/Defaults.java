@@ -2,15 +2,15 @@ package dev.hone.config;
 
 import module java.base;
 
-/** Defaults that a reader has instead of those of its records. */
+/** Replaces the defaults of a reader's records. */
 @FunctionalInterface
 public interface Defaults {
     Defaults NONE = given -> Map.of();
 
     /**
-     * Defaults by key, each as it would be written on the command line.
+     * Defaults by key, in the form of the command line.
      *
-     * @param given the value that the user gave for a key; empty where the user gave none
+     * @param given returns the user's value of a key, or empty if the user has not set it
      */
     Map<String, String> of(Function<String, Optional<String>> given);
 }

@@ -3,17 +3,20 @@ package dev.hone.config;
 import module java.base;
 
 /**
- * A text that names something and says more of it in brackets: {@code rows.jsonl(share=0.2, size=1000)}.
+ * A name with options in parentheses: {@code rows.jsonl(share=0.2, size=1000)}.
  *
- * @param name what stands before the brackets
- * @param said what stands in them, by key; none where there are no brackets
+ * @param name text before the parentheses
+ * @param said options by key
  */
 public record Described(String name, Map<String, String> said) {
     private static final Pattern FORM = Pattern.compile("(.+?)\\s*\\((\\s*\\w+\\s*=[^()]*)\\)\\s*", Pattern.DOTALL);
 
     public Described { said = Collections.unmodifiableMap(new LinkedHashMap<>(said)); }
 
-    /** Brackets without a {@code key=} are a part of the name. A piece that is no {@code key=value} has no value. */
+    /**
+     * Parses a text. Parentheses without {@code key=} belong to the name; an option without {@code =} has an empty
+     * value.
+     */
     public static Described of(String text) {
         Matcher form = FORM.matcher(text);
         if (!form.matches()) { return new Described(text, Map.of()); }
@@ -25,7 +28,7 @@ public record Described(String name, Map<String, String> said) {
         return new Described(form.group(1), said);
     }
 
-    /** The same said of another name. */
+    /** The same options for another name. */
     Described with(String other) { return new Described(other, said); }
 
     @Override public String toString() {

@@ -4,7 +4,7 @@ import module java.base;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
-/** What people and editors read of the settings of some records, such as those of a command. */
+/** Writes the documentation of settings: help, YAML templates, tables and JSON schemas. */
 public final class Descriptions {
     private static final int WIDEST_FLAG = 36;
     private static final int NARROWEST = 40;
@@ -12,12 +12,12 @@ public final class Descriptions {
 
     private Descriptions() {}
 
-    /** All settings for a terminal of that many columns, at least 40: grouped by record, aligned, wrapped. */
+    /** Help for a terminal of {@code width} columns, but at least 40: settings by record, aligned and wrapped. */
     public static String help(int width, List<? extends Class<? extends Record>> records) {
         return help(width, ConfigReader.of(records));
     }
 
-    /** The same for the settings of a reader, with its defaults. */
+    /** Help for the settings of a reader, with its defaults. */
     public static String help(int width, ConfigReader reader) {
         Keys keys = reader.described();
         int total = Math.max(width, NARROWEST);
@@ -53,15 +53,14 @@ public final class Descriptions {
     }
 
     /**
-     * A configuration file to start from: every setting with its default, described in comments. Required settings
-     * stand without a value and optional ones are commented out, so the file reads as the defaults once the required
-     * ones are filled in.
+     * A YAML template with a comment and the default for each setting. Required settings have no value, and optional
+     * ones are commented out. After you fill in the required settings, the file is equivalent to the defaults.
      */
     public static String yamlTemplate(List<? extends Class<? extends Record>> records) {
         return yamlTemplate(ConfigReader.of(records));
     }
 
-    /** The same for the settings of a reader, with its defaults. */
+    /** The template for the settings of a reader, with its defaults. */
     public static String yamlTemplate(ConfigReader reader) {
         StringBuilder text = new StringBuilder();
         for (Keys.Group group : reader.described().groups()) {
@@ -79,7 +78,7 @@ public final class Descriptions {
         return text.toString();
     }
 
-    /** The default as JSON and YAML have it; empty where there is none. */
+    /** The default as a value for JSON and YAML; empty if there is none. */
     private static Optional<Object> defaultValue(KeySpec key) {
         return key.fallback().<Object>flatMap(value -> value instanceof Optional<?> maybe ? maybe : Optional.of(value))
                 .map(key.type().writer());
@@ -97,14 +96,14 @@ public final class Descriptions {
     }
 
     /**
-     * The JSON schema (draft 2020-12) of a configuration file, for completion and checks in editors. It describes what
-     * a {@link ConfigReader} accepts, but for null, which means the default there.
+     * The JSON schema (draft 2020-12) of a configuration file, for completion and checks in editors. It accepts the
+     * same files as a {@link ConfigReader}, except for null, which a reader treats as the default.
      */
     public static String jsonSchema(List<? extends Class<? extends Record>> records) {
         return jsonSchema(ConfigReader.of(records));
     }
 
-    /** The same for the settings of a reader, with its defaults. */
+    /** The schema for the settings of a reader, with its defaults. */
     public static String jsonSchema(ConfigReader reader) {
         Keys keys = reader.described();
         Map<String, Object> schema = new LinkedHashMap<>();
@@ -135,7 +134,7 @@ public final class Descriptions {
         return property;
     }
 
-    /** A required key may be given under any of its names. */
+    /** A required key can have any of its aliases. */
     private static void required(Keys keys, Map<String, Object> schema) {
         List<KeySpec> required = keys.all().stream().filter(KeySpec::required).toList();
         List<String> plain = required.stream().filter(key -> key.aliases().isEmpty()).map(KeySpec::name).toList();

@@ -7,18 +7,18 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.schema.CoreSchema;
 
 /**
- * What the keys of another tool are here, so that its files are read as they are. A YAML file has names of keys, and for
- * each of their values one of these:
+ * Translates the keys of another tool, so that Hone can read its files without changes. A YAML file lists the names of
+ * the keys, and for each of their values one of these:
  * <ul>
- * <li>the keys here that have the same meaning, with texts as {@link Places} fills them, or several of which the first counts
- * that can be filled; {@code {}}: nothing to set
- * <li>a sentence with which the value is refused
+ * <li>the equivalent keys of Hone, with texts that {@link Places} fills in; of several texts, the first one counts
+ * whose values exist; {@code {}} sets nothing
+ * <li>a sentence that rejects the value
  * </ul>
- * Other words in the place of a value: {@code else} is any other value of a key that a reader does not have; {@code note}
- * likewise, where the value changes nothing and the user reads why; {@code later} likewise, to be read after the run;
- * {@code each} has other words for entries of a value; {@code rows} are the keys that each entry of a list of sections makes,
- * {@code pairs} those that each key of a section makes. A key inside of a section is written {@code section.key}. A
- * key without a value is passed over; one with the word {@code same} has the same name and meaning here.
+ * Special words in place of a value: {@code else} matches any other value of a key that the reader does not have.
+ * {@code note} and {@code later} do the same for values without effect; the user sees their text at the start or at the
+ * end of the run. {@code each} translates the entries of a value. {@code rows} has the keys for each entry of a list of
+ * sections, {@code pairs} those for each key of a section. A key in a section is written {@code section.key}. Keys
+ * without a value are ignored. {@code same} marks a key with the same name and meaning in Hone.
  */
 public final class Dialect {
     private static final Pattern NAMES = Pattern.compile("^([a-zA-Z][^:]*):", Pattern.MULTILINE);
@@ -32,7 +32,9 @@ public final class Dialect {
     private final String yaml;
     private final List<String> order;
     private final List<ForeignTool> relatives;
-    /** Of the text: made when the first of its keys is met, since that takes longer than all else of a short command. */
+    /**
+     * Parsed YAML. It is parsed when the first of its keys occurs, because parsing takes longer than a short command.
+     */
     private final Map<String, Map<String, Map<String, Object>>> parsed = new ConcurrentHashMap<>();
 
     private Dialect(String yaml, List<ForeignTool> relatives) {
@@ -47,12 +49,12 @@ public final class Dialect {
      *
      * @param later notes for the end of the run
      */
-    record Said(List<Raw> raws, List<Problem> refused, List<String> notes, List<String> later) {}
+    record Translation(List<Raw> raws, List<Problem> refused, List<String> notes, List<String> later) {}
 
-    /** @param yaml each key at the beginning of a line, or several with blanks between them */
+    /** @param yaml one key, or several with blanks between them, at the start of each line */
     public static Dialect of(String yaml) { return new Dialect(yaml, List.of()); }
 
-    /** The same with tools whose files have to be converted first: their keys are recognised and named. */
+    /** Adds tools whose files must be converted first, so that error messages can name them. */
     public Dialect beside(List<ForeignTool> tools) { return new Dialect(yaml, List.copyOf(tools)); }
 
     List<ForeignTool> relatives() { return relatives; }
@@ -80,7 +82,10 @@ public final class Dialect {
 
     boolean knows(String name) { return order.contains(name); }
 
-    /** The keys here that any value of a key sets; empty where that depends on the value, or there are none. */
+    /**
+     * The keys that are equivalent to a key for all of its values; empty if there are none or if they depend on the
+     * value.
+     */
     Optional<String> same(String name) {
         Object any = values(name).get(ELSE);
         return any instanceof Map<?, ?> here && !here.isEmpty()
@@ -97,18 +102,18 @@ public final class Dialect {
         return own;
     }
 
-    /** Whether two names stand for the same key, as an older and a newer one. */
+    /** Whether two names are synonyms, such as an old and a new name. */
     boolean synonyms(String name, String other) {
         return name.equals(other) || knows(name) && knows(other) && values(name) == values(other);
     }
 
-    /** Whether a key of that name, or those inside of such a section, are known. */
+    /** Whether a name is a known key or a section with known keys. */
     boolean meets(String name) { return knows(name) || opens(name); }
 
-    /** Whether keys are known that stand inside of a section of that name. */
+    /** Whether a section of this name has known keys. */
     private boolean opens(String name) { return order.stream().anyMatch(each -> each.startsWith(name + ".")); }
 
-    /** Keys inside of sections as keys of their own, and {@code no_x} as x: false. */
+    /** Replaces sections by separate keys, and {@code no_x} by x: false. */
     private void flatten(Raw raw, Predicate<String> here, Consumer<Raw> flat) {
         boolean own = here.test(raw.name());
         if (!own && raw.value() instanceof Value.Entries section && !knows(raw.name()) && opens(raw.name())) {
@@ -137,23 +142,27 @@ public final class Dialect {
     }
 
     /**
-     * A key of the reader wins over another tool's that says the same, and of those the one that the file has last. A key
-     * whose text reads the key that it sets changes that one, whoever gave it.
+     * Translates a source. A key of the reader overrides an equivalent key of the other tool, and of several such keys
+     * the last one in the file counts. If a translation reads the key that it sets, it changes that key's value,
+     * regardless of its source.
      *
      * @param before values of earlier sources, by keys of the reader
      */
-    Said say(List<Raw> source, Keys keys, Map<String, Raw> before) { return say(source, keys, before, false); }
+    Translation interpret(List<Raw> source, Keys keys, Map<String, Raw> before) {
+        return interpret(source, keys, before, false);
+    }
 
     /**
-     * Another tool's keys alone: a key that has the same name here means what the table says. Unknown ones are refused, and
-     * those that mean nothing for these keys are passed over.
+     * Translates only the other tool's keys: a key that has the same name in Hone can have another meaning. Unknown
+     * keys are rejected, and keys without a meaning for this reader are ignored.
      */
-    Said translate(List<Raw> source, Keys keys) { return say(source, keys, Map.of(), true); }
+    Translation translate(List<Raw> source, Keys keys) { return interpret(source, keys, Map.of(), true); }
 
-    private Said say(List<Raw> source, Keys keys, Map<String, Raw> before, boolean foreign) {
+    private Translation interpret(List<Raw> source, Keys keys, Map<String, Raw> before, boolean foreign) {
         List<Raw> flat = new ArrayList<>();
         source.forEach(raw -> flatten(raw, name -> !foreign && keys.find(name).isPresent(), flat::add));
-        Said said = new Said(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        Translation result = new Translation(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(),
+                new ArrayList<>());
         Lookup lookup = new Lookup(flat, keys, before);
         Map<String, Raw> same = new LinkedHashMap<>();
         Set<String> changed = new HashSet<>();
@@ -162,38 +171,38 @@ public final class Dialect {
             boolean known = !foreign && keys.find(raw.name()).isPresent();
             Object meaning = meaning(values, raw.value(), known);
             if (foreign && meaning == null) {
-                if (!(raw.value() instanceof Value.Nothing)) { said.refused.add(unknown(raw)); }
+                if (!(raw.value() instanceof Value.Nothing)) { result.refused.add(unknown(raw)); }
                 continue;
             }
             switch (meaning) {
-                case null -> said.raws.add(values.get("each") instanceof Map<?, ?> other ? renamed(raw, other) : raw);
+                case null -> result.raws.add(values.get("each") instanceof Map<?, ?> other ? renamed(raw, other) : raw);
                 case Map<?, ?> here when !foreign && !here.keySet().stream()
                         .allMatch(key -> keys.find(key.toString()).isPresent()) ->
-                    said.raws.add(raw);
+                    result.raws.add(raw);
                 case Map<?, ?> here -> here.forEach((key, text) -> lookup.of(raw, text).filter(
                         value -> keys.find(key.toString()).isPresent()).ifPresent(value -> {
                             same.put(key.toString(), new Raw(key.toString(), value, raw.where()));
                             if (lookup.reads(text.toString(), key.toString())) { changed.add(key.toString()); }
                         }));
                 case Object note when note == values.get(NOTE) ->
-                    said.notes.add(raw.name() + ": " + lookup.text(raw, note.toString()));
+                    result.notes.add(raw.name() + ": " + lookup.text(raw, note.toString()));
                 case Object later when later == values.get(LATER) ->
-                    said.later.add(raw.name() + ": " + lookup.text(raw, later.toString()));
-                case Object advice -> said.refused.add(new Problem(raw.name(), raw.value().shown(),
+                    result.later.add(raw.name() + ": " + lookup.text(raw, later.toString()));
+                case Object advice -> result.refused.add(new Problem(raw.name(), raw.value().display(),
                         known ? "another value" : accepted(values), raw.where(), lookup.text(raw, advice.toString())));
             }
         }
-        said.raws.removeIf(raw -> changed.stream().anyMatch(key -> keys.find(key).equals(keys.find(raw.name()))));
-        Set<Optional<KeySpec>> own = said.raws.stream().filter(raw -> !(raw.value() instanceof Value.Nothing))
+        result.raws.removeIf(raw -> changed.stream().anyMatch(key -> keys.find(key).equals(keys.find(raw.name()))));
+        Set<Optional<KeySpec>> own = result.raws.stream().filter(raw -> !(raw.value() instanceof Value.Nothing))
                 .map(raw -> keys.find(raw.name())).collect(Collectors.toSet());
-        same.values().stream().filter(raw -> !own.contains(keys.find(raw.name()))).forEach(said.raws::add);
-        return said;
+        same.values().stream().filter(raw -> !own.contains(keys.find(raw.name()))).forEach(result.raws::add);
+        return result;
     }
 
     private Problem unknown(Raw raw) {
-        return new Problem(raw.name(), raw.value().shown(), "a key that is known here", raw.where(),
+        return new Problem(raw.name(), raw.value().display(), "a key that is known here", raw.where(),
                 Nearest.of(raw.name(), order).map(near -> "Did you mean " + near + "? ").orElse("")
-                        + "If it changes what is learned, the result is another without it.");
+                        + "Without it the result may differ.");
     }
 
     private static @Nullable Object meaning(Map<String, Object> values, Value value, boolean known) {
@@ -234,11 +243,11 @@ public final class Dialect {
         return text.isBlank() ? NOTHING : text;
     }
 
-    /** The values that places of a text read. */
+    /** Finds the values for the places in a text. */
     private record Lookup(List<Raw> source, Keys keys, Map<String, Raw> before) {
         /**
-         * The value that a text makes of a key's own; as it stands where the text is one place for it. Of several texts the
-         * first counts whose values are all there.
+         * Fills a text. The value itself is returned if the text is only a place for it. Of several texts, the first
+         * one counts whose values all exist.
          */
         Optional<Value> of(Raw raw, Object text) {
             if (text.equals("{}")) { return Optional.of(raw.value()); }
@@ -258,7 +267,7 @@ public final class Dialect {
             return own != null ? texts(own) : name.isEmpty() ? texts(raw.value()) : given(name);
         }
 
-        /** Of a list of sections each, by its keys; of a section each of its keys, as key and value. */
+        /** The entries of a list of sections, or the keys and values of a section. */
         private static Stream<Map<String, Value>> parts(Value value) {
             return switch (value) {
                 case Value.Items(List<Value> items) when items.stream().anyMatch(Value.Entries.class::isInstance) ->

@@ -3,7 +3,8 @@ package dev.hone.config;
 import module java.base;
 
 /**
- * A configuration of another tool: a YAML file, or a shell script with its flags. {@link #convert} writes it for Hone.
+ * A configuration of another tool: a YAML file, or a shell script with its flags. {@link #convert} translates it for
+ * Hone.
  */
 public final class ForeignFile {
     private static final List<String> DATA = List.of("dataset", "eval_dataset");
@@ -20,21 +21,21 @@ public final class ForeignFile {
         this.raws = raws;
     }
 
-    /** Of which command a file chooses the settings. */
+    /** The command that a file belongs to. */
     record Chosen(@Setting(doc = "The command.") String command) {}
 
     /**
-     * @param yaml a file for the command, with a comment on every line where it comes from
-     * @param missing keys that have no equal here, and values that do not fit
-     * @param notes what changes nothing
+     * @param yaml a configuration for the command, with the source of each line as a comment
+     * @param missing keys without an equivalent, and invalid values
+     * @param notes ignored keys without an effect on the result
      */
     public record Converted(String yaml, List<Problem> missing, List<String> notes) {}
 
     /**
-     * Reads a file and finds out whose it is.
+     * Reads a file and detects its tool.
      *
-     * @param name of the tool; empty = found from the keys
-     * @throws ConfigException for a file that cannot be read, or is no known tool's
+     * @param name of the tool; empty = detected from the keys
+     * @throws ConfigException if the file cannot be read or belongs to no known tool
      */
     public static ForeignFile read(Path file, String name, List<ForeignTool> tools) {
         List<Raw> raws = file.toString().endsWith(".sh") ? script(file) : YamlFile.blocks(file).raws();
@@ -45,12 +46,12 @@ public final class ForeignFile {
                 ? ForeignTool.of(raws.stream().map(Raw::name).toList(), tools)
                 : tools.stream().filter(each -> plain(each.name()).equals(plain(name))).findFirst();
         return new ForeignFile(tool.orElseThrow(() -> new ConfigException(new Problem(name.isEmpty() ? "file" : "tool",
-                name.isEmpty() ? "keys of no tool that is known here" : Show.quoted(name),
+                name.isEmpty() ? "keys of an unknown tool" : Show.quoted(name),
                 "a configuration of " + String.join(", ", names), file.toString(),
-                "Files of TRL and Hone run as they are: hone sft " + file + "."))), raws);
+                "Files of TRL and Hone need no conversion: hone sft " + file + "."))), raws);
     }
 
-    /** Data sets by the names of a list of the tool's own become files, or names on the hub. */
+    /** Replaces names from the tool's list of data sets by files or hub names. */
     private static List<Raw> resolved(List<Raw> raws, Path file) {
         Map<String, String> texts = new HashMap<>();
         raws.forEach(raw -> {
@@ -68,7 +69,7 @@ public final class ForeignFile {
                         : raw).toList();
     }
 
-    /** Older YAML, which these tools read, has {@code 500_000} for a number. */
+    /** Converts numbers of older YAML versions, such as {@code 500_000}. */
     private static Value number(Value value) {
         return value instanceof Value.Scalar(Value.Kind kind, String text) && text.matches("\\d[\\d_]*_[\\d_]*")
                 ? new Value.Scalar(Value.Kind.NUMBER, text.replace("_", ""))
@@ -79,7 +80,7 @@ public final class ForeignFile {
 
     public String tool() { return tool.name(); }
 
-    /** The command that the file is for; {@code sft} where it names none. */
+    /** The command that the file belongs to; {@code sft} if it names none. */
     public String command() {
         Keys chosen = new Keys(List.of(Chosen.class));
         return tool.dialect().translate(raws, chosen).raws().stream().map(Raw::value)
@@ -101,9 +102,9 @@ public final class ForeignFile {
     /** @param reader of the command's settings */
     public Converted convert(ConfigReader reader) {
         Keys keys = reader.described();
-        Dialect.Said said = tool.dialect().translate(withDefaults(), keys);
-        Dialect.Said own = reader.own(said.raws());
-        List<Problem> missing = new ArrayList<>(said.refused());
+        Dialect.Translation translated = tool.dialect().translate(withDefaults(), keys);
+        Dialect.Translation own = reader.own(translated.raws());
+        List<Problem> missing = new ArrayList<>(translated.refused());
         missing.addAll(own.refused());
         StringBuilder yaml = new StringBuilder();
         for (Raw raw : own.raws()) {
@@ -120,17 +121,17 @@ public final class ForeignFile {
         Set<String> found = missing.stream().map(Problem::key).collect(Collectors.toSet());
         reader.mistakes(own.raws()).stream().filter(problem -> found.add(problem.key())).forEach(missing::add);
         return new Converted(yaml.toString(), List.copyOf(missing),
-                Stream.concat(said.notes().stream(), said.later().stream()).toList());
+                Stream.concat(translated.notes().stream(), translated.later().stream()).toList());
     }
 
-    /** The line and the key that a setting comes from. */
+    /** The line and key of a setting's source. */
     private String origin(Raw made) {
         String line = made.where().replaceFirst(".*:(\\d+)$", "line $1");
         return raws.stream().filter(raw -> raw.where().equals(made.where())).map(raw -> line + ", " + raw.name())
                 .findFirst().orElse(line);
     }
 
-    /** A comment behind the first line, where there may be one. */
+    /** Adds a comment after the first line, or before it if the value is a block. */
     private static String commented(String yaml, String comment) {
         int end = yaml.indexOf('\n');
         String first = yaml.substring(0, end);
@@ -139,7 +140,7 @@ public final class ForeignFile {
                 : String.format(Locale.ROOT, "%-44s # %s%s", first, comment, yaml.substring(end));
     }
 
-    /** The flags of the training command in a script, with the variables that it sets itself. */
+    /** The flags of the training command in a script, with the script's variables replaced. */
     private static List<Raw> script(Path file) {
         List<Raw> raws = new ArrayList<>();
         Map<String, String> variables = new HashMap<>();
@@ -159,7 +160,7 @@ public final class ForeignFile {
             for (String word : words(line, variables)) {
                 Matcher next = FLAG.matcher(word);
                 if (TRAINER.matcher(word).matches()) {
-                    raws.subList(begun, raws.size()).clear(); // before it are flags of what starts it
+                    raws.subList(begun, raws.size()).clear(); // earlier flags belong to the launcher
                     raws.add(new Raw("trainer", Value.loose(word), file + ":" + number));
                     flag = Optional.empty();
                 } else if (next.matches()) {

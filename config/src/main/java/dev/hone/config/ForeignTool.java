@@ -3,15 +3,15 @@ package dev.hone.config;
 import module java.base;
 
 /**
- * A tool whose configurations are converted before they run, because their keys mean other things here.
+ * A tool whose configurations must be converted before use, because some of its keys have another meaning in Hone.
  *
  * @param name as its makers write it
- * @param marks keys that only its files have
- * @param dialect its keys; in the section {@code _defaults} its own defaults, which a converted file has to name: those of
- *         {@code all} commands, and those of single ones
+ * @param marks keys that only this tool has
+ * @param dialect its keys; the section {@code _defaults} has the defaults that a converted file must contain, for
+ *         {@code all} or for single commands
  */
 public record ForeignTool(String name, List<String> marks, Dialect dialect) {
-    /** So many keys that only this tool has make a file one of its own. */
+    /** Number of keys that identify a file of this tool. */
     private static final int ENOUGH = 2;
     private static final int NAMED = 3;
     private static final Pattern HEAD = Pattern.compile("^_name: (.+)\\R_marks: \\[(.+)]$", Pattern.MULTILINE);
@@ -22,7 +22,7 @@ public record ForeignTool(String name, List<String> marks, Dialect dialect) {
         return new ForeignTool(head.group(1), List.of(head.group(2).split(",\\s*")), Dialect.of(yaml));
     }
 
-    /** The tool that knows most of the names; none where it knows too few. */
+    /** The tool that knows most of the names; empty if every tool knows too few. */
     static Optional<ForeignTool> of(Collection<String> names, List<ForeignTool> tools) {
         return tools.stream().filter(tool -> tool.count(names) >= ENOUGH)
                 .max(Comparator.comparingLong(tool -> tool.count(names)));
@@ -30,7 +30,7 @@ public record ForeignTool(String name, List<String> marks, Dialect dialect) {
 
     private long count(Collection<String> names) { return names.stream().distinct().filter(dialect::meets).count(); }
 
-    /** One mistake instead of many, where a source is another tool's. */
+    /** One mistake for a source that belongs to another tool, instead of one per key. */
     static Optional<Problem> problem(List<Raw> source, Keys keys, Dialect here) {
         List<Raw> unknown = source.stream().filter(raw -> keys.find(raw.name()).isEmpty() && !here.meets(raw.name()))
                 .toList();
@@ -46,11 +46,11 @@ public record ForeignTool(String name, List<String> marks, Dialect dialect) {
                     flags
                             ? "Put the command into a file such as run.sh: hone config import run.sh writes its settings for"
                                     + " Hone."
-                            : "hone config import " + file + " writes it for Hone.");
+                            : "hone config import " + file + " converts it for Hone.");
         });
     }
 
-    /** What an unknown key is here, if another tool has it. */
+    /** The equivalent of another tool's key. */
     static Optional<String> advice(String name, Keys keys, Dialect here) {
         return here.relatives().stream().flatMap(tool -> tool.dialect.same(name)
                 .filter(same -> Arrays.stream(same.split(" and ")).allMatch(key -> keys.find(key).isPresent()))

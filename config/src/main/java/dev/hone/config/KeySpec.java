@@ -3,10 +3,9 @@ package dev.hone.config;
 import module java.base;
 
 /**
- * One key, in snake_case: what a record component, or what is inside its Optional, and its {@link Setting} say
- * together.
+ * A key in snake_case: a record component with its {@link Setting}.
  *
- * @param usual the default as it would be written on the command line; empty where there is none
+ * @param usual the default in the form of the command line; empty if there is none
  */
 record KeySpec(String name, ValueType type, boolean optional, Setting setting, String usual,
         RecordComponent component) {
@@ -35,7 +34,7 @@ record KeySpec(String name, ValueType type, boolean optional, Setting setting, S
     private void checkDefault() {
         if (((optional || required()) && !setting.value().isEmpty()) || (optional && required())) {
             throw new IllegalArgumentException(
-                    "too much said: expected only one of a default, required, or an Optional type");
+                    "contradictory attributes: expected only one of a default, required, or an Optional type");
         }
         try {
             fallback();
@@ -49,7 +48,7 @@ record KeySpec(String name, ValueType type, boolean optional, Setting setting, S
 
     List<String> aliases() { return List.of(setting.aliases()); }
 
-    /** The component's value where the user gives none; empty for a required key. */
+    /** The default value; empty for a required key. */
     Optional<Object> fallback() {
         if (required()) { return Optional.empty(); }
         if (optional && usual.isEmpty()) { return Optional.of(Optional.empty()); }
@@ -57,7 +56,11 @@ record KeySpec(String name, ValueType type, boolean optional, Setting setting, S
         return Optional.of(optional ? Optional.of(value) : value);
     }
 
-    /** The component's value. @throws ConfigException if it does not fit, with advice */
+    /**
+     * Reads a value.
+     *
+     * @throws ConfigException if it is invalid, with advice
+     */
     Object read(Raw raw) {
         try {
             Value value = raw.value() instanceof Value.Items(List<Value> only) && only.size() == 1 && !type.many()
@@ -82,16 +85,16 @@ record KeySpec(String name, ValueType type, boolean optional, Setting setting, S
                         + (optional && usual.isEmpty() ? "." : " for the default, " + defaultText() + "."));
     }
 
-    /** The default as a user would write it; empty for required and Optional. */
+    /** The default as a user would write it; empty for required and Optional settings. */
     String defaultText() { return usual.isEmpty() && !required() && !optional ? "empty" : usual; }
 
-    /** The plain form of a record's value for this key; empty where an Optional is. */
+    /** The value of this key in a record, as a plain value; empty for an empty Optional. */
     Optional<Object> plain(Record record) {
         Object value = value(record);
         return (value instanceof Optional<?> maybe ? maybe : Optional.of(value)).map(type.writer()::apply);
     }
 
-    /** A record's value for this key, with other texts where it names something that hubs have names for. */
+    /** The value of this key in a record, with the names of models and data sets replaced. */
     Object renamed(Record record, BiFunction<Setting.Names, String, List<String>> names) {
         Object value = value(record);
         Function<Object, List<String>> renamed = each -> renamed(each.toString(),
@@ -106,7 +109,7 @@ record KeySpec(String name, ValueType type, boolean optional, Setting setting, S
         };
     }
 
-    /** What is said of a name is said of all that stands for it together: several files become one glob. */
+    /** Options of a name apply to all of its replacements together: several files become one glob. */
     private static List<String> renamed(String text, Function<String, List<String>> names) {
         Described given = Described.of(text);
         List<String> found = names.apply(given.name());
@@ -128,11 +131,11 @@ record KeySpec(String name, ValueType type, boolean optional, Setting setting, S
         }
     }
 
-    /** The doc, as a sentence, and what is accepted where the type does not say it. */
+    /** The description as a sentence, with the accepted values. */
     String sentence() {
         String doc = setting.doc().strip();
         return doc + (doc.endsWith(".") || doc.endsWith("?") || doc.endsWith(")") ? "" : ".")
                 + (type.accepted().isEmpty() ? "" : " " + type.accepted() + ".")
-                + (setting.names() == Setting.Names.OTHER ? "" : " Or org/name on the hub.");
+                + (setting.names() == Setting.Names.OTHER ? "" : " Also accepts a hub name (org/name).");
     }
 }

@@ -2,16 +2,21 @@ package dev.hone.config;
 
 import module java.base;
 
-/** All keys of the records that are read together: one flat namespace. */
+/** The keys of several records, in one namespace. */
 final class Keys {
+    /** A record's keys never change, and a run needs them dozens of times. */
+    private static final ClassValue<Group> GROUPS = new ClassValue<>() {
+        @Override protected Group computeValue(Class<?> type) {
+            return new Group(type.asSubclass(Record.class),
+                    Arrays.stream(type.getRecordComponents()).map(KeySpec::of).toList());
+        }
+    };
+
     private final List<Group> groups = new ArrayList<>();
     private final Map<String, KeySpec> byName = new LinkedHashMap<>();
 
-    /** @throws IllegalArgumentException for a declaration that contradicts itself, or a key that is declared twice */
-    Keys(List<? extends Class<? extends Record>> records) {
-        this(records.stream().map(type -> new Group(type,
-                Arrays.stream(type.getRecordComponents()).map(KeySpec::of).toList())));
-    }
+    /** @throws IllegalArgumentException for an invalid declaration, or a key that is declared twice */
+    Keys(List<? extends Class<? extends Record>> records) { this(records.stream().map(GROUPS::get)); }
 
     private Keys(Stream<Group> all) {
         all.forEach(groups::add);
@@ -19,7 +24,7 @@ final class Keys {
         all().forEach(key -> key.aliases().forEach(alias -> add(alias, key)));
     }
 
-    /** The same keys, some of them with other defaults; names that are not among them are passed over. */
+    /** The same keys with other defaults; unknown names are ignored. */
     Keys with(Map<String, String> defaults) {
         if (defaults.isEmpty()) { return this; }
         Map<KeySpec, String> texts = new HashMap<>();
@@ -34,7 +39,7 @@ final class Keys {
             return given == null ? Show.capital(Show.snake(type.getSimpleName()).replace('_', ' ')) : given.value();
         }
 
-        /** Calls the canonical constructor, whatever its visibility; what it throws comes out as it is. */
+        /** Calls the canonical constructor, even if it is private, and passes on its exceptions. */
         Record create(Object... values) {
             try {
                 Constructor<? extends Record> constructor = type.getDeclaredConstructor(
@@ -68,7 +73,7 @@ final class Keys {
 
     Optional<KeySpec> find(String name) { return Optional.ofNullable(byName.get(name)); }
 
-    /** The key that a misspelt name was probably meant to be; an alias leads to its key. */
+    /** The key that a misspelt name or alias probably means. */
     Optional<String> nearest(String name) {
         return Nearest.of(name, byName.keySet()).flatMap(this::find).map(KeySpec::name);
     }

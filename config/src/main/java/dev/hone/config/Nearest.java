@@ -2,15 +2,16 @@ package dev.hone.config;
 
 import module java.base;
 
-/** The known name that a misspelt one was probably meant to be. */
+/** Finds the known name that a misspelt name probably means. */
 public final class Nearest {
     private static final int LONGEST = 64;
 
     private Nearest() {}
 
     /**
-     * By edit distance (a swap of neighbours counts once) up to a third of the length; else the shortest known name
-     * that has all words of the given one, as {@code batch_size} in {@code per_device_train_batch_size}.
+     * The nearest name by edit distance, up to a third of the length; a swap of neighbours counts as one edit.
+     * Otherwise the shortest name that contains all words of the given one, such as {@code per_device_train_batch_size}
+     * for {@code batch_size}.
      */
     public static Optional<String> of(String name, Collection<String> known) {
         String asked = Show.snake(name.length() > LONGEST ? name.substring(0, LONGEST) : name);

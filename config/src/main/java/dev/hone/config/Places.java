@@ -3,12 +3,12 @@ package dev.hone.config;
 import module java.base;
 
 /**
- * A text with places for values: <code>{name}</code> is the value of a key, <code>{a|b|'text'}</code> the first that is there,
- * <code>{name!x}</code> a value other than x, <code>{name~x}</code> the entries of a list that contain x. A piece in
- * {@code <>} is left out if one of its values is missing; <code>{?a}</code> is an empty text if a is there, <code>{!a}</code>
- * if it is not. <code>{}</code> is the key's own value, <code>{0}</code> its first entry,
- * <code>{*}</code> each of its entries, which may be parted by commas. A list makes a text of each entry. A text that begins with
- * {@code =} is a product or quotient of numbers.
+ * Fills templates with values: <code>{name}</code> is the value of a key, <code>{a|b|'text'}</code> the first one that
+ * exists, <code>{name!x}</code> a value other than x, <code>{name~x}</code> the entries of a list that contain x. A
+ * part in {@code <>} is omitted if one of its values is missing. <code>{?a}</code> is an empty text if a exists,
+ * <code>{!a}</code> if it does not. <code>{}</code> is the key's own value, <code>{0}</code> its first entry,
+ * <code>{*}</code> each of its entries, which may be separated by commas. A list produces one text per entry. A
+ * template that begins with {@code =} is a product or quotient of numbers.
  */
 final class Places {
     private static final Pattern NAME = Pattern.compile("([\\w.-]*)(?:([!~])(.+))?");
@@ -25,7 +25,7 @@ final class Places {
     /**
      * The resulting texts; empty if a value is missing.
      *
-     * @param given the values of a key; empty if it has none
+     * @param given returns the values of a key; empty if it has none
      */
     static List<String> fill(String text, Function<String, List<String>> given) {
         boolean number = text.startsWith("=");
@@ -33,7 +33,7 @@ final class Places {
         return number ? all.stream().map(Places::product).toList() : all;
     }
 
-    /** Whether a text has a place for a key. */
+    /** Whether a template contains a key. */
     static boolean names(String text, Predicate<String> key) {
         return Pattern.compile("\\{([^}]*)}").matcher(text).results()
                 .flatMap(place -> Arrays.stream(place.group(1).split("\\|")))
@@ -91,7 +91,7 @@ final class Places {
         }
     }
 
-    /** A word that is no number stays, so that the setting refuses it. */
+    /** A word that is not a number does not change, so that the setting rejects it. */
     private static String product(String terms) {
         String[] words = terms.strip().split("\\s+");
         try {

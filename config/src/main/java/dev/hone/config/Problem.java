@@ -3,14 +3,14 @@ package dev.hone.config;
 /**
  * One mistake in a configuration.
  *
- * @param key the key it is about, as the user knows it
- * @param found what was given
- * @param expected what is accepted
- * @param where file and line, or flag; empty where it is not known, as for a record made in code
- * @param advice what to do, as a sentence
+ * @param key name of the key, as the user has written it
+ * @param found the invalid value
+ * @param expected the accepted values
+ * @param where file and line, or flag; empty if unknown, as for a record created in code
+ * @param advice a sentence that describes the fix
  */
 public record Problem(String key, String found, String expected, String where, String advice) {
-    /** The mistake in one line: found, expected, where, do this. */
+    /** The mistake in one line: found value, expected value, source, advice. */
     public String text() {
         return key + ": found " + found + ", expected " + expected + (where.isEmpty() ? "" : " (" + where + ")") + "."
                 + (advice.isEmpty() ? "" : " " + advice);

@@ -2,7 +2,7 @@ package dev.hone.config;
 
 import module java.base;
 
-/** The allowed numbers of a setting; {@code above} and {@code below} are themselves outside. */
+/** The allowed numbers of a setting; {@code above} and {@code below} are exclusive bounds. */
 record Range(double min, double above, double max, double below) {
     static Range of(Setting setting) {
         Range range = new Range(setting.min(), setting.above(), setting.max(), setting.below());

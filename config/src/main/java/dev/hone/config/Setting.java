@@ -3,54 +3,54 @@ package dev.hone.config;
 import module java.base;
 
 /**
- * Makes a record component a setting: its key is the component's name in snake_case ({@code learningRate} is the YAML
- * key {@code learning_rate} and the flag {@code --learning_rate}). Types: int, long, double, boolean, String, Path, an
- * enum (its constants in lower case), a List of these, {@code Map<String, String>}, and Optional of any of them. A
- * declaration that contradicts itself (a default outside its range, a number without default …) is refused when the
- * reader is built.
+ * Declares a record component as a setting. Its key is the component's name in snake_case: {@code learningRate} is the
+ * YAML key {@code learning_rate} and the flag {@code --learning_rate}. Types: int, long, double, boolean, String, Path,
+ * an enum (constants in lower case), a List of these, {@code Map<String, String>}, and Optional of any of them.
+ * Creating the reader fails for invalid declarations, such as a default outside its range or a number without a
+ * default.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.RECORD_COMPONENT)
 public @interface Setting {
     /**
-     * The default, as it would be written on the command line; lists with commas. Empty for a required or Optional
-     * setting, and for the empty text, list or map.
+     * The default in the form of the command line; lists have commas. Empty for required and Optional settings, and for
+     * an empty text, list or map.
      */
     String value() default "";
 
     String doc();
 
-    /** Smallest allowed number, in a list of numbers of every element. */
+    /** Smallest allowed number; in a list it applies to each number. */
     double min() default Double.NEGATIVE_INFINITY;
 
     double max() default Double.POSITIVE_INFINITY;
 
-    /** Numbers must be greater than this; instead of {@link #min}. */
+    /** Exclusive lower bound; use it instead of {@link #min}. */
     double above() default Double.NEGATIVE_INFINITY;
 
-    /** Numbers must be less than this; instead of {@link #max}. */
+    /** Exclusive upper bound; use it instead of {@link #max}. */
     double below() default Double.POSITIVE_INFINITY;
 
-    /** Whether the user must give it; a required text must not be empty. */
+    /** Whether the user must set it; a required text must not be empty. */
     boolean required() default false;
 
-    /** Whether the texts may name files: {@code ~} at their start is then the home folder, as it is in every Path. */
+    /** Whether the texts may be file names, in which {@code ~} is the home folder, as in every Path. */
     boolean files() default false;
 
-    /** What the value names; a model or data set may also be given by its name on a hub. */
+    /** What the value refers to; models and data sets can also be names on a hub. */
     Names names() default Names.OTHER;
 
-    /** Things that have names on a hub, by what is needed of them. */
+    /** Objects with names on a hub, by the files that are needed. */
     enum Names {
         OTHER, MODEL,
-        /** A model of which no weights are read. */
+        /** A model without its weights. */
         TOKENIZER,
-        /** A model of which nothing but its configuration is read. */
+        /** Only the configuration of a model. */
         CONFIG,
-        /** Data files; {@link Setting#files} is understood. */
+        /** Data files; implies {@link Setting#files}. */
         DATASET
     }
 
-    /** Other keys that mean the same, such as an older name or that of another tool: accepted with nothing said. */
+    /** Other accepted keys with the same meaning, such as an older name or another tool's name. */
     String[] aliases() default {};
 }

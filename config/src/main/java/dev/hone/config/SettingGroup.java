@@ -2,7 +2,7 @@ package dev.hone.config;
 
 import module java.base;
 
-/** The heading of a record's settings in help and documentation; without it the record's name in words. */
+/** The heading of a record's settings in help and documentation. Default: the name of the record. */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
 public @interface SettingGroup {

@@ -2,7 +2,7 @@ package dev.hone.config;
 
 import module java.base;
 
-/** Names and values as users write and read them. */
+/** Formats names and values for users. */
 final class Show {
     private static final int LONGEST = 80;
 
@@ -18,7 +18,7 @@ final class Show {
 
     static String choice(Enum<?> constant) { return constant.name().toLowerCase(Locale.ROOT); }
 
-    /** For messages, as all that follow: short, on one line, without control characters. */
+    /** Short, on one line, without control characters: for error messages, like all methods below. */
     static String value(Object value) {
         return switch (value) {
             case Double number -> number(number);
@@ -33,7 +33,7 @@ final class Show {
         };
     }
 
-    /** A number as people write it: 1 for 1.0, 2e-5 for 2.0E-5. */
+    /** Formats a number: 1 for 1.0, 2e-5 for 2.0E-5. */
     static String number(double value) {
         if (value == Math.rint(value) && Math.abs(value) < 1e15) { return Long.toString((long) value); }
         return Double.toString(value).replace(".0E", "e").replace('E', 'e');
@@ -48,7 +48,7 @@ final class Show {
                 : clean.substring(0, clean.offsetByCodePoints(0, LONGEST)) + "…";
     }
 
-    /** Without characters that move the cursor or hide text on a terminal. */
+    /** Removes characters that move the cursor or hide text on a terminal. */
     static String clean(String text) {
         return text.codePoints().map(
                 point -> Character.isISOControl(point) || Character.getType(point) == Character.FORMAT ? ' ' : point)

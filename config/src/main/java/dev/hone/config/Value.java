@@ -3,9 +3,9 @@ package dev.hone.config;
 import module java.base;
 import org.jspecify.annotations.Nullable;
 
-/** A value as it was written, before its type is known: from YAML, from a flag, or from a map of plain values. */
+/** A value without a type, from YAML, from a flag, or from a map of plain values. */
 sealed interface Value {
-    /** What a scalar may be read as: text of a command line (LOOSE) may be anything, quoted YAML is TEXT only. */
+    /** The types that a scalar can have: text from a command line (LOOSE) can have any type, quoted YAML only TEXT. */
     enum Kind {
         LOOSE, TEXT, NUMBER, TRUTH
     }
@@ -14,20 +14,20 @@ sealed interface Value {
 
     record Items(List<Value> values) implements Value {}
 
-    /** @param places file and line of each key, where they are known */
+    /** @param places file and line of each key, if known */
     record Entries(Map<String, Value> values, Map<String, String> places) implements Value {
         public Entries(Map<String, Value> values) { this(values, Map.of()); }
     }
 
-    /** YAML's null: the same as leaving the key out. */
+    /** YAML's null, which is the same as a missing key. */
     record Nothing() implements Value {}
 
-    /** Something that no setting accepts. */
+    /** A value that no setting accepts. */
     record Foreign(String name) implements Value {}
 
     static Value loose(String text) { return new Scalar(Kind.LOOSE, text); }
 
-    /** From what JSON readers give: null, Boolean, Number, String, List and Map. */
+    /** Converts values from JSON parsers: null, Boolean, Number, String, List and Map. */
     static Value of(@Nullable Object plain) {
         return switch (plain) {
             case null -> new Nothing();
@@ -44,7 +44,7 @@ sealed interface Value {
         };
     }
 
-    default String shown() {
+    default String display() {
         return switch (this) {
             case Scalar(Kind kind, String text) -> switch (kind) {
                 case LOOSE -> Show.quoted(text);

@@ -9,11 +9,11 @@ import tools.jackson.databind.json.JsonMapper;
  *
  * @param label one word for help and tables
  * @param expected completes "expected …"
- * @param accepted what it takes, as a sentence without its end; empty where the label says enough
- * @param many whether one flag takes many words of a command line
+ * @param accepted accepted values as a sentence without the full stop; empty if the label is sufficient
+ * @param many whether a flag accepts several words
  * @param schema JSON schema keywords
- * @param reader the value as this type; throws what {@link #refuse} makes
- * @param writer what the reader restores the value from: Boolean, Integer, Long, Double, String, List or Map
+ * @param reader converts a value to this type; throws {@link #refuse}
+ * @param writer converts back to a plain value: Boolean, Integer, Long, Double, String, List or Map
  */
 record ValueType(String label, String expected, String accepted, boolean many, Map<String, Object> schema,
         Function<Value, Object> reader, UnaryOperator<Object> writer) {
@@ -21,21 +21,21 @@ record ValueType(String label, String expected, String accepted, boolean many, M
     private static final ValueType TEXTS_BY_NAME = new ValueType("name=text,…", "a section of names with a text each",
             "", true, schema("object", "additionalProperties", Map.of("type", List.of("string", "number", "boolean"))),
             ValueType::textsByName, value -> value);
-    /** A text that names files, or a section with what else is said of them: {@code {path: a.jsonl, share: 0.2}}. */
+    /** A data set, or a section with its options: {@code {path: a.jsonl, share: 0.2}}. */
     private static final ValueType DATASET = word("text", "a text", Map.of("anyOf", List.of(schema("string"),
             schema("object", "properties", Map.of("path", schema("string")), "required", List.of("path")))),
             ValueType::dataset);
-    /** Infinities, NaN, octal and hexadecimal are not numbers here. */
+    /** Infinities, NaN, octal and hexadecimal numbers are not accepted. */
     private static final Pattern NUMBER = Pattern
             .compile("[-+]?(?:(?:0|[1-9]\\d*)(?:\\.\\d*)?|\\.\\d+)(?:[eE][-+]?\\d{1,4})?");
     private static final int LONGEST_NUMBER = 400;
-    /** One that stands in no round brackets: {@code a.jsonl(share=0.2, size=10)} is one entry. */
+    /** A comma outside parentheses: {@code a.jsonl(share=0.2, size=10)} is one entry. */
     private static final Pattern OUTER_COMMA = Pattern.compile(",(?![^()]*\\))");
 
     /**
-     * The type of a record component, or of what is inside its Optional.
+     * The type of a record component, or of the value in its Optional.
      *
-     * @throws IllegalArgumentException where it cannot be a setting
+     * @throws IllegalArgumentException if a setting cannot have this type
      */
     static ValueType of(Type type, Setting setting) {
         if (!(type instanceof ParameterizedType generic)) { return scalar(type, setting); }
@@ -84,10 +84,10 @@ record ValueType(String label, String expected, String accepted, boolean many, M
         return schema;
     }
 
-    /** Whether a flag of this type may stand alone, which means true. */
+    /** Whether the flag needs no value, which then means true. */
     boolean isTruth() { return equals(TRUTH); }
 
-    /** A value that does not fit; who knows its key and place adds them. */
+    /** An exception for an invalid value; the caller adds key and source. */
     static ConfigException refuse(String found, String expected, String advice) {
         return new ConfigException(new Problem("", found, expected, "", advice));
     }
@@ -96,17 +96,17 @@ record ValueType(String label, String expected, String accepted, boolean many, M
         if (value instanceof Value.Scalar(Value.Kind kind, String text)
                 && (text.equalsIgnoreCase("true") || text.equalsIgnoreCase("false"))) {
             if (kind != Value.Kind.TEXT) { return Boolean.valueOf(text); }
-            throw refuse(value.shown(), "true or false", "Write it without quotes: " + text + ".");
+            throw refuse(value.display(), "true or false", "Write it without quotes: " + text + ".");
         }
-        throw refuse(value.shown(), "true or false", "");
+        throw refuse(value.display(), "true or false", "");
     }
 
     private static String text(Value value, String expected) {
         if (!(value instanceof Value.Scalar(Value.Kind kind, String text))) {
-            throw refuse(value.shown(), expected, "");
+            throw refuse(value.display(), expected, "");
         }
         if (kind == Value.Kind.NUMBER || kind == Value.Kind.TRUTH) {
-            throw refuse(value.shown(), expected, "Write it in quotes: " + Show.quoted(text) + ".");
+            throw refuse(value.display(), expected, "Write it in quotes: " + Show.quoted(text) + ".");
         }
         return text;
     }
@@ -115,12 +115,12 @@ record ValueType(String label, String expected, String accepted, boolean many, M
         if (!(value instanceof Value.Entries(Map<String, Value> entries, Map<String, String> _))) {
             return fromHome(text(value, "a text"));
         }
-        Map<String, String> said = new LinkedHashMap<>();
+        Map<String, String> options = new LinkedHashMap<>();
         entries.forEach(
-                (key, each) -> said.put(key, each instanceof Value.Scalar scalar ? scalar.text() : each.shown()));
-        String path = said.remove("path");
-        if (path == null) { throw refuse(value.shown(), "a section with a path", "Write path: and the file."); }
-        return new Described(fromHome(path), said).toString();
+                (key, each) -> options.put(key, each instanceof Value.Scalar scalar ? scalar.text() : each.display()));
+        String path = options.remove("path");
+        if (path == null) { throw refuse(value.display(), "a section with a path", "Add path: with the file name."); }
+        return new Described(fromHome(path), options).toString();
     }
 
     private static Object path(Value value) {
@@ -129,11 +129,11 @@ record ValueType(String label, String expected, String accepted, boolean many, M
         try {
             return Path.of(fromHome(text));
         } catch (InvalidPathException notAPath) {
-            throw refuse(value.shown(), "a path that this system can have", "");
+            throw refuse(value.display(), "a valid path for this system", "");
         }
     }
 
-    /** A path as a shell reads it: {@code ~} is the home folder where nothing or a slash follows. */
+    /** Expands {@code ~} at the start of a path, as a shell does. */
     static String fromHome(String path) {
         return path.equals("~") || path.startsWith("~/") ? System.getProperty("user.home") + path.substring(1) : path;
     }
@@ -149,12 +149,12 @@ record ValueType(String label, String expected, String accepted, boolean many, M
             String text = value instanceof Value.Scalar(Value.Kind kind, String word) && kind == Value.Kind.TRUTH
                     && constants.containsKey(word) ? word : text(value, expected);
             return Optional.ofNullable(constants.get(text.toLowerCase(Locale.ROOT).replace('-', '_')))
-                    .orElseThrow(() -> refuse(value.shown(), expected,
+                    .orElseThrow(() -> refuse(value.display(), expected,
                             Nearest.of(text, names).map(near -> "Did you mean " + near + "?").orElse("")));
         }, constant -> Show.choice((Enum<?>) constant));
     }
 
-    /** int, long or double; whole numbers may be written 1e3. */
+    /** int, long or double; whole numbers can be written as 1e3. */
     private static ValueType number(Class<? extends Number> type, Range range) {
         boolean whole = type != Double.class;
         String expected = ((whole ? "a whole number " : "a number ") + range.words()).strip();
@@ -166,17 +166,17 @@ record ValueType(String label, String expected, String accepted, boolean many, M
                     Number number = whole ? whole(value, text, type, expected) : (Number) Double.valueOf(text);
                     if (Double.isFinite(number.doubleValue())
                             && range.contains(number.doubleValue())) { return number; }
-                    throw refuse(value.shown(), expected, "");
+                    throw refuse(value.display(), expected, "");
                 }, value -> value);
     }
 
     private static String digits(Value value, String expected) {
         if (!(value instanceof Value.Scalar(Value.Kind kind, String text)) || kind == Value.Kind.TRUTH
                 || text.length() > LONGEST_NUMBER || !NUMBER.matcher(text).matches()) {
-            throw refuse(value.shown(), expected, "");
+            throw refuse(value.display(), expected, "");
         }
         if (kind == Value.Kind.TEXT) {
-            throw refuse(value.shown(), expected, "Write it without quotes: " + Show.shorten(text) + ".");
+            throw refuse(value.display(), expected, "Write it without quotes: " + Show.shorten(text) + ".");
         }
         return text;
     }
@@ -187,13 +187,13 @@ record ValueType(String label, String expected, String accepted, boolean many, M
             long exact = number.longValueExact();
             return type == Integer.class ? (Number) Math.toIntExact(exact) : (Number) exact;
         } catch (ArithmeticException fractionOrOverflow) {
-            throw refuse(value.shown(), number.stripTrailingZeros().scale() > 0
+            throw refuse(value.display(), number.stripTrailingZeros().scale() > 0
                     ? expected
                     : "a whole number that fits into " + (type == Integer.class ? "32" : "64") + " bits", "");
         }
     }
 
-    /** Of scalars: YAML's own, one scalar alone, or separated by commas where there is only text. */
+    /** A YAML list, a single value, or a text with commas from the command line. */
     private static ValueType list(ValueType element) {
         String expected = "a list, each entry " + element.expected;
         return new ValueType(element.label + ",…", expected, element.accepted, true,
@@ -218,7 +218,7 @@ record ValueType(String label, String expected, String accepted, boolean many, M
             case Value.Scalar(Value.Kind kind, String text) when kind == Value.Kind.LOOSE ->
                 split(text).map(Value::loose).toList();
             case Value.Scalar scalar -> List.of(scalar);
-            default -> throw refuse(value.shown(), expected, "");
+            default -> throw refuse(value.display(), expected, "");
         };
     }
 
@@ -226,7 +226,7 @@ record ValueType(String label, String expected, String accepted, boolean many, M
         return text.isBlank() ? Stream.of() : Arrays.stream(OUTER_COMMA.split(text, -1)).map(String::strip);
     }
 
-    /** As other tools take sections on a command line. */
+    /** Parses JSON, which other tools accept on the command line. */
     private static Value json(String text) {
         try {
             return Value.of(new JsonMapper().readValue(text, Map.class));
@@ -235,7 +235,7 @@ record ValueType(String label, String expected, String accepted, boolean many, M
         }
     }
 
-    /** Numbers and true or false are taken as they are written. */
+    /** A map of texts; numbers and true or false become texts as written. */
     private static Object textsByName(Value value) {
         Map<String, String> read = new LinkedHashMap<>();
         switch (value) {
@@ -244,7 +244,7 @@ record ValueType(String label, String expected, String accepted, boolean many, M
             }
             case Value.Entries(Map<String, Value> values, Map<String, String> _) -> values.forEach((name, each) -> {
                 if (!(each instanceof Value.Scalar scalar)) {
-                    throw refuse("a section whose entry " + Show.shorten(name) + " is " + each.shown(),
+                    throw refuse("a section whose entry " + Show.shorten(name) + " is " + each.display(),
                             TEXTS_BY_NAME.expected, "");
                 }
                 read.put(name, scalar.text());
@@ -253,10 +253,10 @@ record ValueType(String label, String expected, String accepted, boolean many, M
                 split(text).forEach(pair -> {
                     int equals = pair.indexOf('=');
                     if (equals < 1 || read.put(pair.substring(0, equals), pair.substring(equals + 1)) != null) {
-                        throw refuse(value.shown(), "name=value pairs with commas between, each name once", "");
+                        throw refuse(value.display(), "name=value pairs separated by commas, each name once", "");
                     }
                 });
-            default -> throw refuse(value.shown(), TEXTS_BY_NAME.expected, "");
+            default -> throw refuse(value.display(), TEXTS_BY_NAME.expected, "");
         }
         return Collections.unmodifiableMap(read);
     }

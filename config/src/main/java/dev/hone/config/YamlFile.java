@@ -20,9 +20,8 @@ import org.snakeyaml.engine.v2.nodes.Tag;
 import org.snakeyaml.engine.v2.schema.CoreSchema;
 
 /**
- * The keys of a YAML 1.2 or JSON file with their lines. It is composed, not bound: so every key keeps its line and
- * duplicates are seen. Aliases and merged sections ({@code <<}) are read as if they were written out, as long as that is no
- * more than a few thousand values; deep nesting is refused.
+ * Reads the keys of a YAML 1.2 or JSON file with their line numbers and detects duplicate keys. Aliases and merged
+ * sections ({@code <<}) are expanded up to a few thousand values. Deep nesting is rejected.
  */
 public final class YamlFile {
     private static final int MOST_BYTES = 1 << 20;
@@ -38,7 +37,7 @@ public final class YamlFile {
                 .setCodePointLimit(MOST_BYTES).setMaxAliasesForCollections(MOST_VALUES).setLabel(label).build();
     }
 
-    /** The keys at the top of a file, and those below each of them that is a section. */
+    /** The top-level keys of a file, and the keys in each section. */
     record Blocks(List<Raw> raws, Map<String, List<Raw>> sections) {}
 
     static Blocks blocks(Path file) {
@@ -54,12 +53,16 @@ public final class YamlFile {
     }
 
     /**
-     * Several configurations in their order: keys at the top, which all share, and sections with keys of their own. What
-     * the keys mean is decided when a {@link ConfigReader} binds a section.
+     * A sequence of configurations with shared top-level keys. A {@link ConfigReader} interprets the keys later, when
+     * it binds a section.
      */
     public record Staged(Section shared, List<Section> sections) {}
 
-    /** Reads a file whose key {@code list} holds the sections. @throws ConfigException if it is no such file */
+    /**
+     * Reads a file with sections in the list {@code list}.
+     *
+     * @throws ConfigException for any other file
+     */
     public static Staged staged(Path file, String list) {
         YamlFile yaml = new YamlFile(file);
         Node root = yaml.root(file).orElseThrow(() -> refuse("an empty file", "a list under " + list + ":",
@@ -69,19 +72,19 @@ public final class YamlFile {
                 .filter(pair -> pair.getKeyNode() instanceof ScalarNode key && key.getValue().equals(list))
                 .map(NodeTuple::getValueNode).toList();
         if (lists.size() != 1 || !(lists.getFirst() instanceof SequenceNode items) || items.getValue().isEmpty()) {
-            throw refuse(lists.size() == 1 ? yaml.value(lists.getFirst()).shown() : lists.size() + " keys " + list,
+            throw refuse(lists.size() == 1 ? yaml.value(lists.getFirst()).display() : lists.size() + " keys " + list,
                     "one key " + list + ": with a list, each of its items begun by a dash", yaml.label, "");
         }
         return new Staged(new Section(top, yaml.label), items.getValue().stream()
                 .map(item -> new Section(yaml.pairs(item), yaml.place(item.getStartMark()))).toList());
     }
 
-    /** The lines of a text file, refused as other files are. */
+    /** The lines of a text file, with the same checks as for YAML files. */
     static List<String> lines(Path file) { return new YamlFile(file).text(file).lines().toList(); }
 
     private Optional<Node> root(Path file) {
         String text = text(file);
-        // JSON may be indented with tabs, which YAML forbids; inside JSON's quotes a tab cannot stand.
+        // JSON may be indented with tabs, which YAML forbids; JSON strings contain no tabs
         String yaml = text.stripLeading().startsWith("{") ? text.replace('\t', ' ') : text;
         try {
             boolean aliases = checkEvents(yaml);
@@ -123,7 +126,7 @@ public final class YamlFile {
     }
 
     /**
-     * The parser gives events without recursion; composing nests on the stack, so depth is checked before.
+     * Checks the nesting depth before composing, which is recursive.
      *
      * @return whether there are aliases
      */
@@ -141,7 +144,7 @@ public final class YamlFile {
         return aliases;
     }
 
-    /** Values in a node, those of its aliases included; refuses one that holds itself, and one that is too large. */
+    /** Counts the values in a node, including its aliases. Rejects recursive aliases and too many values. */
     private long size(Node node, Map<Node, Long> known) {
         Long before = known.putIfAbsent(node, -1L);
         if (before != null && before >= 0) { return before; }
@@ -160,7 +163,7 @@ public final class YamlFile {
         return size;
     }
 
-    /** The keys of a section, those that it merges by {@code <<} among them where it has no own. */
+    /** The keys of a section, including keys merged by {@code <<} that the section does not have itself. */
     private static List<NodeTuple> tuples(MappingNode mapping) {
         List<NodeTuple> own = new ArrayList<>();
         List<NodeTuple> merged = new ArrayList<>();
@@ -184,7 +187,7 @@ public final class YamlFile {
     private List<Raw> pairs(Node root) {
         if (root instanceof ScalarNode scalar && scalar.getTag().equals(Tag.NULL)) { return List.of(); }
         if (!(root instanceof MappingNode mapping)) {
-            throw refuse(value(root).shown(), "keys with values, such as learning_rate: 1e-5",
+            throw refuse(value(root).display(), "keys with values, such as learning_rate: 1e-5",
                     place(root.getStartMark()), "Write one key: value on each line.");
         }
         List<Raw> pairs = new ArrayList<>();
@@ -243,7 +246,7 @@ public final class YamlFile {
         return new ConfigException(new Problem("config", found, expected, where, advice));
     }
 
-    /** Keys with their values and lines. */
+    /** Keys with their values and line numbers. */
     public static final class Section {
         private final List<Raw> raws;
         private final String place;
@@ -259,13 +262,13 @@ public final class YamlFile {
 
         public List<String> keys() { return raws.stream().map(Raw::name).toList(); }
 
-        /** What a key holds, where that is one word or text or number. */
+        /** The value of a key as text, if it is a single value. */
         public Optional<String> text(String key) {
             return find(key).filter(raw -> raw.value() instanceof Value.Scalar)
                     .flatMap(raw -> texts(key).stream().findFirst());
         }
 
-        /** What a key holds as one text, or as a list of them. */
+        /** The values of a key as texts, for a single value or a list. */
         public List<String> texts(String key) {
             return find(key).stream().map(Raw::value).flatMap(
                     value -> value instanceof Value.Items(List<Value> items) ? items.stream() : Stream.of(value))
@@ -282,7 +285,7 @@ public final class YamlFile {
             return new Section(raws.stream().filter(raw -> !left.contains(raw.name())).toList(), place);
         }
 
-        /** With another value for a key, which keeps its line; a new key stands where the section begins. */
+        /** Replaces the value of a key, which keeps its line number; a new key gets that of the section. */
         public Section with(String key, String value) {
             Raw raw = new Raw(key, Value.loose(value), find(key).map(Raw::where).orElse(place));
             List<Raw> all = new ArrayList<>(without(key).raws);
@@ -290,10 +293,10 @@ public final class YamlFile {
             return new Section(all, place);
         }
 
-        /** A mistake about a key of it, or about a key that it lacks. */
+        /** A mistake in the value of a key, or a missing key. */
         public Problem problem(String key, String expected, String advice) {
             Optional<Raw> raw = find(key);
-            return new Problem(key, raw.map(found -> found.value().shown()).orElse("nothing"), expected,
+            return new Problem(key, raw.map(found -> found.value().display()).orElse("nothing"), expected,
                     raw.map(Raw::where).orElse(place), advice);
         }
     }

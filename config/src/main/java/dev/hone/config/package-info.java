@@ -1,4 +1,4 @@
-/** Records as configuration: a component with a {@link dev.hone.config.Setting} is a key of a YAML file and a flag. */
+/** Settings as records: each component with a {@link dev.hone.config.Setting} is a YAML key and a flag. */
 @NullMarked
 package dev.hone.config;
 

@@ -98,7 +98,7 @@ class ArgumentsTest {
             "--seed 1.5 | seed | \"1.5\" | a whole number | flag --seed | default, 42.",
             "--packing yes | packing | \"yes\" | true or false | flag --packing | Give true or false",
             "--lrr 1 2 3 | lrr | an unknown key | a key of this command | flag --lrr | Did you mean learning_rate?",
-            "--zzz=1 | zzz | an unknown key | a key of this command | flag --zzz | If it changes what is learned",
+            "--zzz=1 | zzz | an unknown key | a key of this command | flag --zzz | Without it the result may differ",
             "-x 3 | -x | an unknown flag | a flag with two dashes and its name | flag -x | Write --key value",
             "-- | -- | an unknown flag | a flag with two dashes and its name | flag -- | Write --key value",
             "--seed 3 4 | 4 | a stray argument | a flag such as --key value | command line | write one with blanks in quotes",
@@ -106,8 +106,8 @@ class ArgumentsTest {
             "--lr 1 --learning-rate 1 | learning_rate | 2 values, \"1\" and \"1\" | one value | flag --lr and flag --learning-rate | Keep one",
             "--data a --data b | data | 2 values, \"a\" and \"b\" | one value | flag --data and flag --data | Write all entries after one key.",
             "--data a,,b | data | a list whose entry 2 is an empty text | a list, each entry a path | flag --data | Give",
-            "--template_options a | template_options | \"a\" | name=value pairs with commas between, each name once | flag --template_options | Give",
-            "--template_options a=1,a=2 | template_options | \"a=1,a=2\" | name=value pairs with commas between, each name once | flag --template_options | Give",
+            "--template_options a | template_options | \"a\" | name=value pairs separated by commas, each name once | flag --template_options | Give",
+            "--template_options a=1,a=2 | template_options | \"a=1,a=2\" | name=value pairs separated by commas, each name once | flag --template_options | Give",
             "--config | config | no value | a path | flag --config | Write --config and a value."})
     void mistakes(String line, String key, String found, String expected, String where, String advice) {
         List<String> words = new ArrayList<>(List.of("--model", "m"));
@@ -130,7 +130,7 @@ class ArgumentsTest {
     @Test
     void pathsThatNoSystemHas() {
         assertThat(onlyProblem(() -> Samples.reader().parse(List.of("--model", "a\0b"))).expected())
-                .isEqualTo("a path that this system can have");
+                .isEqualTo("a valid path for this system");
         assertThat(onlyProblem(() -> Samples.reader().parse(List.of("a\0b", "--model", "m"))).key())
                 .isEqualTo("config");
     }

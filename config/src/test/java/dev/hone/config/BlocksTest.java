@@ -85,6 +85,6 @@ class BlocksTest {
                 ? List.of("/cache/b/one/1.parquet", "/cache/b/one/2.parquet")
                 : List.of(text)).data()).containsExactly("a.jsonl", "/cache/b/one/{1.parquet,2.parquet}(share=0.2)");
         assertThat(onlyProblem(() -> reader.bind(Map.of("data", List.of(Map.of("file", "a"))), "")).text())
-                .contains("a section with the keys file", "Write path:");
+                .contains("a section with the keys file", "Add path:");
     }
 }

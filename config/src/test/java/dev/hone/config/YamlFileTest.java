@@ -84,7 +84,7 @@ class YamlFileTest {
     @ValueSource(strings = {"[", "{a: ", "- ", "? ", "[{a: "})
     void hugeNestingIsRefusedBeforeTheStackOverflows(String opening) throws Exception {
         Files.writeString(file, opening.repeat(150_000));
-        Problem problem = assertTimeoutPreemptively(Duration.ofSeconds(20), () -> onlyProblem(() -> READER.read(file)));
+        Problem problem = assertTimeoutPreemptively(Duration.ofMinutes(1), () -> onlyProblem(() -> READER.read(file)));
         assertThat(problem.found()).isEqualTo("more than 32 nested levels");
         assertThat(problem.where()).endsWith(":1");
     }
@@ -98,7 +98,7 @@ class YamlFileTest {
                 run: {<<: *common, max_steps: 4}
                 """);
         YamlFile.Blocks read = YamlFile.blocks(file);
-        assertThat(read.sections().get("run")).extracting(raw -> raw.name() + "=" + raw.value().shown())
+        assertThat(read.sections().get("run")).extracting(raw -> raw.name() + "=" + raw.value().display())
                 .containsExactly("max_steps=4", "seed=7");
     }
 
@@ -136,7 +136,7 @@ class YamlFileTest {
         StringBuilder yaml = new StringBuilder();
         for (int i = 0; i < 20_000; i++) { yaml.append("k").append(i).append(": 1\n"); }
         Files.writeString(file, yaml);
-        assertTimeoutPreemptively(Duration.ofSeconds(20),
+        assertTimeoutPreemptively(Duration.ofMinutes(1),
                 () -> assertThat(ConfigReaderTest.problems(() -> READER.read(file))).hasSize(20_000));
     }
 

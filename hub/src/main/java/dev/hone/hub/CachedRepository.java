@@ -6,9 +6,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A repository in the cache, as all clients of the hub lay it out: {@code refs} name commits, {@code blobs} hold files by
- * their digest, {@code snapshots/COMMIT} links to those of a commit. {@code listings} is ours: what the hub said is in a
- * commit, so that the cache alone can tell whether all of it is there.
+ * A repository in the cache, in the layout that all hub clients share: {@code refs} maps revisions to commits,
+ * {@code blobs} holds files by their digest, {@code snapshots/COMMIT} links to the files of a commit. Only Hone writes
+ * {@code listings}, which holds the file list of each commit, so that Hone can detect missing files offline.
  */
 record CachedRepository(Path root) {
     private static final Pattern SNAPSHOT = Pattern.compile(".*/(?:model|dataset)s--([^/]+)/snapshots/([^/]+)/?(.*)");
@@ -18,7 +18,7 @@ record CachedRepository(Path root) {
                 .resolve((kind == Setting.Names.DATASET ? "datasets--" : "models--") + repository.replace("/", "--")));
     }
 
-    /** What a snapshot, or a file in one, is called on the hub, with its commit; empty for any other path. */
+    /** Returns the hub name, with its commit, of a snapshot or a file in a snapshot; empty for any other path. */
     static Optional<HubName> nameOf(Path path) {
         Matcher place = SNAPSHOT.matcher(path.toAbsolutePath().normalize().toString().replace('\\', '/'));
         return place.matches()
@@ -32,7 +32,7 @@ record CachedRepository(Path root) {
 
     private Path listing(String commit) { return root.resolve("listings").resolve(commit + ".json"); }
 
-    /** What a revision held when it was last looked up; where nobody kept that, the files that are there. */
+    /** Returns the stored file list of a revision, or the files in its snapshot if no list was stored. */
     Optional<Listing> kept(String revision) {
         try {
             Path ref = root.resolve("refs").resolve(revision);
@@ -51,7 +51,7 @@ record CachedRepository(Path root) {
         }
     }
 
-    /** Keeps the hub's answer about a revision. */
+    /** Stores the hub's answer about a revision. */
     Listing keep(String revision, JsonNode answer) {
         Listing listing = Listing.of(answer);
         try {
@@ -65,7 +65,10 @@ record CachedRepository(Path root) {
         }
     }
 
-    /** Others may read the file meanwhile, and a cache that cannot be written is one, too, while nothing changes. */
+    /**
+     * Replaces the file atomically, since other processes may read it. An unchanged file is not written, so a read-only
+     * cache works.
+     */
     private static void replace(Path file, String text) throws IOException {
         if (Files.isRegularFile(file) && Files.readString(file).equals(text)) { return; }
         Files.createDirectories(file.getParent());
@@ -74,7 +77,7 @@ record CachedRepository(Path root) {
         Files.move(whole, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 
-    /** Lets a snapshot have a file that is there: by a symbolic link, or where there may be none by a second name. */
+    /** Links a blob into a snapshot: by a symbolic link, or by a hard link if symbolic links are disabled or fail. */
     void show(Path blob, Path file, boolean links) throws IOException {
         Path folder = Files.createDirectories(Objects.requireNonNull(file.getParent()));
         Files.deleteIfExists(file);
@@ -84,7 +87,7 @@ record CachedRepository(Path root) {
                 return;
             }
         } catch (UnsupportedOperationException | FileSystemException notAllowed) {
-            // Windows allows them to few
+            // on Windows, few users may create symbolic links
         }
         Files.createLink(file, blob);
     }

@@ -7,13 +7,13 @@ import module java.net.http;
  * Fetches files of one commit into the cache, several at once. Interrupted files are resumed.
  *
  * @param folder of the commit's files on the hub
- * @param lines gets a line about the progress every few seconds
- * @param arrived bytes
- * @param checked bytes that were read again for their digest
+ * @param lines receives a progress line every few seconds
+ * @param arrived number of bytes received
+ * @param checked number of bytes read again to compute digests
  */
 record Download(HubClient client, CachedRepository cached, HubName name, String folder, Path snapshot, boolean links,
         Consumer<String> lines, LongAdder arrived, LongAdder checked) {
-    /** Bytes that come in no time. */
+    /** Downloads up to this number of bytes are too short for a summary line. */
     private static final long SMALL = 1_000_000;
     /** Larger files are not served over plain HTTP. */
     private static final long LARGEST = 50_000_000_000L;
@@ -26,7 +26,7 @@ record Download(HubClient client, CachedRepository cached, HubName name, String 
      * A file as the hub describes it.
      *
      * @param digest SHA-256 of a large file's content, or git's digest of a small one
-     * @param size {@link Long#MAX_VALUE} where the hub does not tell
+     * @param size {@link Long#MAX_VALUE} if the hub does not send it
      */
     private record Remote(String file, URI address, String digest, long size) {}
 
@@ -49,7 +49,7 @@ record Download(HubClient client, CachedRepository cached, HubName name, String 
         } finally {
             progress.interrupt();
         }
-        if (bytes > SMALL) { // without it the last line would be one about a part of the bytes
+        if (bytes > SMALL) { // otherwise the last line would report a partial download
             long seconds = Math.ceilDiv(System.nanoTime() - begun, 1_000_000_000L);
             lines.accept("%s: all %s fetched and checked in %d s".formatted(name, megabytes(bytes), seconds));
         }
@@ -65,8 +65,8 @@ record Download(HubClient client, CachedRepository cached, HubName name, String 
     }
 
     /**
-     * Writes lines about the progress, which read well in a log, too. It interrupts the caller when no bytes come any more,
-     * since the JDK's client would wait for them for ever.
+     * Prints progress lines, which are also readable in a log file. Interrupts the caller when no more bytes arrive,
+     * since the JDK's client would wait forever.
      */
     private void report(long bytes, Thread caller) {
         int silent = 0;
@@ -100,7 +100,10 @@ record Download(HubClient client, CachedRepository cached, HubName name, String 
         }
     }
 
-    /** The first failure ends the others, whose parts stay for the next time. */
+    /**
+     * Runs the calls in parallel. The first failure cancels the others; their partial files remain and are resumed next
+     * time.
+     */
     private static <A, B> List<B> parallel(List<A> all, Function<A, B> each) {
         try (ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE, Thread.ofVirtual().factory())) {
             CompletionService<B> running = new ExecutorCompletionService<>(threads);
@@ -142,7 +145,10 @@ record Download(HubClient client, CachedRepository cached, HubName name, String 
                 e);
     }
 
-    /** Of a name of its own: Python's client may fetch the same file at the same time, and does not see our lock. */
+    /**
+     * The partial file. Its name differs from the Python client's, which may fetch the same file at the same time and
+     * ignores our lock.
+     */
     private Path part(Remote remote) { return cached.blob(remote.digest() + ".hone.incomplete"); }
 
     private static long size(Path file) { return file.toFile().length(); }
@@ -160,7 +166,7 @@ record Download(HubClient client, CachedRepository cached, HubName name, String 
         }
     }
 
-    /** Whoever holds the lock writes; another process that waited for it finds the file whole. */
+    /** Downloads a file under a lock. Another process that waited for the lock finds the finished file. */
     private void arrive(Remote remote, Path blob) throws IOException {
         Path file = part(remote);
         try (FileChannel part = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
@@ -177,7 +183,7 @@ record Download(HubClient client, CachedRepository cached, HubName name, String 
                     return;
                 }
                 part.truncate(0);
-                if (!resumed) { // else its beginning may be what was wrong
+                if (!resumed) { // after a resumed download, the old part may be wrong: start again
                     throw new HubException(
                             "%s of %s arrived with the digest %s, expected %s: it was changed on the way and is removed; run the same command again, and look for a proxy if it stays so"
                                     .formatted(remote.file(), name, found, remote.digest()));
@@ -187,7 +193,11 @@ record Download(HubClient client, CachedRepository cached, HubName name, String 
         }
     }
 
-    /** Goes on with what is there, and takes no more than was announced. @throws IOException to be called again */
+    /**
+     * Resumes the download of a file, up to the announced size.
+     *
+     * @throws IOException if the call should be repeated
+     */
     private long receive(Remote remote, FileChannel part) throws IOException {
         boolean known = remote.size() < Long.MAX_VALUE;
         long had = known && part.size() <= remote.size() ? part.size() : 0;
@@ -222,8 +232,9 @@ record Download(HubClient client, CachedRepository cached, HubName name, String 
     }
 
     /**
-     * The digest of what arrived, as the hub would give it: of the content, or as git has it, with the length in front. A
-     * tag that is no digest, as some mirrors give, promises nothing.
+     * Computes the digest of a downloaded file in the hub's format: SHA-256 or SHA-1 of the content, or git's SHA-1
+     * with the length in front. If the expected value is not a digest, as with some mirrors, the file is accepted
+     * unchecked.
      */
     private String digest(Path file, String expected) throws IOException {
         if (!expected.matches("[0-9a-f]{40}|[0-9a-f]{64}")) { return expected; }
@@ -232,7 +243,7 @@ record Download(HubClient client, CachedRepository cached, HubName name, String 
         return plain.equals(expected) ? plain : digest(file, algorithm, "blob " + size(file) + "\0", checked);
     }
 
-    /** @param before goes before the content; {@code read} is told how much was read */
+    /** @param before is hashed before the content; {@code read} counts the bytes read */
     static String digest(Path file, String algorithm, String before, LongAdder read) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             MessageDigest digest = MessageDigest.getInstance(algorithm);

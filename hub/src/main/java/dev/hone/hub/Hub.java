@@ -7,10 +7,10 @@ import dev.hone.config.ConfigReader;
 import dev.hone.config.Setting;
 
 /**
- * Models and data sets by the names that the Hugging Face hub has for them: {@code org/name}, {@code org/name@revision},
- * {@code org/name:split}. What is needed of them is fetched once, into the cache that the hub's own Python client uses,
- * and by the same variables ({@code HF_HOME}, {@code HF_TOKEN}, {@code HF_HUB_OFFLINE} …, or system properties of these
- * names). Only *.safetensors are taken as weights.
+ * Finds models and data sets by their Hugging Face names: {@code org/name}, {@code org/name@revision},
+ * {@code org/name:split}. The required files are fetched once, into the cache of the hub's Python client. The client's
+ * variables apply ({@code HF_HOME}, {@code HF_TOKEN}, {@code HF_HUB_OFFLINE} …), also as system properties. Weights are
+ * read only from *.safetensors.
  */
 public final class Hub {
     private static final String CONFIG = "config.json";
@@ -22,7 +22,7 @@ public final class Hub {
     private final Consumer<Path> usable;
     private final UnaryOperator<Path> opened;
 
-    /** @param settings are not looked at before a name is met, since most commands have none */
+    /** @param settings are read at the first hub name, since most commands use local files */
     Hub(Supplier<HubSettings> settings, Duration pause, Consumer<String> lines) {
         this(settings, pause, lines, folder -> {}, UnaryOperator.identity());
     }
@@ -37,39 +37,44 @@ public final class Hub {
     }
 
     /**
-     * One that shows a model's folder to somebody when nothing but {@code config.json} is there, who refuses it by
-     * throwing: before gigabytes of weights come.
+     * Returns a hub that passes a model's folder to {@code first} as soon as {@code config.json} has arrived. By
+     * throwing, {@code first} rejects a model before gigabytes of weights are fetched.
      */
     public Hub looking(Consumer<Path> first) { return new Hub(settings, pause, lines, first, opened); }
 
-    /** One that lets somebody make a folder of a path that names a model and is there. */
+    /** Returns a hub that converts each existing model path to a folder with this function. */
     public Hub opening(UnaryOperator<Path> folder) { return new Hub(settings, pause, lines, usable, folder); }
 
-    /** The hub of this process. @param lines is told what is fetched */
+    /**
+     * Returns the hub that the environment of this process describes.
+     *
+     * @param lines receives messages about downloads
+     */
     public static Hub here(Consumer<String> lines) {
         return new Hub(() -> HubSettings.here(false), Duration.ofSeconds(1), line -> lines.accept("hone: " + line));
     }
 
     /**
-     * The folder of a model: one that is there, or that of a name on the hub. For as long as this process runs it is the
-     * same commit.
+     * Returns the folder of a local model or of a model on the hub. A name refers to the same commit until the process
+     * ends, unless its folder is deleted.
      */
     public static Path model(String name) {
-        return MODELS.computeIfAbsent(name,
-                each -> Path.of(here(System.err::println).places(Setting.Names.MODEL, each).getFirst()));
+        return MODELS.compute(name, (same, known) -> known != null && Files.exists(known)
+                ? known
+                : Path.of(here(System.err::println).places(Setting.Names.MODEL, same).getFirst()));
     }
 
-    /** A folder of the cache for what is made of models on this machine, beside that of the hub's files. */
+    /** Returns the cache folder for files that Hone derives from models, next to the cache of the hub's files. */
     public static Path made() { return HubSettings.here(false).cache().resolveSibling("hone"); }
 
-    /** The files of a data set: as they are given, or those of a name on the hub. */
+    /** Returns the files of a data set, given as a path or as a name on the hub. */
     public static List<String> data(String name) {
         return here(System.err::println).places(Setting.Names.DATASET, name);
     }
 
     /**
-     * What a folder or file of the cache is called on the hub: {@code org/name}, its commit as revision, and the file of a
-     * data set. Empty for everything else.
+     * Returns the hub name of a cached folder or file: {@code org/name}, its commit as revision, and the file of a data
+     * set. Empty for all other paths.
      */
     public static Optional<HubName> nameOf(Path path) { return CachedRepository.nameOf(path); }
 
@@ -84,7 +89,7 @@ public final class Hub {
         return push(folder, name, hidden ? Optional.of(true) : Optional.empty(), message, lines);
     }
 
-    /** @param hidden whether a new repository is private; empty = as its organisation has it */
+    /** @param hidden whether a new repository is private; if empty, its organisation's default applies */
     public static String push(Path folder, String name, Optional<Boolean> hidden, String message,
             Consumer<String> lines) {
         HubSettings settings = HubSettings.here(true);
@@ -113,17 +118,20 @@ public final class Hub {
         }
     }
 
-    /** Whether a text can be {@code org/name}, a file or folder of that name aside. */
+    /** Whether a text has the form {@code org/name}. Ignores local files and folders. */
     public static boolean isName(String text) {
         return HubName.of(text).filter(name -> !name.isWord()).isPresent();
     }
 
-    /** A path as it is, or the name that {@link #nameOf} finds: what others can use, too. */
+    /**
+     * Replaces a cache path by its hub name (see {@link #nameOf}), which is also valid on other machines. Returns other
+     * paths unchanged.
+     */
     public static String named(String path) {
         return path.contains("snapshots") ? nameOf(Path.of(path)).map(HubName::toString).orElse(path) : path;
     }
 
-    /** Settings by their keys, with such names. */
+    /** Replaces cache paths in these settings by hub names. */
     public static Map<String, Object> named(Map<String, Object> settings) {
         Map<String, Object> named = new LinkedHashMap<>(settings);
         UnaryOperator<Object> name = value -> value instanceof String text ? named(text) : value;
@@ -132,7 +140,7 @@ public final class Hub {
         return named;
     }
 
-    /** The same settings with folders and files where they name models and data sets on the hub, which are fetched. */
+    /** Fetches the models and data sets that the settings name, and replaces the names by local paths. */
     public Config resolve(Config config) { return config.map(this::resolve); }
 
     public <R extends Record> R resolve(R settings) { return ConfigReader.renamed(settings, this::places); }
@@ -146,12 +154,12 @@ public final class Hub {
         try {
             return fetch(wanted, name.get()).stream().map(path -> place.apply(path.toString())).toList();
         } catch (HubException none) {
-            if (name.get().isWord() && none.isMissing()) { return List.of(given); } // whoever opens it says what it expects
+            if (name.get().isWord() && none.isMissing()) { return List.of(given); } // the reader explains the format
             throw none;
         }
     }
 
-    /** The folder of a model's files, or the files that are named: those of a data set, or a GGUF file. */
+    /** Fetches a model or data set. Returns the model's folder, the data set's files, or the requested GGUF file. */
     List<Path> fetch(Setting.Names wanted, HubName name) {
         boolean data = wanted == Setting.Names.DATASET;
         HubSettings settings = this.settings.get();
@@ -175,7 +183,7 @@ public final class Hub {
         return data || !name.part().isEmpty() ? files.stream().map(snapshot::resolve).toList() : List.of(snapshot);
     }
 
-    /** Fetches those that the cache lacks. */
+    /** Fetches the files that are missing in the cache. */
     private static void fetch(List<String> files, HubSettings settings, Download download) {
         List<String> missing = files.stream().filter(file -> !Files.exists(download.snapshot().resolve(file))).toList();
         if (!missing.isEmpty() && settings.offline()) {
@@ -185,7 +193,10 @@ public final class Hub {
         } else if (!missing.isEmpty()) { download.fetch(missing); }
     }
 
-    /** Asks the hub, unless its answer cannot have changed. If it refuses or cannot be reached, the cache answers. */
+    /**
+     * Requests the file list from the hub, unless the revision is a cached commit. If the hub refuses or is
+     * unreachable, returns the cached list.
+     */
     private Listing listing(HubSettings settings, HubClient client, CachedRepository cached, HubName name,
             String kind) {
         Optional<Listing> kept = cached.kept(name.revision());

@@ -38,12 +38,12 @@ final class HubClient {
                 .followRedirects(HttpClient.Redirect.NEVER).build();
     }
 
-    /** A request that may be repeated. */
+    /** A request that can be repeated. */
     interface Attempt<T> {
         T run() throws IOException;
     }
 
-    /** The server names a time after which it accepts requests again. */
+    /** The server rejects requests until a given time. */
     static final class RateLimitException extends IOException {
         private final int status;
         private final Duration left;
@@ -54,11 +54,14 @@ final class HubClient {
             this.left = left;
         }
 
-        /** Whether the request was not carried out for certain; a gateway with another status may have passed it on. */
+        /**
+         * Whether the server certainly did not process the request. With another status than 429, a gateway may have
+         * forwarded it.
+         */
         boolean isRefusal() { return status == 429; }
     }
 
-    /** Tries again after faults that pass: broken connections, an overloaded server, rate limits of some minutes. */
+    /** Retries after temporary faults: broken connections, an overloaded server, rate limits of a few minutes. */
     <T> T retried(Attempt<T> attempt) throws IOException { return retried(attempt, LONGEST_WAIT); }
 
     private <T> T retried(Attempt<T> attempt, Duration longestWait) throws IOException {
@@ -77,7 +80,7 @@ final class HubClient {
         }
     }
 
-    /** Waits with all other requests for the end of the limit; one line is enough for all of them. */
+    /** Waits for the end of a rate limit. All waiting requests share one message. */
     private void await(RateLimitException limit) throws IOException {
         Duration wait = limit.left.plus(pause);
         synchronized (this) {
@@ -90,7 +93,7 @@ final class HubClient {
         sleep(wait);
     }
 
-    /** Whether a rate limit holds requests back. */
+    /** Whether a rate limit delays requests. */
     synchronized boolean isWaiting() {
         return Instant.now().isBefore(free);
     }
@@ -106,7 +109,7 @@ final class HubClient {
         }
     }
 
-    /** What happened, in words. */
+    /** Describes a fault for an error message. */
     static String reason(IOException fault) {
         return switch (fault) {
             case HttpConnectTimeoutException none -> "no connection within 20 s";
@@ -116,7 +119,7 @@ final class HubClient {
         };
     }
 
-    /** What to do after a fault that did not pass. */
+    /** Suggests what to do after a permanent fault. */
     String advice(IOException fault) {
         return fault instanceof RateLimitException limit
                 ? "run the same command again in " + Math.max(1, Math.ceilDiv(limit.left.toSeconds(), 60)) + " min"
@@ -124,12 +127,12 @@ final class HubClient {
                 : "look at the network or the proxy, then run the same command again";
     }
 
-    /** A request that is answered soon. */
+    /** Begins a request with the usual headers and timeout. */
     static HttpRequest.Builder request() {
         return HttpRequest.newBuilder().timeout(PATIENCE).setHeader("User-Agent", "hone");
     }
 
-    /** An address in an answer, which names the hub itself if the endpoint is a mirror. */
+    /** Replaces the hub's address by the endpoint's, since a mirror may return addresses of the hub. */
     URI mirrored(String address) {
         return URI.create(address.replaceFirst("^https://huggingface\\.co(?=/)",
                 Matcher.quoteReplacement(settings.endpoint().toString())));
@@ -138,10 +141,10 @@ final class HubClient {
     URI at(String path) { return URI.create(settings.endpoint() + "/" + path); }
 
     /**
-     * Sends a request and follows redirects; the token goes to the hub alone.
+     * Sends a request and follows redirects. Only the hub receives the token.
      *
-     * @param leave whether to follow to other hosts as well; else their redirect is the answer
-     * @throws IOException for faults that may pass
+     * @param leave whether to follow redirects to other hosts; if not, such a redirect is returned
+     * @throws IOException for faults that may be temporary
      */
     HttpResponse<InputStream> send(HttpRequest.Builder request, URI address, boolean leave) throws IOException {
         URI at = address;
@@ -174,7 +177,7 @@ final class HubClient {
         throw new IOException(address.getHost() + " redirects more than " + REDIRECTS + " times");
     }
 
-    /** The hub names the end of a window in {@code RateLimit}, other servers in {@code Retry-After}. */
+    /** Reads how long a limit lasts: from {@code RateLimit} on the hub, from {@code Retry-After} on other servers. */
     private static IOException busy(HttpResponse<?> answer) {
         String host = answer.uri().getHost();
         Optional<Duration> left = answer.headers().firstValue("RateLimit").filter(each -> answer.statusCode() == 429)
@@ -186,17 +189,21 @@ final class HubClient {
                 .orElseGet(() -> new IOException(host + " answers " + answer.statusCode()));
     }
 
-    /** An answer's JSON. @param subject the repository, for the message of a refusal */
+    /**
+     * Returns the JSON of an answer.
+     *
+     * @param subject the repository, for error messages
+     */
     JsonNode json(HttpRequest.Builder request, URI address, HubName subject) throws IOException {
         return retried(() -> jsonOnce(request, address, subject));
     }
 
-    /** The same, but without waiting for the end of a rate limit. */
+    /** Like {@link #json}, but fails at once if a rate limit applies. */
     JsonNode jsonSoon(HttpRequest.Builder request, URI address, HubName subject) throws IOException {
         return retried(() -> jsonOnce(request, address, subject), Duration.ZERO);
     }
 
-    /** The same without a second try. */
+    /** Like {@link #json}, but without retries. */
     JsonNode jsonOnce(HttpRequest.Builder request, URI address, HubName subject) throws IOException {
         HttpResponse<InputStream> answer = accepted(send(request, address, false), subject);
         try (InputStream body = answer.body()) {
@@ -214,13 +221,13 @@ final class HubClient {
         }
     }
 
-    /** @throws HubException with the reason, if the answer is a refusal */
+    /** @throws HubException with the reason, if the hub refused the request */
     HttpResponse<InputStream> accepted(HttpResponse<InputStream> answer, HubName subject) throws IOException {
         int status = answer.statusCode();
         if (status < 400 || status == 409) { return answer; } // 409: it exists already
         answer.body().close();
         if (!answer.uri().getRawAuthority().equals(settings.endpoint().getRawAuthority())) {
-            throw new IOException(answer.uri().getHost() + " answers " + status); // its address is valid for a while
+            throw new IOException(answer.uri().getHost() + " answers " + status); // signed addresses expire, so retry
         }
         throw new Refusal(answer, subject, settings).exception();
     }

@@ -1,6 +1,6 @@
 package dev.hone.hub;
 
-/** What a hub or its cache cannot give, in one sentence: what was found, what was expected, what to do. */
+/** The hub or its cache cannot provide a file. The message names the problem, the expectation and the remedy. */
 public final class HubException extends RuntimeException {
     private final boolean missing;
 
@@ -16,6 +16,6 @@ public final class HubException extends RuntimeException {
         this.missing = false;
     }
 
-    /** Whether there is nothing of that name, as far as can be told. */
+    /** Whether the repository or revision probably does not exist. */
     boolean isMissing() { return missing; }
 }

@@ -3,10 +3,9 @@ package dev.hone.hub;
 import module java.base;
 
 /**
- * What a user calls a model or data set: {@code org/name}, {@code org/name@revision}, and of a part of it
- * {@code org/name:part}.
+ * The name of a model or data set on the hub: {@code org/name}, {@code org/name@revision}, or {@code org/name:part}.
  *
- * @param repository with its owner, which a few old ones lack
+ * @param repository with its owner, which a few old repositories lack
  * @param revision a branch, tag or commit
  * @param part of a data set: a split, a configuration and a split ({@code main/test}), or a file; empty = train. Of a
  *     model: a GGUF file
@@ -16,11 +15,11 @@ public record HubName(String repository, String revision, String part) {
     private static final String WORD = "[A-Za-z0-9][\\w.-]*";
     private static final Pattern NAME = Pattern
             .compile("((?:" + WORD + "/)?" + WORD + ")(?:@(" + WORD + "(?:/" + WORD + ")*))?(?::([\\w./+-]+))?");
-    /** A mistyped file is no reason to ask anybody about it. */
+    /** Names with these endings are files, so a mistyped file name causes no request. */
     private static final Pattern FILE = Pattern
             .compile("(?i).*\\.(json|jsonl|ndjson|csv|tsv|txt|parquet|gz|zst|ya?ml|safetensors|gguf|bin|jinja)");
 
-    /** Reads a name; empty where a text cannot be one. */
+    /** Parses a name; returns empty if the text is not a valid name. */
     static Optional<HubName> of(String text) {
         Matcher name = NAME.matcher(text);
         if (!name.matches() || text.contains("..") || name.group(1).contains("--")
@@ -31,7 +30,7 @@ public record HubName(String repository, String revision, String part) {
                 Objects.requireNonNullElse(name.group(3), "")));
     }
 
-    /** Whether it could as well be any word. */
+    /** Whether the name has no owner, so that it could also be an ordinary word. */
     boolean isWord() { return !repository.contains("/"); }
 
     @Override public String toString() {

@@ -3,19 +3,19 @@ package dev.hone.hub;
 import module java.base;
 
 /**
- * Where the hub is and where its files are kept, by the variables that its Python client reads: {@code HF_ENDPOINT},
- * {@code HF_HOME}, {@code HF_HUB_CACHE}, {@code HF_TOKEN} …
+ * The hub's address and cache folder, from the variables of the Python client: {@code HF_ENDPOINT}, {@code HF_HOME},
+ * {@code HF_HUB_CACHE}, {@code HF_TOKEN} …
  *
  * @param cache holds a folder for each repository
- * @param token of the user, where there is one
- * @param offline whether only the cache is asked
+ * @param token of the user, if set
+ * @param offline whether to use only the cache
  * @param links whether files of a snapshot may be symbolic links
  */
 record HubSettings(URI endpoint, Path cache, Optional<Token> token, boolean offline, boolean links) {
     private static final Set<String> TRUE = Set.of("1", "on", "yes", "true");
 
     /**
-     * A class of its own, so that no message can show it by accident.
+     * The access token. Its {@code toString} hides the secret from messages.
      *
      * @param source the variable or file that holds it
      */
@@ -24,9 +24,10 @@ record HubSettings(URI endpoint, Path cache, Optional<Token> token, boolean offl
     }
 
     /**
-     * Of this process. A system property of the same name goes before a variable, which Java cannot set.
+     * Reads the settings of this process. System properties take precedence over environment variables, which Java
+     * cannot set.
      *
-     * @param writes whether the token is needed in any case, so that {@code HF_HUB_DISABLE_IMPLICIT_TOKEN} does not count
+     * @param writes whether the command needs the token, so that {@code HF_HUB_DISABLE_IMPLICIT_TOKEN} is ignored
      */
     static HubSettings here(boolean writes) {
         return of(name -> Optional.ofNullable(System.getProperty(name, System.getenv(name))), writes);
@@ -73,8 +74,8 @@ record HubSettings(URI endpoint, Path cache, Optional<Token> token, boolean offl
     }
 
     /**
-     * The token for this address: none for another host than the endpoint's, and none over plain HTTP, which everybody
-     * on the way can read, but to this machine itself.
+     * Returns the token if the address belongs to the endpoint's host and uses HTTPS. Plain HTTP is allowed only to
+     * this machine, since others could read the token.
      */
     Optional<Token> tokenFor(URI address) {
         boolean same = address.getScheme().equals(endpoint.getScheme()) && address.getPort() == endpoint.getPort()

@@ -3,7 +3,10 @@ package dev.hone.hub;
 import module java.base;
 import tools.jackson.databind.JsonNode;
 
-/** What a repository holds at one commit: names of files, with slashes. What servers send becomes paths, so it is checked. */
+/**
+ * The files of a repository at one commit, with slashes in their names. The names are checked, since they become local
+ * paths.
+ */
 record Listing(String commit, List<String> files) {
     private static final Pattern SAFE = Pattern.compile("[\\w-]+");
     private static final Pattern OUTSIDE = Pattern

@@ -3,7 +3,7 @@ package dev.hone.hub;
 import module java.base;
 import module java.net.http;
 
-/** An answer of the hub that refuses a request: its reason, and what the user can do. */
+/** Explains a refused request: the hub's reason, and how the user can solve the problem. */
 record Refusal(int status, String code, String reason, boolean writes, URI address, HubName subject,
         HubSettings settings) {
     Refusal(HttpResponse<?> answer, HubName subject, HubSettings settings) {
@@ -27,7 +27,7 @@ record Refusal(int status, String code, String reason, boolean writes, URI addre
 
     private URI hub() { return settings.endpoint(); }
 
-    /** Where a browser shows the repository. */
+    /** Returns the address of the repository's web page. */
     private String page() {
         String path = address.getPath().substring(Math.min(hub().getPath().length(), address.getPath().length()));
         return hub() + (path.matches("(/api(/resolve-cache)?)?/datasets/.*") ? "/datasets/" : "/")

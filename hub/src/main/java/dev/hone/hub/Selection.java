@@ -5,21 +5,21 @@ import dev.hone.config.Setting;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Which files of a repository are needed: many hold the same weights in several formats. */
+/** Selects the required files of a repository, since many hold the same weights in several formats. */
 record Selection(HubName name, List<String> files) {
     private static final String CONFIG = "(adapter_)?config\\.json";
     private static final String TOKENIZER = CONFIG + "|(generation_config|tokenizer|tokenizer_config|special_tokens_map"
             + "|added_tokens|vocab|chat_template)\\.json|(merges|vocab|rwkv_vocab_v20230424)\\.txt|tokenizer\\.model"
             + "|(additional_chat_templates/)?[\\w.-]+\\.jinja";
-    /** Names the files of a model's weights, which are called as its author likes. */
+    /** Lists the files of sharded weights, whose names can be chosen freely. */
     static final String INDEX = "model.safetensors.index.json";
     private static final String ONE_FILE = "model.safetensors";
     private static final String WEIGHTS = "(adapter_model|ilql_heads)\\.safetensors";
     private static final String OTHER_WEIGHTS = ".*\\.(safetensors|bin|pt|pth|ckpt|h5|msgpack|gguf)";
-    /** Hidden files and the descriptions that the Python library writes hold no rows. */
+    /** Excludes hidden files and the descriptions that the Python library writes, since they contain no rows. */
     private static final String DATA = "(?!(.*/)?(\\.|__[^/]*/|(dataset_infos?|dataset_dict|config)\\.json$))"
             + ".*\\.(parquet|(jsonl|ndjson|json|csv|tsv)(\\.(gz|zst))?)";
-    /** As the Python library names what it pushes; else a word in the path says the split. */
+    /** Shards as the Python library names them. For other files, a word in the path determines the split. */
     private static final Pattern SHARD = Pattern.compile("(?:.*/)?([\\w.]+)-\\d{5}-of-\\d{5}[^/]*");
     private static final Map<String, Pattern> SPLITS = new TreeMap<>(
             Map.of("test", word("test|testing|eval|evaluation"),
@@ -29,7 +29,7 @@ record Selection(HubName name, List<String> files) {
         return Pattern.compile("(?i)(?:.*[^a-z])?(?:" + words + ")(?:[^a-z].*)?");
     }
 
-    /** @throws HubException where there is none that can be used */
+    /** @throws HubException if the repository has no usable files */
     static List<String> of(Setting.Names wanted, HubName name, Listing listing) {
         Selection all = new Selection(name, listing.files());
         return switch (wanted) {
@@ -58,7 +58,7 @@ record Selection(HubName name, List<String> files) {
                 + ":FILE.gguf");
     }
 
-    /** Adds the files that the index of a model names. */
+    /** Adds the weight files that the model's index lists. */
     static List<String> withShards(List<String> files, HubName name, Listing listing, Path index) {
         Set<String> all = new LinkedHashSet<>(files);
         try {
@@ -99,10 +99,10 @@ record Selection(HubName name, List<String> files) {
         }
         List<String> chosen = parts.getOrDefault(found.getFirst(), List.of());
         List<String> tables = chosen.stream().filter(file -> file.endsWith(".parquet")).toList();
-        return tables.isEmpty() ? chosen : tables; // the others say the same once more
+        return tables.isEmpty() ? chosen : tables; // the other files repeat the same rows
     }
 
-    /** The split that a file belongs to, behind its folder: those of different folders are different things. */
+    /** Returns a file's split with its folder in front, since equal splits in different folders are different data. */
     private static String part(String file) {
         String folder = file.substring(0, file.lastIndexOf('/') + 1);
         Matcher shard = SHARD.matcher(file);

@@ -7,18 +7,19 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Puts the files of a folder into a model's repository, as one commit: the hub names the large files, which are sent one by
- * one before the commit refers to them. Files that the repository has already are left out, so a push can be repeated.
+ * Pushes the files of a folder to a model's repository as one commit. The hub decides which files are large; these are
+ * sent separately before the commit refers to them. Files that the repository already has are skipped, so a push can be
+ * repeated.
  */
 final class Upload {
     private static final JsonMapper JSON = new JsonMapper();
     private static final int SAMPLE = 512;
     private static final int PIECE = 1 << 20;
-    /** Files that the hub is asked about at a time. */
+    /** Number of files in one request about upload modes. */
     private static final int MANY = 100;
     /** Commits of many or large files take minutes. */
     private static final Duration COMMIT_TIME = Duration.ofMinutes(20);
-    /** How often to look for a commit whose answer was lost. */
+    /** Number of checks for a commit whose answer was lost. */
     private static final int LOOKS = 30;
     private static final String LFS = "application/vnd.git-lfs+json";
 
@@ -29,7 +30,7 @@ final class Upload {
     private final String api;
     private final String revision;
 
-    /** @param look time between two looks for a commit whose answer was lost */
+    /** @param look time between two checks for a commit whose answer was lost */
     Upload(HubClient client, HubName name, Consumer<String> lines, Duration look) {
         this.client = client;
         this.name = name;
@@ -43,7 +44,7 @@ final class Upload {
      * Pushes files.
      *
      * @param files by their names in the repository
-     * @param hidden whether a new repository is private; empty = as its organisation has it
+     * @param hidden whether a new repository is private; if empty, its organisation's default applies
      * @return the address of the commit
      */
     String push(Map<String, Path> files, Optional<Boolean> hidden, String message) throws IOException {
@@ -70,7 +71,10 @@ final class Upload {
         return commit(line("header", JSON.createObjectNode().put("summary", message)) + commit, files);
     }
 
-    /** Checks first whether the repository exists: many tokens may write to it but create no other. */
+    /**
+     * Creates the repository if it does not exist. Checks first, since many tokens may write to a repository but not
+     * create one.
+     */
     private void findOrCreate(Optional<Boolean> hidden) throws IOException {
         Optional<JsonNode> repository = find(api);
         if (repository.isEmpty()) {
@@ -102,13 +106,13 @@ final class Upload {
     }
 
     /**
-     * A file as the repository has it.
+     * The state of a file in the repository.
      *
      * @param large whether its content is sent before the commit
-     * @param there digest of the content that the repository has; empty = none
+     * @param there digest of the repository's current content; empty if the file is new
      */
     private record Remote(String path, boolean large, String there) {
-        /** Large files are named by their content, others as git names them. */
+        /** Computes the SHA-256 digest of a large file, or git's blob digest of another file. */
         String digest(Path file) throws IOException {
             return large
                     ? Download.digest(file, "SHA-256", "", new LongAdder())
@@ -119,7 +123,7 @@ final class Upload {
         boolean has(String digest) { return digest.equals(there); }
     }
 
-    /** Asks the hub how to send each file; files that the repository ignores are left out. */
+    /** Requests the upload mode of each file. Skips files that the repository ignores. */
     private List<Remote> remotes(Map<String, Path> files) throws IOException {
         List<Remote> remotes = new ArrayList<>();
         List<String> names = List.copyOf(files.keySet());
@@ -133,7 +137,7 @@ final class Upload {
             for (JsonNode file : post(api + "/preupload/" + revision, asked).path("files")) {
                 String path = file.path("path").asString("");
                 if (file.path("shouldIgnore").asBoolean(false) || !files.containsKey(path)) { continue; }
-                boolean large = "lfs".equals(file.path("uploadMode").asString("")) // which takes no empty files
+                boolean large = "lfs".equals(file.path("uploadMode").asString("")) // LFS accepts no empty files
                         && Files.size(Objects.requireNonNull(files.get(path))) > 0;
                 remotes.add(new Remote(path, large, file.path("oid").asString("")));
             }
@@ -145,7 +149,7 @@ final class Upload {
         return JSON.createObjectNode().put("key", key).set("value", value) + "\n";
     }
 
-    /** The address of the newest commit. */
+    /** Returns the address of the newest commit. */
     private String head() throws IOException {
         String commit = client.json(HubClient.request().GET(), client.at(api + "/revision/" + revision), name)
                 .path("sha").asString("");
@@ -153,8 +157,8 @@ final class Upload {
     }
 
     /**
-     * Sends a commit once, since the hub would make a second one of a repeated request. If no answer comes, the files show
-     * whether it was made.
+     * Sends a commit once, since the hub would execute a repeated request twice. If the answer is lost, checks the
+     * repository's files to see whether the commit succeeded.
      */
     private String commit(String commit, Map<String, Path> files) throws IOException {
         HttpRequest.Builder request = HubClient.request().timeout(COMMIT_TIME)
@@ -199,7 +203,7 @@ final class Upload {
                 .POST(HttpRequest.BodyPublishers.ofString(body.toString())), address, name);
     }
 
-    /** Sends a file unless the hub has one of this content. */
+    /** Sends a file unless the hub already has its content. */
     private void large(Path file, String digest, long size) throws IOException {
         ObjectNode asked = JSON.createObjectNode().put("operation", "upload").put("hash_algo", "sha256");
         asked.putObject("ref").put("name", name.revision());
@@ -234,7 +238,7 @@ final class Upload {
         }
     }
 
-    /** Addresses of a file's parts, whose names are numbers such as 00001. */
+    /** Returns the upload addresses of a file's parts in order. The answer numbers them as 00001, 00002 … */
     private static Collection<URI> parts(JsonNode header, Path file, long expected) {
         SortedMap<Integer, URI> parts = new TreeMap<>();
         header.propertyStream().filter(each -> each.getKey().matches("\\d{1,9}")).forEach(
@@ -248,7 +252,11 @@ final class Upload {
                 "the hub does not take " + file + " (" + reason + "): push it with the hub's own client, hf upload");
     }
 
-    /** Storage needs the length in advance, so the file cannot be sent as a stream. @return the tag of what arrived */
+    /**
+     * Sends a part of a file. The request has a fixed length, since the storage accepts no stream of unknown length.
+     *
+     * @return the tag that the storage returns
+     */
     private String put(URI address, Path file, long from, long to) throws IOException {
         HttpRequest.BodyPublisher pieces = HttpRequest.BodyPublishers.ofByteArrays(() -> LongStream
                 .iterate(from, at -> at < to, at -> at + PIECE)

@@ -1,4 +1,4 @@
-/** Models and data sets by their name on the Hugging Face hub: fetched once into the cache that all its clients share. */
+/** Fetches models and data sets from the Hugging Face hub into the cache that all its clients share. */
 @NullMarked
 package dev.hone.hub;
 

@@ -78,6 +78,21 @@ class HubTest {
     }
 
     @Test
+    void aModelWhoseFolderWasDeletedIsFetchedAgain() throws IOException {
+        server.put("models/org/cleared", Access.ALL, MODEL);
+        Map<String, String> properties = Map.of("HF_HOME", home.toString(), "HF_ENDPOINT", server.address().toString(),
+                "HF_HUB_OFFLINE", "0");
+        properties.forEach(System::setProperty);
+        try {
+            Path folder = Hub.model("org/cleared");
+            Files.move(home.resolve("hub"), home.resolve("elsewhere"));
+            assertThat(Hub.model("org/cleared")).isEqualTo(folder).isDirectoryContaining("glob:**config.json");
+        } finally {
+            properties.keySet().forEach(System::clearProperty);
+        }
+    }
+
+    @Test
     void whatIsThereIsNotFetchedAgain() {
         server.put("models/org/model", Access.ALL, MODEL);
         Path first = model();

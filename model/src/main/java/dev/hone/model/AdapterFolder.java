@@ -6,8 +6,8 @@ import dev.hone.hub.HubException;
 import dev.hone.text.tokenizer.Tokenizer;
 
 /**
- * The folder of an adapter as PEFT's {@code save_pretrained} writes it, so that PEFT opens it on the base that was
- * loaded. It names its base; the tokenizer may lie beside it.
+ * A saved adapter's folder in the format of PEFT's {@code save_pretrained}. PEFT can open it on the same base model.
+ * The configuration names the base; the folder may also contain a tokenizer.
  */
 public final class AdapterFolder {
     public static final String CONFIG = "adapter_config.json";
@@ -17,16 +17,16 @@ public final class AdapterFolder {
 
     public static boolean isAdapter(Path folder) { return Files.isRegularFile(folder.resolve(CONFIG)); }
 
-    /** What the base of a saved adapter is called; empty where it does not say. */
+    /** The {@code base_model_name_or_path} of a saved adapter, if its configuration has one. */
     public static Optional<String> base(Path folder) {
         return HubConfig.readFile(folder.resolve(CONFIG)).text("base_model_name_or_path");
     }
 
     /**
-     * The folder of a saved adapter's base: as it is named, from the adapter's folder, from the working directory, or on the
-     * hub, from where it is fetched.
+     * Finds the base model of a saved adapter. The name is resolved against the adapter's folder, then the working
+     * directory. If neither has it, the model is fetched from the Hugging Face Hub.
      *
-     * @throws ModelException where it is not there, or is an adapter too
+     * @throws ModelException if the base is missing or is itself an adapter
      */
     public static Path baseFolder(Path folder) {
         HubConfig config = HubConfig.readFile(folder.resolve(CONFIG));
@@ -58,7 +58,7 @@ public final class AdapterFolder {
         }
     }
 
-    /** Whether a folder is that of an adapter on these weights. */
+    /** Whether the folder holds an adapter whose base model is the folder {@code weights}. */
     public static boolean standsOn(Path folder, Path weights) {
         return isAdapter(folder) && baseFolder(folder).toAbsolutePath().normalize()
                 .equals(weights.toAbsolutePath().normalize());
@@ -66,22 +66,28 @@ public final class AdapterFolder {
 
     public static Path weights(Path folder) { return isAdapter(folder) ? baseFolder(folder) : folder; }
 
-    /** What says how an adapter's model scores: the configuration beside it, where there is one, or its base's. */
+    /**
+     * The configuration that describes the score head: the adapter's own {@code config.json} if it has one, else its
+     * base's.
+     */
     public static HubConfig scoring(Path folder, Path base) {
         return HubConfig.read(Files.exists(folder.resolve("config.json")) ? folder : base);
     }
 
-    /** Where tokenizer, template and generation defaults lie: beside an adapter, or with its base. */
+    /**
+     * The folder with the tokenizer, chat template and generation defaults: the adapter's own if it has a tokenizer,
+     * else its base's.
+     */
     public static Path text(Path folder) {
         return isAdapter(folder) && Tokenizer.file(folder).isEmpty() ? baseFolder(folder) : folder;
     }
 
-    /** Whether a saved adapter belongs to a model that scores. */
+    /** Whether a saved adapter belongs to a model with a score head (task type {@code SEQ_CLS}). */
     public static boolean scores(Path folder) {
         return HubConfig.readFile(folder.resolve(CONFIG)).text("task_type").filter("SEQ_CLS"::equals).isPresent();
     }
 
-    /** @throws ModelException unless the folder has the weights of an adapter */
+    /** @throws ModelException if the folder has no {@code adapter_model.safetensors} */
     public static void requireWeights(Path folder) {
         if (!Files.isRegularFile(folder.resolve(WEIGHTS))) {
             throw new ModelException("no " + WEIGHTS + " in " + folder + ": expected the adapter's tensors beside "

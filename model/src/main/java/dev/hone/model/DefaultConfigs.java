@@ -5,22 +5,22 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** What transformers writes into the {@code config.json} of each family of decoders where nobody says more. */
+/** The default {@code config.json} of each decoder family in transformers. */
 public final class DefaultConfigs {
-    /** The family whose form most others have taken over. */
+    /** The default family of {@code hone new}. Most other families follow its architecture. */
     public static final String USUAL = "llama";
-    /** Keys that say nothing about what a model computes. */
+    /** Keys that are ignored when configurations are compared, because they do not distinguish families. */
     private static final Set<String> COMMON = Set.of("architectures", "model_type", "vocab_size", "dtype",
             "torch_dtype",
             "use_cache", "transformers_version", "bos_token_id", "eos_token_id", "pad_token_id", "initializer_range",
             "auto_map", "_name_or_path", "layer_types", "pretraining_tp", "rope_theta", "rope_scaling");
     private static final int SHOWN = 6;
-    /** Share of common keys from which on one is worth naming. */
+    /** Minimum share of common keys for a family to be suggested. */
     private static final double ALIKE = 0.6;
 
     private DefaultConfigs() {}
 
-    /** That of one family. */
+    /** The default configuration of a family. */
     public static ObjectNode of(String family) {
         JsonNode all = all();
         if (!(all.get(family) instanceof ObjectNode config)) {
@@ -39,7 +39,8 @@ public final class DefaultConfigs {
     }
 
     /**
-     * The text side of a model that reads pictures too, which published files describe by what differs from the defaults.
+     * The text configuration of a multimodal model. Published files only contain the values that differ from the
+     * defaults, so the defaults are filled in.
      */
     static ObjectNode text(ObjectNode whole, ObjectNode text) {
         ObjectNode config = all().get(text.path("model_type").asString("")) instanceof ObjectNode defaults
@@ -50,7 +51,10 @@ public final class DefaultConfigs {
         return config.setAll(text);
     }
 
-    /** Which family an unknown one resembles, by the keys of its configuration, and what these say beyond; or nothing. */
+    /**
+     * Part of an error message that names the known family with the most similar configuration keys, and the keys that
+     * this family lacks. Empty if no family is similar enough.
+     */
     public static String nearest(HubConfig config) {
         Set<String> own = new TreeSet<>(config.json().propertyNames());
         own.removeAll(COMMON);

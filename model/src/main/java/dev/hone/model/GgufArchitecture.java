@@ -9,8 +9,8 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The architectures that GGUF files and this library have in common: what their keys and tensors are called in a folder
- * of Hugging Face's format, and how the values differ.
+ * The GGUF architectures that Hone supports. Each constant translates keys, tensor names and values between GGUF and
+ * the Hugging Face format.
  */
 public enum GgufArchitecture {
     LLAMA("llama", "llama", "mistral"), QWEN2("qwen2", "qwen2"), QWEN3("qwen3", "qwen3"), GEMMA2("gemma2",
@@ -19,7 +19,10 @@ public enum GgufArchitecture {
     private static final JsonMapper JSON = new JsonMapper();
     private static final String NAME = "general.architecture";
     private static final String WORDS = "token_embd.weight";
-    /** Factors for all lengths, as Llama 3.1 has them, or for those within the first window and beyond it. */
+    /**
+     * RoPE factors: one set for all lengths (Llama 3.1), or one set within the original context window and one beyond
+     * it.
+     */
     private static final String ONE_ROPE = "rope_freqs.weight";
     private static final String SHORT_ROPE = "rope_factors_short.weight";
     private static final String LONG_ROPE = "rope_factors_long.weight";
@@ -37,7 +40,7 @@ public enum GgufArchitecture {
             "post_attention_norm", "post_attention_layernorm", "post_ffw_norm", "post_feedforward_layernorm");
     private static final Map<String, String> OF_PHI = Map.of("attn_qkv", "self_attn.qkv_proj", "ffn_up",
             "mlp.gate_up_proj");
-    /** Keys that mean the same, with what they are called in config.json. */
+    /** GGUF keys with their equivalents in {@code config.json}. */
     private static final Map<String, String> KEYS = Map.ofEntries(Map.entry("embedding_length", "hidden_size"),
             Map.entry("block_count", "num_hidden_layers"), Map.entry("feed_forward_length", "intermediate_size"),
             Map.entry("context_length", "max_position_embeddings"),
@@ -53,13 +56,13 @@ public enum GgufArchitecture {
     private final String title;
     private final List<String> families;
 
-    /** @param families {@code model_type}s that it computes, the one first that a file of it becomes */
+    /** @param families the supported {@code model_type}s; an imported file gets the first one */
     GgufArchitecture(String title, String... families) {
         this.title = title;
         this.families = List.of(families);
     }
 
-    /** What a part of a layer is called in a folder. */
+    /** The Hugging Face name of a layer's GGUF tensor. */
     private String inLayer(String part) {
         Map<String, String> own = isGemma() ? OF_GEMMA : this == PHI3 ? OF_PHI : Map.of();
         return own.getOrDefault(part, LAYER.getOrDefault(part, part));
@@ -67,7 +70,7 @@ public enum GgufArchitecture {
 
     private boolean isGemma() { return title.startsWith("gemma"); }
 
-    /** @throws ModelException for one that is not known */
+    /** @throws ModelException if the file's architecture is not supported */
     public static GgufArchitecture of(GgufFile file) {
         String name = file.metadata().path(NAME).asString("");
         return Stream.of(values())
@@ -78,7 +81,7 @@ public enum GgufArchitecture {
                         + titles() + ": take the model's safetensors release"));
     }
 
-    /** The one that computes what a family does. */
+    /** The architecture for a configuration's {@code model_type}. */
     public static GgufArchitecture of(HubConfig config) {
         return Stream.of(values()).filter(each -> each.families.contains(config.modelType())).findFirst()
                 .orElseThrow(() -> config.wrong("model_type", config.modelType(), "one that is written as GGUF: "
@@ -90,7 +93,7 @@ public enum GgufArchitecture {
         return Stream.of(values()).map(each -> each.title).collect(Collectors.joining(", "));
     }
 
-    /** What a tensor of a file is called in a folder; empty for those that are part of the configuration. */
+    /** The Hugging Face name of a GGUF tensor; empty for tensors that belong to the configuration. */
     public Optional<String> inFolder(String name) {
         Matcher part = OF_LAYER.matcher(name);
         if (!part.matches()) {
@@ -100,16 +103,16 @@ public enum GgufArchitecture {
     }
 
     /**
-     * A tensor of a file as a folder has it. Of Llama's queries and keys the file has the two halves of each head row by
-     * row in turns; of Gemma's norms it has the factor itself, and the folder what it exceeds 1 by.
+     * Converts a GGUF tensor to the Hugging Face layout. For Llama, GGUF interleaves the two halves of each query and
+     * key head row by row. For Gemma, GGUF stores the norm's factor w, and Hugging Face stores w − 1.
      *
-     * @param name in the folder
+     * @param name the tensor's Hugging Face name
      */
     public Tensor fromFile(String name, Tensor values, HubConfig config) {
         return changed(name, values, config, false);
     }
 
-    /** The other way round. */
+    /** Converts a Hugging Face tensor to the GGUF layout; the inverse of {@link #fromFile}. */
     public Tensor toFile(String name, Tensor values, HubConfig config) {
         return changed(name, values, config, true);
     }
@@ -128,7 +131,7 @@ public enum GgufArchitecture {
                 .reshape(values.shape()));
     }
 
-    /** The {@code config.json} of a file. */
+    /** Builds the {@code config.json} of a GGUF file. */
     public ObjectNode config(GgufFile file) {
         int parts = file.metadata().path("split.count").asInt(1);
         if (parts > 1) {
@@ -152,9 +155,9 @@ public enum GgufArchitecture {
     }
 
     /**
-     * The {@code config.json} of what a file is made of.
+     * Builds a {@code config.json} from GGUF keys and tensor shapes.
      *
-     * @param factors gives the numbers of those tensors that are part of the configuration
+     * @param factors reads the values of a tensor that belongs to the configuration
      */
     public ObjectNode config(ObjectNode keys, Map<String, long[]> shapes, Function<String, List<Double>> factors) {
         String family = families.getFirst();
@@ -176,7 +179,7 @@ public enum GgufArchitecture {
         int size = known.count("head_dim",
                 Math.max(1, known.count("hidden_size") / known.count("num_attention_heads")));
         if (isGemma()) { config.put("query_pre_attn_scalar", scoreScale(known, size)); }
-        if (this == GEMMA3) { // older files leave out what llama.cpp takes then
+        if (this == GEMMA3) { // older files omit these; llama.cpp uses the same defaults
             if (!config.has("rope_theta")) { config.put("rope_theta", 1e6); }
             if (!config.has("rope_local_base_freq")) { config.put("rope_local_base_freq", 1e4); }
         }
@@ -186,7 +189,10 @@ public enum GgufArchitecture {
         return config;
     }
 
-    /** Files do not say it: llama.cpp goes by the number of layers, which the 27B models alone have. */
+    /**
+     * The head size that scales Gemma's attention scores. GGUF does not store it. Like llama.cpp, this method
+     * recognises the 27B models, which use another value, by their number of layers.
+     */
     private int scoreScale(HubConfig config, int headSize) {
         boolean largest = config.count("num_hidden_layers") == (this == GEMMA2 ? 46 : 62);
         return largest ? config.count("hidden_size") / config.count("num_attention_heads") : headSize;
@@ -214,7 +220,7 @@ public enum GgufArchitecture {
         return Optional.of(scaling);
     }
 
-    /** What a tensor of a folder is called in a file; empty for one that files of this architecture do not have. */
+    /** The GGUF name of a Hugging Face tensor; empty if this architecture has no such tensor. */
     public Optional<String> inFile(String name) {
         Matcher part = OF_FOLDER.matcher(name);
         return part.matches()
@@ -225,7 +231,7 @@ public enum GgufArchitecture {
                         .findFirst();
     }
 
-    /** The keys of a file that say what a model computes. */
+    /** The GGUF keys that describe the model's architecture. */
     public ObjectNode keys(ModelSpec spec) {
         ModelSpec.Attention attention = spec.attention();
         int columns = attention.heads() * attention.headSize();
@@ -268,7 +274,7 @@ public enum GgufArchitecture {
         return keys;
     }
 
-    /** That of the layers that see everything, which come last where there are others. */
+    /** The rotary positions of the last layer with full attention; of the first layer if all have sliding windows. */
     private static Optional<RopeSpec> rope(ModelSpec spec) {
         List<Integer> windows = spec.attention().windows();
         return spec.attention().ropes().get(Math.max(0, windows.lastIndexOf(0)));
@@ -294,7 +300,7 @@ public enum GgufArchitecture {
         };
     }
 
-    /** Tensors of a file that are part of the configuration: what the angles of each pair of columns are divided by. */
+    /** The RoPE factor tensors of a GGUF file. Each factor divides the frequency of one pair of columns. */
     public static Map<String, List<Double>> factors(ModelSpec spec) {
         Optional<RopeSpec> rope = rope(spec);
         return switch (rope.map(RopeSpec::scaling).orElse(new RopeSpec.Linear(1))) {

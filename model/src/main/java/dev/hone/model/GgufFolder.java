@@ -7,25 +7,28 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * A GGUF file as the folder of a model: configuration, tokenizer and template are written once into the cache, and a
- * file there says where the weights are.
+ * Presents a GGUF file as a model folder. The configuration, tokenizer and chat template are extracted once into the
+ * cache, with a text file that contains the path of the weights.
  */
 public final class GgufFolder {
-    /** Holds the path of the file. */
+    /** Name of the text file with the GGUF file's path. */
     private static final String SOURCE = "weights.txt";
-    /** Changes when other files would be made, so that older ones are not taken. */
+    /**
+     * Version of the extracted files. Increase it when their content changes, so that older cached folders are not
+     * used.
+     */
     private static final int FORM = 1;
-    /** What ends a reply where the file names the end of a text only; llama.cpp goes by these names, too. */
+    /** End-of-turn tokens to add if the file only names an end-of-text token. llama.cpp recognises the same names. */
     private static final Set<String> ENDS = Set.of("<|im_end|>", "<|eot_id|>", "<|end|>", "<end_of_turn>");
 
     private GgufFolder() {}
 
     /**
-     * The folder that stands for a file; a path of anything else as it is.
+     * The extracted folder of a GGUF file; any other path is returned unchanged.
      *
-     * @throws ModelException for an architecture that is not known
-     * @throws dev.hone.tensor.gguf.GgufException for a damaged file
-     * @throws dev.hone.text.DataException for a tokenizer that is not known
+     * @throws ModelException if the architecture is not supported
+     * @throws dev.hone.tensor.gguf.GgufException if the file is damaged
+     * @throws dev.hone.text.DataException if the tokenizer is not supported
      */
     public static Path of(Path path) {
         if (!GgufFile.isOne(path)) { return path; }
@@ -42,7 +45,7 @@ public final class GgufFolder {
         }
     }
 
-    /** Aside first, so that nobody sees half of it. */
+    /** Writes to a temporary folder first, so that other processes never see a partial one. */
     private static void make(Path file, Path folder) throws IOException {
         Files.createDirectories(folder.getParent());
         Path made = Files.createTempDirectory(folder.getParent(), ".new-");
@@ -56,7 +59,7 @@ public final class GgufFolder {
             Files.writeString(made.resolve(SOURCE), file.toString());
             Files.move(made, folder, StandardCopyOption.ATOMIC_MOVE);
         } catch (FileSystemException e) {
-            if (!Files.isDirectory(folder)) { throw e; } // else somebody else was faster
+            if (!Files.isDirectory(folder)) { throw e; } // else another process was faster
         } finally {
             HubFolder.remove(made);
         }
@@ -74,7 +77,7 @@ public final class GgufFolder {
         return ends;
     }
 
-    /** The file that holds the weights of a folder that was made for one. */
+    /** The GGUF file with the weights of an extracted folder; empty for any other folder. */
     public static Optional<Path> weights(Path folder) {
         Path source = folder.resolve(SOURCE);
         try {

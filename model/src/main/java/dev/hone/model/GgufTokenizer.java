@@ -11,18 +11,17 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The tokenizer of a GGUF file, which is a list of keys, as the files of a model's folder, and the other way round. Two
- * kinds are known: byte-level BPE ({@code gpt2}) with the ways of cutting a text that {@link #CUTS} lists, and
- * SentencePiece's BPE with byte fallback ({@code llama}).
+ * Converts tokenizers between GGUF keys and the files of a Hugging Face model folder. It supports byte-level BPE
+ * ({@code gpt2}) with the pre-tokenizers in {@link #CUTS}, and SentencePiece BPE with byte fallback ({@code llama}).
  *
- * @see <a href="https://github.com/ggml-org/ggml/blob/master/docs/gguf.md">the keys, and what their numbers mean</a>
+ * @see <a href="https://github.com/ggml-org/ggml/blob/master/docs/gguf.md">the GGUF keys and their values</a>
  */
 public final class GgufTokenizer {
     private static final JsonMapper JSON = new JsonMapper();
     private static final String KEYS = "tokenizer.ggml.";
     private static final String SPACE = "\u2581";
     private static final Pattern BYTE = Pattern.compile("<0x[0-9A-F]{2}>");
-    /** By the names of files: what they are called in a GGUF file. */
+    /** Special tokens by their key in {@code tokenizer_config.json}, with their GGUF names. */
     private static final Map<String, String> ROLES = Map.of("bos_token", "bos", "eos_token", "eos", "unk_token",
             "unknown", "pad_token", "padding");
 
@@ -40,7 +39,7 @@ public final class GgufTokenizer {
     private static final String TEKKEN = "[^\\r\\n\\p{L}\\p{N}]?[\\p{Lu}\\p{Lt}\\p{Lm}\\p{Lo}\\p{M}]*[\\p{Ll}\\p{Lm}\\p{Lo}\\p{M}]+"
             + "|[^\\r\\n\\p{L}\\p{N}]?[\\p{Lu}\\p{Lt}\\p{Lm}\\p{Lo}\\p{M}]+[\\p{Ll}\\p{Lm}\\p{Lo}\\p{M}]*|\\p{N}"
             + "| ?[^\\s\\p{L}\\p{N}]+[\\r\\n/]*|\\s*[\\r\\n]+|\\s+(?!\\S)|\\s+";
-    /** The first name of each is the one that is written. */
+    /** The known pre-tokenizers. Exported files use the first name of each. */
     private static final List<Cut> CUTS = List.of(
             new Cut("gpt-2|phi-2|exaone4|mpt|olmo|jais|trillion|gigachat|mellum", false, GPT2),
             new Cut("smollm|starcoder|refact|command-r|codeshell|exaone|minerva-7b", false, DIGIT, GPT2),
@@ -49,17 +48,18 @@ public final class GgufTokenizer {
             new Cut("qwen2|deepseek-r1-qwen|stablelm2|megrez|hunyuan", false, QWEN2),
             new Cut("tekken|pixtral", true, TEKKEN), new Cut("qwen2", false, BpeTrainer.SPLIT));
     /**
-     * What {@link BpeTrainer} makes beyond Qwen2's pieces: a digit with the space before it. Where a file lists these tokens
-     * as a user's, they are taken out of a text before it is cut, which comes to the same.
+     * A digit with the space before it: {@link BpeTrainer} creates these tokens, and Qwen2's pattern would split them.
+     * The exported file lists them as user-defined tokens. These are matched before the text is split, so the result is
+     * the same.
      */
     private static final Pattern SPACED_DIGIT = Pattern.compile("\u0120[0-9]");
 
     /**
-     * How a text is cut before tokens are made of its pieces.
+     * A pre-tokenizer: splits a text into pieces before BPE.
      *
-     * @param names in files, with a bar between
-     * @param wholeFirst whether a piece that is a token stays one, whatever its merges make of it
-     * @param patterns each cuts what the one before left
+     * @param names its names in GGUF files, separated by bars
+     * @param wholeFirst whether a piece that is in the vocabulary becomes one token, regardless of the merges
+     * @param patterns applied in order, each to the pieces of the previous one
      */
     private record Cut(String names, boolean wholeFirst, List<String> patterns) {
         Cut(String names, boolean wholeFirst, String... patterns) { this(names, wholeFirst, List.of(patterns)); }
@@ -70,9 +70,9 @@ public final class GgufTokenizer {
     private GgufTokenizer() {}
 
     /**
-     * Writes tokenizer.json and tokenizer_config.json, with the chat template, as a file's keys describe them.
+     * Writes {@code tokenizer.json} and {@code tokenizer_config.json}, including the chat template, from GGUF keys.
      *
-     * @throws DataException for a kind of tokenizer that is not known, and for keys that do not fit together
+     * @throws DataException if the tokenizer is not supported or its keys are inconsistent
      */
     public static void write(ObjectNode keys, Path folder) {
         String kind = keys.path(KEYS + "model").asString("");
@@ -144,8 +144,8 @@ public final class GgufTokenizer {
     }
 
     /**
-     * SentencePiece joins the two neighbours that make the token with the highest score; a list of merges in the order of
-     * these scores does the same.
+     * SentencePiece always merges the two neighbours that form the token with the highest score. A list of merges
+     * sorted by these scores gives the same result.
      */
     private static ObjectNode sentencePiece(ObjectNode keys, List<String> tokens) {
         List<Float> scores = keys.path(KEYS + "scores").valueStream().map(score -> score.floatValue()).toList();
@@ -183,7 +183,7 @@ public final class GgufTokenizer {
         return root;
     }
 
-    /** What puts begin and end tokens around a text. */
+    /** The post-processor that adds begin and end tokens to a text. */
     private static ObjectNode around(ObjectNode config, ObjectNode vocabulary, boolean begins, boolean ends) {
         ObjectNode template = JSON.createObjectNode().put("type", "TemplateProcessing");
         ObjectNode special = template.putObject("special_tokens");
@@ -207,10 +207,10 @@ public final class GgufTokenizer {
     }
 
     /**
-     * The keys that describe the tokenizer of a model's folder.
+     * The GGUF keys for the tokenizer of a model folder.
      *
-     * @param rows of the model's table of tokens: those without a token get a name that no text holds
-     * @throws DataException for one that llama.cpp has no name for, saying what is different
+     * @param rows of the model's embedding; a row without a token gets a placeholder name
+     * @throws DataException if llama.cpp has no equivalent tokenizer; the message names the difference
      */
     public static ObjectNode keys(Path folder, int rows) {
         Tokenizer tokenizer = Tokenizer.load(folder);
@@ -276,14 +276,14 @@ public final class GgufTokenizer {
                 : List.of(merge.asString("").split(" ", 2));
     }
 
-    /** Whether a space is put before each text. */
+    /** Whether the tokenizer puts a space before each text. */
     private static boolean prepends(ObjectNode root, Path file) {
         List<String> steps = new ArrayList<>();
         for (JsonNode step : steps(root, "normalizer")) { steps.add(step.path("type").asString("")); }
         for (JsonNode step : steps(root, "pre_tokenizer")) {
             boolean metaspace = step.path("type").asString("").equals("Metaspace");
             if (metaspace && !step.path("prepend_scheme").asString("always").equals("never")) { steps.add("Prepend"); }
-            // one that looks for spaces finds none, since they were replaced
+            // a pattern that splits at spaces has no effect, because the spaces were already replaced
             if (metaspace || !step.path("pattern").path("String").asString("").equals(" ")) { steps.add("Replace"); }
         }
         steps.remove("Replace");

@@ -7,8 +7,8 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * A Hugging Face {@code config.json}. Reads both the key names of transformers 5 and the older ones, and keeps every
- * key, so that a saved model carries what it came with.
+ * A Hugging Face {@code config.json}. It accepts the key names of transformers 5 and older versions. Unknown keys are
+ * preserved when the model is saved.
  */
 public final class HubConfig {
     private static final JsonMapper JSON = new JsonMapper();
@@ -21,7 +21,7 @@ public final class HubConfig {
         this.where = where;
     }
 
-    /** Reads {@code config.json} of a model folder; for an adapter that has none beside it, of its base. */
+    /** Reads {@code config.json} of a model folder. For an adapter without one, reads the base model's. */
     public static HubConfig read(Path folder) {
         Path file = folder.resolve("config.json");
         if (!Files.isRegularFile(file) && AdapterFolder.isAdapter(folder)) {
@@ -35,7 +35,7 @@ public final class HubConfig {
         return readFile(file);
     }
 
-    /** Reads another file of the same kind, such as {@code generation_config.json}. */
+    /** Reads another configuration file, such as {@code generation_config.json}. */
     public static HubConfig readFile(Path file) {
         try {
             return of(JSON.readTree(file.toFile()), file.toString());
@@ -57,22 +57,22 @@ public final class HubConfig {
 
     public String modelType() { return text("model_type").orElseThrow(() -> missing("model_type", "a family name")); }
 
-    /** A copy of everything, for saving. */
+    /** A copy of the whole configuration, for saving. */
     public ObjectNode json() { return root.deepCopy(); }
 
-    /** The first of some names of one thing that is there, else the first of all. */
+    /** The first of several alternative keys that has a value; the first key if all are missing. */
     public String named(String... names) {
         return Arrays.stream(names).filter(name -> value(name).isPresent()).findFirst().orElse(names[0]);
     }
 
-    /** A positive whole number that must be there. */
+    /** A required positive integer. */
     public int count(String key) {
         return optionalCount(key).orElseThrow(() -> missing(key, "a positive whole number"));
     }
 
     public int count(String key, int otherwise) { return optionalCount(key).orElse(otherwise); }
 
-    /** A positive whole number, or empty where the key is absent or null. */
+    /** A positive integer; empty if the key is missing or null. */
     public Optional<Integer> optionalCount(String key) {
         return value(key).map(node -> {
             if (!node.isIntegralNumber() || !node.canConvertToInt() || node.intValue() <= 0) {
@@ -88,7 +88,7 @@ public final class HubConfig {
 
     public Optional<Double> optionalNumber(String key) { return value(key).map(node -> number(key, node)); }
 
-    /** The whole numbers of a list, empty where the key is absent. */
+    /** A list of integers; empty if the key is missing. */
     public List<Integer> numbers(String key) {
         List<Integer> numbers = new ArrayList<>();
         value(key).ifPresent(node -> node.forEach(entry -> numbers.add((int) number(key, entry))));
@@ -107,13 +107,15 @@ public final class HubConfig {
         return found;
     }
 
-    /** Refuses a text that is there and is none of these; the first is what is expected. */
+    /**
+     * Throws an exception if the key has a value other than {@code texts}. The message names the first one as expected.
+     */
     public void requireOneOf(String key, String... texts) {
         text(key).filter(text -> !List.of(texts).contains(text))
                 .ifPresent(text -> { throw wrong(key, text, texts[0]); });
     }
 
-    /** Refuses a flag that says otherwise. */
+    /** Throws an exception if the flag is set to the other value. */
     public void requireFlag(String key, boolean expected) {
         if (flag(key, expected) != expected) {
             throw wrong(key, !expected, expected + ": the other form of this family is not there");
@@ -140,7 +142,7 @@ public final class HubConfig {
         });
     }
 
-    /** Token ids of a key that holds one id or a list of ids. */
+    /** The token ids of a key that holds one id or a list. */
     public List<Integer> tokenIds(String key) {
         List<Integer> ids = new ArrayList<>();
         value(key).ifPresent(node -> {
@@ -154,7 +156,7 @@ public final class HubConfig {
         return ids;
     }
 
-    /** The texts of a list, empty where the key is absent. */
+    /** A list of strings; empty if the key is missing. */
     public List<String> texts(String key) {
         List<String> texts = new ArrayList<>();
         value(key).ifPresent(node -> node.forEach(entry -> {
@@ -164,14 +166,14 @@ public final class HubConfig {
         return texts;
     }
 
-    /** Rotary positions as {@link #rope(String, int, int, double)} for a configuration with one kind of them. */
+    /** The rotary positions of a configuration that uses the same ones in all layers. */
     public RopeSpec rope(int headSize, int positions, double share) { return rope("", headSize, positions, share); }
 
     /**
-     * Rotary positions from {@code rope_parameters}, or from {@code rope_scaling} and keys beside it.
+     * Reads rotary positions from {@code rope_parameters}, or from {@code rope_scaling} and the older top-level keys.
      *
-     * @param layers the kind of layers whose parameters are asked for, where each has its own
-     * @param share of a head's columns that turn, where the configuration does not say
+     * @param layers the layer type to read, if the configuration has separate parameters for each type
+     * @param share default for the share of a head's columns that are rotated
      */
     public RopeSpec rope(String layers, int headSize, int positions, double share) {
         JsonNode all = value("rope_parameters").or(() -> value("rope_scaling")).orElse(JSON.createObjectNode());
@@ -211,7 +213,7 @@ public final class HubConfig {
                 given.path("truncate").asBoolean(true), length);
     }
 
-    /** What YaRN multiplies attention scores by in some families, beside the length of what is turned. */
+    /** YaRN's additional factor on attention scores ({@code mscale_all_dim}), which some families use. */
     public double softmaxFactor() {
         JsonNode given = value("rope_parameters").or(() -> value("rope_scaling")).orElse(JSON.createObjectNode());
         double all = numberOf(given, "mscale_all_dim", 0);
@@ -260,12 +262,12 @@ public final class HubConfig {
         return root.hasNonNull(key) ? Optional.of(root.get(key)) : Optional.empty();
     }
 
-    /** A refusal of this configuration that says where. */
+    /** An exception for an invalid value; the message names this configuration's file. */
     public ModelException wrong(String key, Object found, String expected) {
         return new ModelException(key + " is " + found + ", expected " + expected + ", in " + where);
     }
 
-    /** A refusal of a value that something else found wrong; says where it was read. */
+    /** Wraps an exception about an invalid value and adds this configuration's file to the message. */
     public ModelException refused(IllegalArgumentException cause) {
         return new ModelException(cause.getMessage() + ", in " + where, cause);
     }

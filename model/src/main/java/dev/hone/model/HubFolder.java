@@ -9,7 +9,7 @@ import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The files of a folder as the Hugging Face Hub has them, but for the weights. */
+/** Copies and writes the files of a model folder other than the weights. */
 public final class HubFolder {
     private static final JsonMapper JSON = JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
     private static final List<String> COMPANIONS = List.of("tokenizer.json", "tokenizer_config.json",
@@ -18,7 +18,7 @@ public final class HubFolder {
 
     private HubFolder() {}
 
-    /** Files that travel with the weights. */
+    /** Names of the tokenizer, chat template and generation files that are copied with the weights. */
     public static List<String> companions() { return COMPANIONS; }
 
     /** Copies the tokenizer, the chat template and the generation defaults of one model folder into another. */
@@ -27,7 +27,7 @@ public final class HubFolder {
         COMPANIONS.forEach(name -> copy(from, to, name));
     }
 
-    /** Copies a file of one folder into another, where it is there, but not its permissions. */
+    /** Copies a file between folders without its permissions. Does nothing if the source has no such file. */
     public static void copy(Path from, Path to, String name) {
         Path source = from.resolve(name);
         Path target = to.resolve(name);
@@ -41,7 +41,7 @@ public final class HubFolder {
         }
     }
 
-    /** Removes a file, or a folder that holds files alone; nothing where there is none. */
+    /** Deletes a file, or a folder that contains only files. Does nothing if the path does not exist. */
     public static void remove(Path path) {
         try {
             if (Files.isDirectory(path)) {
@@ -55,7 +55,7 @@ public final class HubFolder {
         }
     }
 
-    /** Makes a folder for a model. */
+    /** Creates a folder and its parents. */
     public static void create(Path folder) {
         try {
             Files.createDirectories(folder);
@@ -65,7 +65,7 @@ public final class HubFolder {
         }
     }
 
-    /** A tensor of a file to write, whose values are made when its turn comes. */
+    /** A tensor to write to a safetensors file. Its values are computed when the writer reaches it. */
     public static SafetensorsEntry entry(String name, DType dtype, long[] shape, Supplier<Tensor> values) {
         return new SafetensorsEntry(name, dtype, shape, reader -> {
             try (Scope scope = Scope.open(); Tensor host = values.get().hostCopy(dtype)) {
@@ -74,12 +74,11 @@ public final class HubFolder {
         });
     }
 
-    /** A configuration as a file holds it. */
+    /** The configuration as indented JSON in UTF-8. */
     public static byte[] json(ObjectNode json) {
         return (JSON.writeValueAsString(json) + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Writes a configuration. */
     public static void write(Path file, ObjectNode json) {
         try {
             Files.write(file, json(json));

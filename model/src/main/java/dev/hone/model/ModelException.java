@@ -1,6 +1,6 @@
 package dev.hone.model;
 
-/** A model that cannot be used: the message says what was found, what was expected, where, and what to do. */
+/** A model cannot be used. The message states the value found, the value expected, the place, and a fix. */
 public final class ModelException extends RuntimeException {
     public ModelException(String message) { super(message); }
 

@@ -5,81 +5,90 @@ import dev.hone.tensor.autograd.Activation;
 import dev.hone.tensor.kernel.AttentionShape;
 
 /**
- * A transformer described as data: what a decoder or an encoder computes is decided by these values alone, never by a
- * family's name.
+ * Describes a transformer as data. The computation of a decoder or encoder depends only on these values, never on the
+ * name of its family.
  *
- * @param initialDeviation standard deviation of fresh weights
+ * @param initialDeviation standard deviation of newly initialised weights
  */
 public record ModelSpec(Architecture architecture, Size size, Attention attention, FeedForward feedForward, Norm norm,
         Embedding embedding,
         Multipliers multipliers, Dropout dropout, double initialDeviation) {
-    /** Whether so many can compute it together, each with a part of the heads and inner columns of every layer. */
+    /**
+     * Whether the model supports tensor parallelism over this number of devices. Each device computes a part of the
+     * heads and of the feed-forward columns in every layer.
+     */
     public boolean splits(int parts) {
         return architecture instanceof Architecture.Transformer && parts <= attention.keyHeads
                 && attention.latent.isEmpty() && attention.headNorm != HeadNorm.ALL && feedForward.experts.isEmpty();
     }
 
-    /** What one of them computes. */
+    /** The specification of one tensor-parallel part. */
     public ModelSpec part(int which, int parts) {
         return new ModelSpec(architecture, size, attention.part(which, parts), feedForward, norm, embedding,
                 multipliers, dropout, initialDeviation);
     }
 
-    /** How a token learns of others. */
+    /** How a model combines information from different tokens. */
     public sealed interface Architecture {
-        /** By attention to all that it may see. */
+        /** Attention over all visible tokens. */
         record Transformer() implements Architecture {}
 
         /**
-         * What is answered is read by an encoder, and what is written looks at itself and at that (T5, arXiv 1910.10683).
-         * Both add to the scores a learned number for each distance and head.
+         * An encoder reads the prompt; the decoder attends to its own tokens and to the encoder's output (T5, arXiv
+         * 1910.10683). Both add a learned relative position bias for each head to the attention scores.
          *
-         * @param encoderLayers how many of the layers are the encoder's
-         * @param buckets of distances; those of the encoder are halved between both directions
-         * @param farthest distance from which on all share one
-         * @param start the token with which writing begins
+         * @param encoderLayers the number of encoder layers among all layers
+         * @param buckets number of distance buckets; the encoder uses half of them for each direction
+         * @param farthest distance from which on all tokens share one bucket
+         * @param start id of the decoder's start token
          */
         record EncoderDecoder(int encoderLayers, int buckets, int farthest, int start) implements Architecture {}
 
         /**
-         * By a state of constant size, which each token changes and reads (RWKV). Heads and their size are those of
-         * {@link Attention}.
+         * A recurrent state of constant size that each token updates and reads (RWKV). {@link Attention} gives the
+         * number and size of the heads.
          *
-         * @param headEpsilon of the norm of what each head reads
-         * @param ranks of the thin matrices that make something of each token: its decay, the share of what the state
-         *     forgets of its key, that of the first layer's values, the gate; or its decay and its mixing
+         * @param headEpsilon epsilon of the norm on each head's output
+         * @param ranks of the low-rank matrices that compute values from each token. RWKV 7: decay, in-context learning
+         *     rate, value residual, gate. RWKV 6: decay, token-shift mixing
          */
         record Recurrent(Memory memory, double headEpsilon, List<Integer> ranks) implements Architecture {
             public Recurrent { ranks = List.copyOf(ranks); }
         }
     }
 
-    /** What a recurrent layer keeps of earlier tokens. */
+    /** The kind of state in a recurrent layer. */
     public enum Memory {
-        /** An average of values for each column (RWKV 4, arXiv 2305.13048). */
+        /** A weighted average of values for each column (RWKV 4, arXiv 2305.13048). */
         AVERAGES,
-        /** A matrix for each head whose rows decay at a speed of their own (RWKV 5, arXiv 2404.05892). */
+        /** A matrix for each head, with a constant decay for each row (RWKV 5, arXiv 2404.05892). */
         MATRICES,
-        /** The same with a decay and a mixing that depend on the token (RWKV 6, arXiv 2404.05892). */
+        /**
+         * Like {@link #MATRICES}, with a decay and a token-shift mixing that depend on the token (RWKV 6, arXiv
+         * 2404.05892).
+         */
         GATED_MATRICES,
-        /** A matrix for each head that forgets what it held for a key (RWKV 7, arXiv 2503.14456). */
+        /**
+         * A matrix for each head with the delta rule: a new value replaces the old value of its key (RWKV 7, arXiv
+         * 2503.14456).
+         */
         DELTA_MATRICES
     }
 
-    /** Lengths of the axes: V, D, L, and the longest sequence the model was made for or has positions for. */
+    /** Sizes: V, D, L, and the maximum sequence length that the model was made for. */
     public record Size(int vocabulary, int hidden, int layers, int positions) {}
 
     /**
-     * Attention.
+     * Attention parameters.
      *
      * @param heads H, query heads
-     * @param keyHeads heads of keys and values; H / keyHeads query heads share one
-     * @param bias of the projections to queries, keys and values
-     * @param outputBias of the one behind
-     * @param ropes per layer, its rotary positions
-     * @param windows per layer, how many tokens back a token may look, itself included; 0 = all
-     * @param interleaved whether what is projected stands by key head: its queries, its key, its value; else all
-     *     queries, all keys, all values
+     * @param keyHeads key and value heads; H / keyHeads query heads share one
+     * @param bias whether the query, key and value projections have a bias
+     * @param outputBias whether the output projection has a bias
+     * @param ropes rotary positions of each layer
+     * @param windows sliding window of each layer in tokens, including the current one; 0 = no limit
+     * @param interleaved whether the projection's columns are grouped by key head (its queries, its key, its value);
+     *     else all queries come first, then all keys, then all values
      */
     public record Attention(int heads, int keyHeads, int headSize, boolean bias, boolean outputBias, HeadNorm headNorm,
             List<Optional<RopeSpec>> ropes, List<Integer> windows, boolean interleaved, AttentionShape.Scores scores,
@@ -93,7 +102,7 @@ public record ModelSpec(Architecture architecture, Size size, Attention attentio
             return new AttentionShape(heads, keyHeads, headSize, windows, interleaved, scores);
         }
 
-        /** That of a part of the key heads, and of the queries that share them. */
+        /** The attention of a part of the key heads and the query heads that share them. */
         Attention part(int which, int parts) {
             int first = keyHeads * which / parts;
             AttentionShape own = shape().heads(first, keyHeads * (which + 1) / parts - first);
@@ -101,49 +110,52 @@ public record ModelSpec(Architecture architecture, Size size, Attention attentio
                     interleaved, own.scores(), latent);
         }
 
-        /** Numbers of a head's value. */
+        /** Size of a head's value. */
         public int valueSize() { return latent.map(Latent::value).orElse(headSize); }
 
-        /** Columns of queries, keys and values. */
+        /** Total columns of the query, key and value projections. */
         public int projected() { return (heads + 2 * keyHeads) * headSize; }
     }
 
     /**
-     * Keys and values made of one short row for all heads (multi-head latent attention, arXiv 2405.04434, section 2.1).
+     * Multi-head latent attention: computes the keys and values of all heads from one short row (arXiv 2405.04434,
+     * section 2.1).
      *
-     * @param queryRank numbers of the row that queries are made of; 0 = of the hidden state itself
-     * @param keyRank numbers of that for keys and values
-     * @param turned columns of a head that turn with the position; of keys, all heads share them
-     * @param value numbers of a head's value, at most those of its key
+     * @param queryRank size of the compressed row for queries; 0 = queries are computed from the hidden state
+     * @param keyRank size of the compressed row for keys and values
+     * @param turned columns of each head with rotary positions; in keys, all heads share them
+     * @param value size of a head's value, at most the size of its key
      */
     public record Latent(int queryRank, int keyRank, int turned, int value) {}
 
-    /** How queries and keys are normalised before they turn: not at all, each head by itself, or all heads as one row. */
+    /**
+     * Normalisation of queries and keys before the rotary positions: off, for each head, or over all heads as one row.
+     */
     public enum HeadNorm {
         NONE, EACH, ALL
     }
 
     /**
-     * The second half of a layer.
+     * The feed-forward network of a layer.
      *
      * @param width F, inner columns
-     * @param gated whether it is f(gate)·up (arXiv 2002.05202), else f of one projection
-     * @param parallel whether it reads what attention reads, and not the sum that attention leaves (arXiv 2204.06745)
+     * @param gated whether it computes f(gate)·up (arXiv 2002.05202); else f of one projection
+     * @param parallel whether it reads the same input as attention (arXiv 2204.06745); else the sum after attention
      */
     public record FeedForward(int width, Activation activation, boolean gated, boolean bias, boolean parallel,
             Optional<Experts> experts) {}
 
     /**
-     * A mixture of experts (arXiv 1701.06538): a router chooses for each token which networks compute it.
+     * A mixture of experts (arXiv 1701.06538): a router selects the feed-forward networks for each token.
      *
      * @param count E
-     * @param chosen how many a token takes
-     * @param width inner columns of each
-     * @param normalised whether the shares of the chosen ones are divided by their sum
-     * @param shared inner columns of one more that every token takes; 0 = none
-     * @param layers per layer, whether it has them
-     * @param lossCoefficient of the loss that keeps them equally busy
-     * @param grouped where experts are chosen from the best groups
+     * @param chosen number of experts for each token
+     * @param width inner columns of each expert
+     * @param normalised whether the weights of the selected experts are divided by their sum
+     * @param shared inner columns of an additional expert for all tokens; 0 = no shared expert
+     * @param layers for each layer, whether it has experts
+     * @param lossCoefficient coefficient of the load-balancing loss
+     * @param grouped set if the router selects experts from the best groups
      */
     public record Experts(int count, int chosen, int width, boolean normalised, int shared, List<Boolean> layers,
             double lossCoefficient, Optional<Grouped> grouped) {
@@ -151,44 +163,48 @@ public record ModelSpec(Architecture architecture, Size size, Attention attentio
     }
 
     /**
-     * Scores by the sigmoid; a bias that no gradient reaches helps to choose (DeepSeek V3, arXiv 2412.19437, section
-     * 2.1.2).
+     * Router with sigmoid scores and a selection bias that is not trained by gradients (DeepSeek V3, arXiv 2412.19437,
+     * section 2.1.2).
      *
-     * @param groups of neighbouring experts, of which {@code chosen} with the best two count
-     * @param factor multiplies the shares
+     * @param groups number of groups of adjacent experts
+     * @param chosen number of groups to select from, ranked by the sum of their two best scores
+     * @param factor multiplies the weights of the selected experts
      */
     public record Grouped(int groups, int chosen, double factor) {}
 
     /**
      * Normalisation.
      *
-     * @param rms root-mean-square when true, else layer norm
-     * @param constant what is added to the weights as they are kept
-     * @param first whether it comes before each half of a layer and after the last one, or to what each half gives; else
-     *     after each residual and the embedding
+     * @param rms whether to use RMSNorm; else layer norm
+     * @param constant added to the stored weights
+     * @param first whether norms apply to the input or output of each half of a layer, with a final norm after the last
+     *     layer; else after each residual sum and after the embedding
      */
     public record Norm(boolean rms, boolean bias, double epsilon, double constant, boolean first) {}
 
     /**
-     * How tokens enter and leave.
+     * Input embeddings and language-model head.
      *
-     * @param headBias whether the language-model head has one
-     * @param firstPosition the row of that table that the first token of a sequence takes
-     * @param tokenTypes rows of the table of token types, 0 where there is none
+     * @param headBias whether the language-model head has a bias
+     * @param firstPosition row of the position table for the first token of a sequence
+     * @param tokenTypes rows of the token type table; 0 = no such table
      */
     public record Embedding(boolean learnedPositions, boolean tiedHead, boolean headBias, int firstPosition,
             int tokenTypes) {}
 
     /**
-     * Constants of a family.
+     * Constant factors of a model family.
      *
-     * @param embedding multiplies embedded tokens
-     * @param residual multiplies what each half of a layer adds
-     * @param logits multiplies the head's scores
-     * @param logitCap c of c·tanh(score / c) on these; 0 = none
+     * @param embedding multiplies the token embeddings
+     * @param residual multiplies the output of each half of a layer before the residual sum
+     * @param logits multiplies the logits
+     * @param logitCap c in c·tanh(logit / c); 0 = no cap
      */
     public record Multipliers(double embedding, double residual, double logits, double logitCap) {}
 
-    /** While training: after the embedding, on attention weights, and on what each half of a layer adds. */
+    /**
+     * Dropout probabilities while training: after the embedding, on attention weights, and on the output of each half
+     * of a layer.
+     */
     public record Dropout(double embedding, double attention, double residual) {}
 }

@@ -3,47 +3,48 @@ package dev.hone.model;
 import module java.base;
 
 /**
- * Rotary positions (arXiv 2104.09864): which angle each pair of a head's columns turns by, per position.
+ * Rotary positions (arXiv 2104.09864): the rotation angle per position for each pair of a head's columns.
  *
  * @param base θ
- * @param columns R, how many of a head turn, the first ones
- * @param adjacent whether the pairs are (2i, 2i + 1), else (i, i + R/2)
- * @param scaling how the angles are changed for contexts longer than the first training saw
+ * @param columns R, the number of rotated columns at the start of each head
+ * @param adjacent whether the pairs are (2i, 2i + 1); else (i, i + R/2)
+ * @param scaling adapts the angles to contexts longer than in pre-training
  */
 public record RopeSpec(double base, int columns, boolean adjacent, Scaling scaling) {
-    /** Changes of the angles for long contexts. */
+    /** A method that adapts the angles to long contexts. */
     public sealed interface Scaling permits Linear, Dynamic, Llama3, Yarn, LongRope {}
 
-    /** Every position divided by a factor (arXiv 2306.15595); 1 leaves them as trained. */
+    /** Divides every position by a factor (arXiv 2306.15595); 1 = unchanged. */
     public record Linear(double factor) implements Scaling {}
 
-    /** NTK-aware: sequences longer than the window get a larger base, growing with their length and the factor. */
+    /** NTK-aware scaling: for sequences longer than the window, the base grows with the length and the factor. */
     public record Dynamic(double factor, int window) implements Scaling {}
 
     /**
-     * Llama 3.1: slow turns are divided by a factor, fast ones kept, a band between blended.
+     * Llama 3.1: divides low frequencies by the factor, keeps high frequencies, and interpolates between them.
      *
-     * @param lowFrequency turns per window below which a pair counts as slow
-     * @param highFrequency turns per window above which it counts as fast
+     * @param lowFrequency upper limit of the low frequencies, in rotations per window
+     * @param highFrequency lower limit of the high frequencies, in rotations per window
      */
     public record Llama3(double factor, double lowFrequency, double highFrequency, int window) implements Scaling {}
 
     /**
-     * Low frequencies divided by the factor, high ones kept, a straight line between (YaRN, arXiv 2309.00071).
+     * YaRN (arXiv 2309.00071): divides low frequencies by the factor, keeps high frequencies, and interpolates linearly
+     * between them.
      *
-     * @param fast bound of the high ones, in turns within the window
-     * @param slow bound of the low ones, in turns within the window
-     * @param whole whether the bounds are rounded to whole pairs
-     * @param length of what is turned, as a multiple
+     * @param fast lower limit of the high frequencies, in rotations per window
+     * @param slow upper limit of the low frequencies, in rotations per window
+     * @param whole whether the limits are rounded to whole pairs
+     * @param length multiplies the rotated queries and keys
      */
     public record Yarn(double factor, double fast, double slow, int window, boolean whole, double length)
             implements
                 Scaling {}
 
     /**
-     * A factor for each pair, others for sequences longer than the window (arXiv 2402.13753).
+     * LongRoPE (arXiv 2402.13753): a divisor for each pair, with a second set for sequences longer than the window.
      *
-     * @param length of what is turned, as a multiple
+     * @param length multiplies the rotated queries and keys
      */
     public record LongRope(List<Double> within, List<Double> beyond, int window, double length) implements Scaling {}
 
@@ -55,7 +56,7 @@ public record RopeSpec(double base, int columns, boolean adjacent, Scaling scali
         };
     }
 
-    /** What cosines and sines are multiplied by. */
+    /** Factor on the cosines and sines. */
     public double length() {
         return switch (scaling) {
             case Yarn yarn -> yarn.length();
@@ -64,7 +65,7 @@ public record RopeSpec(double base, int columns, boolean adjacent, Scaling scali
         };
     }
 
-    /** Radians per position for each of the R/2 pairs, for a sequence of the given length. */
+    /** The angles in radians per position of the R/2 pairs, for a sequence of the given length. */
     public double[] frequencies(int length) {
         double theta = base;
         if (dependsOnLength(length) && scaling instanceof Dynamic dynamic) {
@@ -102,7 +103,7 @@ public record RopeSpec(double base, int columns, boolean adjacent, Scaling scali
         return frequency * (1 - divided) + frequency / rule.factor() * divided;
     }
 
-    /** Which pair, not a whole number, turns so often within the window. */
+    /** The fractional index of the pair that makes the given number of rotations within the window. */
     private double pairTurning(double turns, int window) {
         return columns * Math.log(window / (turns * 2 * Math.PI)) / (2 * Math.log(base));
     }

@@ -8,36 +8,34 @@ import dev.hone.tensor.Tensors;
 import dev.hone.text.encode.Packed;
 
 /**
- * Packed sequences on the device, as a model reads them.
+ * Packed sequences on the device: the input of a model.
  *
  * @param ids [T] int64
- * @param positions [T] int64, counted from {@code before} in every sequence; a branch goes on behind the tokens that
- *     it shares
- * @param packed the sequences, filled up
+ * @param positions [T] int64, counted from {@code before} in every sequence; a branch continues after its shared tokens
+ * @param packed the sequences, with padding
  * @param targets [P] int64, the tokens that carry loss
- * @param predictors [P] int64, the row before each of them, whose hidden state predicts it; branches may have one in
- *     common
- * @param weights [P] float32, their factors in the loss; 0 for what only fills up a shape
- * @param given how many of the sequences were given, the first ones; what follows only fills up a shape
- * @param before positions that something takes in front of every sequence without being rows; 0 without virtual tokens
+ * @param predictors [P] int64, the row before each target, whose hidden state predicts it; branches may share one
+ * @param weights [P] float32, loss weights of the targets; 0 for padding
+ * @param given number of real sequences; all later ones are padding
+ * @param before positions of virtual tokens before every sequence, which have no rows in the batch; 0 without virtual
+ *     tokens
  */
 public record TokenBatch(Tensor ids, Tensor positions, Packed packed, Tensor targets, Tensor predictors, Tensor weights,
         int given, int before) {
     private static final int ROUNDING = 64;
 
     /**
-     * Moves packed rows to a device; the tensors belong to the open scope.
+     * Moves packed rows to a device. The open scope owns the tensors.
      *
-     * @throws ModelException for a token that the vocabulary lacks
+     * @throws ModelException if a token id is outside the vocabulary
      */
     public static TokenBatch of(Packed packed, int vocabulary, Device device) {
         return build(packed, packed.sequences(), vocabulary, device, 1);
     }
 
     /**
-     * As {@link #of}, filled up with a sequence of token 0 and with targets of weight 0 so that T and P are multiples
-     * of 64: batches of any length then share a few shapes, and oneDNN builds its kernels once. Results are those of
-     * {@link #of}.
+     * Like {@link #of}, but pads T and P to multiples of 64, with a sequence of token 0 and with targets of weight 0.
+     * Batches of different lengths then share a few shapes, so oneDNN can reuse its kernels. The results are the same.
      */
     public static TokenBatch rounded(Packed packed, int vocabulary, Device device) {
         return build(filled(packed), packed.sequences(), vocabulary, device, ROUNDING);
@@ -77,13 +75,15 @@ public record TokenBatch(Tensor ids, Tensor positions, Packed packed, Tensor tar
                 index(predictors, device), Scope.tidy(() -> Tensors.of(weights).to(device)), given, 0);
     }
 
-    /** Other sequences in the place of given ones, which carry no loss; filled up where the given ones were. */
+    /** Replaces the sequences of a batch with others that carry no loss. Pads them if the original batch was padded. */
     public static TokenBatch widened(Packed wide, TokenBatch given, int vocabulary) {
         return build(given.tokens() % ROUNDING == 0 ? filled(wide) : wide, given.given(), vocabulary,
                 given.ids().device(), 1);
     }
 
-    /** The same rows, which begin that many positions later: keys and values of virtual tokens stand before them. */
+    /**
+     * The same rows with positions shifted by a number of virtual tokens, whose keys and values precede each sequence.
+     */
     public TokenBatch after(int tokens) {
         return tokens == 0
                 ? this
@@ -97,7 +97,10 @@ public record TokenBatch(Tensor ids, Tensor positions, Packed packed, Tensor tar
         return positions;
     }
 
-    /** Rows that predict nothing, to fill up the predictors; fewer than wanted when there are fewer. */
+    /**
+     * Rows that do not predict a target, used as padding for the predictors. Returns fewer than {@code wanted} if
+     * necessary.
+     */
     private static int[] idle(int[] predicting, int tokens, int wanted) {
         boolean[] busy = new boolean[tokens];
         for (int row : predicting) { busy[row] = true; }
@@ -114,27 +117,31 @@ public record TokenBatch(Tensor ids, Tensor positions, Packed packed, Tensor tar
         }
     }
 
-    /** Row numbers or ids on a device. */
+    /** Copies row numbers or token ids to a device. */
     public static Tensor index(int[] values, Device device) {
         return Scope.tidy(() -> Tensors.indices(values).to(device));
     }
 
-    /** [N+1] where each sequence begins. */
+    /** [N+1] start offsets of the sequences. */
     public int[] starts() { return packed.starts(); }
 
-    /** T. */
+    /** T, the number of rows. */
     public int tokens() { return packed.tokens(); }
 
-    /** N. */
+    /** N, the number of sequences. */
     public int sequences() { return packed.sequences(); }
 
-    /** Positions of the longest sequence, with those that it shares and those in front of it. */
+    /** Positions of the longest sequence, including shared and virtual tokens. */
     public int longest() { return before + IntStream.range(0, sequences()).map(packed::length).max().orElse(0); }
 
-    /** P, the tokens that carry loss, and what fills them up. */
+    /** P, the number of targets including padding. */
     public long predicted() { return targets.count(); }
 
-    /** @param who cannot read branches as sequences written out, and why */
+    /**
+     * Throws an exception if the batch contains branches.
+     *
+     * @param who the part that needs separate sequences, and the reason
+     */
     public void requireSeparate(String who) {
         if (packed.isBranched()) {
             throw new IllegalArgumentException("sequences that share their first tokens: " + who

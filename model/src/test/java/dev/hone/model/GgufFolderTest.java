@@ -8,9 +8,9 @@ import dev.hone.model.backbone.Decoder;
 import dev.hone.model.hub.Models;
 import dev.hone.model.layer.Quantisation;
 import dev.hone.tensor.DType;
-import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
+import dev.hone.tensor.TestDevice;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.gguf.GgufWriter;
 import dev.hone.tensor.safetensors.Fixture;
@@ -48,7 +48,7 @@ class GgufFolderTest {
         Path golden = Golden.path("gguf", name);
         Path folder = GgufFolder.of(golden.resolve("model.gguf"));
         try (Fixture values = Fixture.open(golden.resolve("golden.safetensors"));
-                Decoder model = Models.decoder(folder, DType.FLOAT32, Device.CPU)) {
+                Decoder model = Models.decoder(folder, DType.FLOAT32, TestDevice.HERE)) {
             int[] ids = values.ints("input_ids");
             try (Scope scope = Scope.open()) {
                 Tensor expected = values.get("logits").squeeze(0);
@@ -71,8 +71,8 @@ class GgufFolderTest {
         Path golden = Golden.path("gguf", "llama_spm");
         Path folder = GgufFolder.of(golden.resolve("model.gguf"));
         try (Fixture values = Fixture.open(golden.resolve("golden.safetensors"));
-                Decoder dense = Models.decoder(folder, DType.FLOAT32, Device.CPU);
-                Decoder stored = Models.decoder(folder, DType.FLOAT32, Device.CPU, Quantisation.STORED);
+                Decoder dense = Models.decoder(folder, DType.FLOAT32, TestDevice.HERE);
+                Decoder stored = Models.decoder(folder, DType.FLOAT32, TestDevice.HERE, Quantisation.STORED);
                 Scope scope = Scope.open()) {
             assertThat(stored.quantised()).hasSize(8);
             int[] ids = Arrays.copyOf(values.ints("input_ids"), length);
@@ -82,7 +82,8 @@ class GgufFolderTest {
 
     private static Tensor logits(Decoder model, int[] ids) {
         Packed row = new Packed(ids, new int[]{0, ids.length}, new float[ids.length]);
-        return model.head().logits(model.hidden(Tape.inference(), TokenBatch.of(row, model.vocabulary(), Device.CPU)));
+        return model.head()
+                .logits(model.hidden(Tape.inference(), TokenBatch.of(row, model.vocabulary(), TestDevice.HERE)));
     }
 
     @ParameterizedTest

@@ -4,14 +4,14 @@ import module java.base;
 import dev.hone.tensor.Tensor;
 
 /**
- * What a student and a teacher with another vocabulary think of the same stretches of text: how probable each token is
- * to end the stretch, times the probability of the tokens that stand before it there, or what else an objective joins them to.
+ * Probabilities of a student and a teacher with different vocabularies, for the same pieces of text. Several tokens in
+ * a piece are merged as the objective requires.
  *
  * @param student [G, V]
- * @param teacher [G, W], not differentiated
- * @param common which tokens both know
- * @param weights [G] the share of each stretch in the loss of the step
- * @param logLikelihood [] nats, this part's share of the student's mean log-prob of the tokens that stand there
+ * @param teacher [G, W], without gradient
+ * @param common tokens that both vocabularies have
+ * @param weights [G] share of each piece in the loss of the step
+ * @param logLikelihood [] nats, this part's share of the student's mean log-prob of the text
  */
 public record AlignedInputs(Tensor student, Tensor teacher, Common common, Tensor weights,
         Tensor logLikelihood) implements LossInputs {
@@ -19,15 +19,15 @@ public record AlignedInputs(Tensor student, Tensor teacher, Common common, Tenso
         LossInputs.requireLength(student.size(0), "weights", weights);
         if (teacher.size(0) != student.size(0)) {
             throw new IllegalArgumentException("student " + student.describe() + " and teacher " + teacher.describe()
-                    + ": expected the same stretches");
+                    + ": expected the same number of pieces");
         }
     }
 
     /**
-     * Tokens of two vocabularies, int64.
+     * Token ids of two vocabularies, int64.
      *
-     * @param student [C] ids of those that both have
-     * @param teacher [C] the same tokens' ids in the teacher's
+     * @param student [C] ids of the common tokens in the student's vocabulary
+     * @param teacher [C] ids of the same tokens in the teacher's vocabulary
      * @param studentRest [V − C]
      * @param teacherRest [W − C]
      */

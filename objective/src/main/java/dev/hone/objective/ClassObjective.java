@@ -2,11 +2,11 @@ package dev.hone.objective;
 
 import dev.hone.objective.ScoreInputs.ClassInputs;
 
-/** An objective on classes, of whole answers or of their steps. */
+/** A classification objective for completions or for their steps. */
 public interface ClassObjective extends Objective<ClassInputs> {
-    /** How many classes there are. */
+    /** Number of classes. */
     int classes();
 
-    /** Whether each step of an answer has a class, rather than the answer as a whole. */
+    /** Whether each step has a class, instead of the whole completion. */
     boolean ofSteps();
 }

@@ -5,15 +5,15 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Segments;
 
 /**
- * What models say about the read tokens of n completions, laid end to end; the tokens of a completion stand together
- * and in order. Every completion has at least one token: data without is refused before it gets here.
+ * Log-probs of n completions. The tokens of all completions are concatenated in order. Each completion has at least one
+ * token.
  *
  * @param logProbs [P] float, nats, the policy's log π(token | tokens before)
- * @param reference [P], the same of the reference, where it is needed
- * @param completion [P], 1 for a token of the completion, 0 for one of the prompt
- * @param rows [P] int64, which completion a token belongs to
+ * @param reference [P], log-probs of the reference model, if needed
+ * @param completion [P], 1 for a token of the completion, 0 for a token of the prompt
+ * @param rows [P] int64, index of the token's completion
  * @param count n
- * @param collisions [P], log Σ_v π_v² at each token, where it is needed
+ * @param collisions [P], log Σ_v π_v² at each token, if needed
  */
 public record CompletionInputs(Tensor logProbs, Optional<Tensor> reference, Tensor completion, Tensor rows, int count,
         Optional<Tensor> collisions) {
@@ -28,37 +28,35 @@ public record CompletionInputs(Tensor logProbs, Optional<Tensor> reference, Tens
         return new CompletionInputs(logProbs, Optional.of(given), completion, rows, count, collisions);
     }
 
-    /** With a reference that finds every token certain, so that log-ratios are the policy's own log-probs. */
+    /** Replaces the reference model's log-probs by 0, so that log-ratios become the policy's log-probs. */
     public CompletionInputs withoutReference() { return withReference(logProbs.detach().mul(0)); }
 
-    /** [n] log π of whole completions. */
+    /** [n] log π of each completion */
     public Tensor sums() { return perRow(logProbs.mul(completion)); }
 
-    /** [n] log π_ref of whole completions. */
+    /** [n] log π_ref of each completion */
     public Tensor referenceSums() { return perRow(Need.REFERENCE.in(reference).mul(completion)); }
 
-    /**
-     * [n] log π − log π_ref of whole completions; taken per token first, which keeps small differences of large sums.
-     */
+    /** [n] log π − log π_ref of each completion; subtracted per token first, which is more precise */
     public Tensor logRatios() { return perRow(logProbs.sub(Need.REFERENCE.in(reference)).mul(completion)); }
 
-    /** [n] tokens of each completion. */
+    /** [n] length of each completion in tokens */
     public Tensor lengths() { return perRow(completion); }
 
-    /** [n] mean log π over the tokens of each completion. */
+    /** [n] mean log π over the tokens of each completion */
     public Tensor means() { return sums().div(lengths()); }
 
-    /** [n] mean over tokens of log π − log Σ_v π_v²: 0 where the tokens are as probable as samples are on average. */
+    /** [n] mean over tokens of log π − log Σ_v π_v²; 0 if the tokens are as likely as average samples */
     public Tensor alignment() {
         return perRow(logProbs.sub(Need.COLLISIONS.in(collisions)).mul(completion)).div(lengths());
     }
 
-    /** [] −Σ log π over all read tokens, prompts included where they are read. */
+    /** [] −Σ log π over all tokens, including prompts if they are part of the inputs */
     public Tensor negativeLogLikelihood() { return logProbs.sum().neg(); }
 
     /**
-     * With the log-probs beyond the first {@code limits} [n] tokens of each completion multiplied by a factor;
-     * lengths stay.
+     * Multiplies the log-probs after the first {@code limits} [n] tokens of each completion by a factor; the lengths do
+     * not change.
      */
     public CompletionInputs discounted(Tensor limits, double factor) {
         Tensor lengths = lengths();
@@ -70,7 +68,7 @@ public record CompletionInputs(Tensor logProbs, Optional<Tensor> reference, Tens
                 rows, count, collisions);
     }
 
-    /** [P] 1 for the first read token of each completion. */
+    /** [P] 1 for the first token of each completion */
     public Tensor firsts() {
         Tensor ones = logProbs.detach().mul(0).add(1);
         Tensor counts = perRow(ones);

@@ -1,28 +1,29 @@
 package dev.hone.objective;
 
 /**
- * How far the policy is from the reference at a sampled token, from x = log π − log π_ref: estimates of KL(π ‖ π_ref)
- * (Schulman 2020, "Approximating KL divergence").
+ * Estimators of KL(π ‖ π_ref) at a sampled token, from x = log π − log π_ref (Schulman 2020, "Approximating KL
+ * divergence").
  */
 public enum KlEstimator {
-    /** x: unbiased, of either sign. */
+    /** x: unbiased; can be negative. */
     K1,
     /** |x|. */
     ABS,
-    /** ½x²: never negative, biased, little noise. */
+    /** ½x²: never negative; biased, low variance. */
     MSE,
     /**
-     * e^(−x) − 1 + x: unbiased and never negative; as a reward its gradient is biased. The exponent is bounded by 80.
+     * e^(−x) − 1 + x: unbiased and never negative; biased as a reward, because its gradient is. The exponent is limited
+     * to 80.
      */
     K3,
-    /** The KL of the whole distributions, which whoever has them computes. */
+    /** The exact KL divergence of both distributions. */
     FULL;
 
     private static final double LARGEST_EXPONENT = 80;
 
     /**
      * @param logRatio x, nats
-     * @param full KL of the distributions at this place, nats; read by {@link #FULL} alone
+     * @param full exact KL divergence at this position, nats; used only by {@link #FULL}
      */
     public double of(double logRatio, double full) {
         return switch (this) {

@@ -1,13 +1,13 @@
 package dev.hone.objective;
 
 /**
- * Counts over the whole optimizer step, all micro-batches and ranks: the divisors of a loss, so that its parts add up
- * to one large batch.
+ * Divisors of a loss: counts over the whole optimizer step with all micro-batches and ranks, so that the parts add up
+ * to the loss of one large batch.
  *
- * @param rows pairs, completions, lists or scores, whichever the inputs hold
- * @param tokens read tokens of the completions whose likelihood is raised as such: the gold ones where an objective
- *         needs {@link Need#GOLD}, else the chosen ones (with their prompts where it needs {@link Need#PROMPT_TOKENS});
- *         of rollouts the tokens whose weight is not 0; 0 where the inputs have no tokens
+ * @param rows number of pairs, completions, lists or scores
+ * @param tokens number of tokens in the likelihood term: of the gold completions if the objective has {@link
+ *         Need#GOLD}, otherwise of the chosen completions (with prompts for {@link Need#PROMPT_TOKENS}); for rollouts,
+ *         tokens with a weight; 0 if the inputs have no tokens
  */
 public record LossDivisors(double rows, double tokens) {
     public LossDivisors {

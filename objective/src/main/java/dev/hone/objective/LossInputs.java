@@ -3,12 +3,12 @@ package dev.hone.objective;
 import module java.base;
 import dev.hone.tensor.Tensor;
 
-/** What a model says about a batch, as an objective sees it: plain tensors, no model. */
+/** The inputs of an objective: tensors for a batch, independent of the model. */
 public sealed interface LossInputs
         permits TokenInputs, TeacherInputs, AlignedInputs, PairInputs, UnpairedInputs, ScoreInputs, RolloutInputs,
         XpoInputs,
         IlqlInputs {
-    /** Refuses tensors that are not [length]. */
+    /** Checks that tensors have the shape [length]. */
     static void requireLength(long length, String name, Tensor... given) {
         if (Arrays.stream(given).anyMatch(each -> each.rank() != 1 || each.count() != length)) {
             throw new IllegalArgumentException(

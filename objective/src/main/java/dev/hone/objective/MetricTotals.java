@@ -4,12 +4,11 @@ import module java.base;
 import dev.hone.tensor.collective.Collective;
 
 /**
- * Named totals on the host; those of micro-batches add up to the step's, so that a mean is the mean over all rows.
+ * Metrics as totals on the host, which can be added over micro-batches, steps and ranks.
  *
  * @param totals by name
  */
 public record MetricTotals(Map<String, MetricTotal> totals) {
-    /** No metric. */
     public static final MetricTotals NONE = new MetricTotals(Map.of());
 
     private static final String CHOSEN = "rewards/chosen";
@@ -17,26 +16,25 @@ public record MetricTotals(Map<String, MetricTotal> totals) {
 
     public MetricTotals { totals = Collections.unmodifiableMap(new LinkedHashMap<>(totals)); }
 
-    /** A mean alone, from a sum over so many things. */
+    /** A single mean, from a sum and the number of its terms. */
     public static MetricTotals mean(String name, double sum, double weight) {
         return new MetricTotals(Map.of(name, new MetricTotal(MetricTotal.Kind.MEAN, sum, weight)));
     }
 
-    /** Both together. */
+    /** Adds two sets of totals. */
     public MetricTotals plus(MetricTotals other) {
         Map<String, MetricTotal> sums = new LinkedHashMap<>(totals);
         other.totals.forEach((name, total) -> sums.merge(name, total, MetricTotal::plus));
         return new MetricTotals(sums);
     }
 
-    /** All but one. */
     public MetricTotals without(String name) {
         Map<String, MetricTotal> others = new LinkedHashMap<>(totals);
         others.remove(name);
         return new MetricTotals(others);
     }
 
-    /** Those of all ranks together, the same on each. */
+    /** Adds the totals of all ranks; the result is the same on each rank. */
     public MetricTotals over(Collective ranks) {
         if (ranks.size() == 1) { return this; }
         StringBuilder lines = new StringBuilder();
@@ -50,8 +48,8 @@ public record MetricTotals(Map<String, MetricTotal> totals) {
     }
 
     /**
-     * What is reported. Means of nothing are left out; {@code rewards/margins} is the difference of the mean rewards,
-     * which is the mean difference of pairs and all there is without pairs.
+     * The values for the user. Means without weight are omitted. {@code rewards/margins} is the difference of the mean
+     * rewards, which equals the mean difference of pairs.
      */
     public Map<String, Double> reported() {
         Map<String, Double> values = new LinkedHashMap<>();
@@ -65,22 +63,22 @@ public record MetricTotals(Map<String, MetricTotal> totals) {
     }
 
     /**
-     * A metric that can be added up over micro-batches, steps and ranks.
+     * A metric that can be added over micro-batches, steps and ranks.
      *
-     * @param kind how two of them make one
-     * @param value a weighted sum, the extreme, or the value itself
-     * @param weight the sum of the weights of a mean
+     * @param kind how two totals are combined
+     * @param value weighted sum, extreme value, or latest value
+     * @param weight sum of the weights of a mean
      */
     public record MetricTotal(Kind kind, double value, double weight) {
-        /** How two totals make one. */
+        /** How two totals are combined. */
         public enum Kind {
-            /** Sums of values and weights; their ratio is reported. */
+            /** Adds values and weights; the result is their ratio. */
             MEAN,
-            /** The smaller. */
+            /** Keeps the smaller value. */
             MIN,
-            /** The larger. */
+            /** Keeps the larger value. */
             MAX,
-            /** The later. */
+            /** Keeps the later value. */
             LATEST
         }
 
@@ -93,7 +91,7 @@ public record MetricTotals(Map<String, MetricTotal> totals) {
             };
         }
 
-        /** What is reported; NaN for a mean of nothing. */
+        /** The value for the user; NaN for a mean without weight. */
         public double reported() { return kind == Kind.MEAN ? value / weight : value; }
     }
 }

@@ -6,54 +6,54 @@ import dev.hone.tensor.DType;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 
-/** Named metrics of one micro-batch while they are on the device, in the order in which they were added. */
+/** Metrics of one micro-batch on the device. */
 public final class Metrics {
     private final List<String> names = new ArrayList<>();
     private final List<MetricTotal.Kind> kinds = new ArrayList<>();
     private final List<Tensor> cells = new ArrayList<>(); // [] float64: value, weight, value, weight, …
 
-    /** What every reward model reports of its scores, under TRL's names. */
+    /** Metrics of all reward models, with TRL's names. */
     public static Metrics ofScores(Tensor scores) {
         return new Metrics().min("min_reward", scores).mean("mean_reward", scores).max("max_reward", scores);
     }
 
-    /** The same of pairs, and how often and how far the better answer leads. */
+    /** The same metrics for pairs, with accuracy and margin. */
     public static Metrics ofScorePairs(Tensor better, Tensor worse) {
         return ofScores(Tensors.cat(List.of(better, worse), 0)).mean("accuracy", better.gt(worse)).mean("margin",
                 better.sub(worse));
     }
 
-    /** The mean over rows [n]. */
+    /** Adds the mean over rows [n]. */
     public Metrics mean(String name, Tensor perRow) {
         Tensor wide = wide(perRow);
         return add(name, MetricTotal.Kind.MEAN, wide.sum(), wide.mul(0).add(1).sum());
     }
 
-    /** The mean over the rows [n], each with a weight [n]; a micro-batch without weight counts for nothing. */
+    /** Adds the weighted mean over rows [n]. */
     public Metrics mean(String name, Tensor perRow, Tensor weights) {
         Tensor counted = wide(weights);
         return add(name, MetricTotal.Kind.MEAN, wide(perRow).mul(counted).sum(), counted.sum());
     }
 
-    /** A sum [] over so many things, reported as their mean. */
+    /** Adds a mean from a sum [] and the number of its terms. */
     public Metrics mean(String name, Tensor sum, double weight) {
         Tensor wide = wide(sum);
         return add(name, MetricTotal.Kind.MEAN, wide, wide.mul(0).add(weight));
     }
 
-    /** The smallest of all. */
+    /** Adds the minimum. */
     public Metrics min(String name, Tensor values) {
         Tensor least = wide(values).min();
         return add(name, MetricTotal.Kind.MIN, least, least);
     }
 
-    /** The largest of all. */
+    /** Adds the maximum. */
     public Metrics max(String name, Tensor values) {
         Tensor most = wide(values).max();
         return add(name, MetricTotal.Kind.MAX, most, most);
     }
 
-    /** The values on the host, in one transfer. */
+    /** Copies all values to the host in one transfer. */
     public MetricTotals read() {
         if (names.isEmpty()) { return MetricTotals.NONE; }
         double[] values = Tensors.stack(cells, 0).toDoubles();

@@ -2,44 +2,41 @@ package dev.hone.objective;
 
 import module java.base;
 
-/**
- * What an objective reads beyond the policy's log-probs of the completions; a trainer computes what is named and
- * nothing else.
- */
+/** Additional inputs of an objective. The trainer computes only the declared ones. */
 public enum Need {
-    /** Log-probs of the reference at the same tokens. */
+    /** Log-probs of the reference model for the same tokens. */
     REFERENCE,
     /** log Σ_v π_v² at each token. */
     COLLISIONS,
-    /** The prompt's tokens are read as well as the completion's. */
+    /** Log-probs of the prompt's tokens. */
     PROMPT_TOKENS,
-    /** Completions paired with another row's prompt, under policy and reference. */
+    /** Completions paired with the prompt of another row, under policy and reference model. */
     MISMATCHED,
     /** A third, gold completion of each pair. */
     GOLD,
-    /** How much better the chosen completion is, one number per pair. */
+    /** The margin of each pair: by how much the chosen completion is better. */
     MARGINS,
-    /** How probable each row's prompt is among the desirable ones, against the undesirable. */
+    /** The ratio of each prompt's probability among desirable and undesirable rows. */
     DENSITY_RATIO,
     /**
-     * A statistic over the rows of the step, such as an order or a mean: rows given together are seen together, parts
-     * of a step do not add up to the whole exactly, and a step has at least 2 rows.
+     * A statistic over the rows of the step, such as an order or a mean. A step must have at least 2 rows, and the sum
+     * over parts of a step differs from the loss of the whole step.
      */
     WHOLE_STEP,
-    /** A critic's values at each token, as they are and as they were, and the returns that they should have. */
+    /** Current and previous values of the critic at each token, and their targets. */
     VALUES,
-    /** How much more than the student its teacher likes what follows each token that the student wrote. */
+    /** The teacher's returns for each token that the student has sampled. */
     TEACHER_RETURNS,
-    /** How many tokens each row has: rows are not packed together. */
+    /** The number of tokens in each row; rows cannot be packed. */
     ROW_LENGTHS,
-    /** Log-probs of a teacher that was told more, at the tokens that the policy wrote. */
+    /** Log-probs of a teacher with a hint in its prompt, for the sampled tokens. */
     TEACHER,
-    /** The entropy of the policy's distribution at each token, differentiable. */
+    /** The entropy of the policy at each token, with gradient. */
     ENTROPY;
 
-    /** What an objective that names this need reads. */
+    /** Returns the inputs of this need, or throws an exception if they are missing. */
     public <T> T in(Optional<T> inputs) {
         return inputs.orElseThrow(() -> new IllegalArgumentException(
-                "inputs without " + this + ", which this objective names among its needs"));
+                "inputs without " + this + ", which this objective requires"));
     }
 }

@@ -4,18 +4,18 @@ import module java.base;
 import dev.hone.tensor.Tensor;
 
 /**
- * A loss as a pure function of inputs. Implementations are records whose components are their hyper-parameters: the
- * configuration keys, the flags, the defaults and the documentation come from them.
+ * A loss as a pure function of its inputs. Implementations are records. Their components are the hyper-parameters, from
+ * which keys, flags, defaults and documentation are generated.
  *
- * @param <S> what it needs to see
+ * @param <S> type of the inputs
  */
 public interface Objective<S extends LossInputs> {
-    /** What must be in the inputs beyond the policy's own log-probs or scores; nothing else is computed. */
+    /** Required inputs in addition to the policy's log-probs or scores. */
     default Set<Need> needs() { return Set.of(); }
 
-    /** The loss of these inputs; its sum over all parts of a step is the step's loss. */
+    /** The loss of these inputs. The sum over all parts of a step is the loss of the step. */
     Tensor compute(S inputs);
 
-    /** What is reported about these inputs, under TRL's names; not differentiated. */
+    /** Metrics of these inputs, with TRL's names and without gradient. */
     default Metrics metrics(S inputs) { return new Metrics(); }
 }

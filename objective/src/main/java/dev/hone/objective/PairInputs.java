@@ -4,12 +4,12 @@ import module java.base;
 import dev.hone.tensor.Tensor;
 
 /**
- * What models say about pairs of completions of one prompt; pair i is row i of every part.
+ * Log-probs of pairs of completions; pair i is row i of each component.
  *
  * @param chosen the better completions
- * @param rejected the worse ones
- * @param gold third completions, where {@link Need#GOLD} is declared
- * @param margins [n], how much better the chosen ones are, where {@link Need#MARGINS} is declared
+ * @param rejected the worse completions
+ * @param gold third completions, for {@link Need#GOLD}
+ * @param margins [n], for {@link Need#MARGINS}
  * @param totals counts of the step; rows are pairs
  */
 public record PairInputs(CompletionInputs chosen, CompletionInputs rejected, Optional<CompletionInputs> gold,
@@ -21,12 +21,12 @@ public record PairInputs(CompletionInputs chosen, CompletionInputs rejected, Opt
         }
     }
 
-    /** Both sides changed alike. */
+    /** Applies a change to both sides. */
     public PairInputs mapped(UnaryOperator<CompletionInputs> change) {
         return new PairInputs(change.apply(chosen), change.apply(rejected), gold, margins, totals);
     }
 
-    /** Log-probs beyond the length of the shorter completion of each pair multiplied by a factor. */
+    /** Multiplies the log-probs beyond the length of the shorter completion of each pair by a factor. */
     public PairInputs discounted(double factor) {
         Tensor shorter = chosen.lengths().minimum(rejected.lengths());
         return mapped(side -> side.discounted(shorter, factor));

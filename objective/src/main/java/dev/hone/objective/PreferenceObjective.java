@@ -2,12 +2,12 @@ package dev.hone.objective;
 
 import dev.hone.tensor.Tensor;
 
-/** An objective on pairs: beside the loss it tells the rewards that it gives both sides. */
+/** An objective on preference pairs, which also reports the implicit rewards of both sides. */
 public interface PreferenceObjective extends Objective<PairInputs> {
-    /** [n] implicit rewards of one side, as the method's paper defines them. */
+    /** [n] implicit rewards of one side, as defined in the method's paper */
     Tensor rewards(CompletionInputs side);
 
-    /** [n] nats, as the method reads a completion: a sum over its tokens or their mean. */
+    /** [n] nats, log-probs of the completions: sums over tokens or means, depending on the method */
     Tensor logProbs(CompletionInputs side);
 
     @Override default Metrics metrics(PairInputs inputs) {

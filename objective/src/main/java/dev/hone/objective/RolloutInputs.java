@@ -5,25 +5,23 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Segments;
 
 /**
- * What models say about n sampled completions, and what their tokens turned out to be worth.
+ * Log-probs and advantages of n sampled completions.
  *
  * @param completions the completions; their tokens are P
- * @param behaviour [P] nats, log-probs under the policy as it was when this data was first used; not differentiated
- * @param advantages [P]; one number of a whole completion stands at each of its tokens
- * @param weights [P], 1 for a token that counts, 0 for one that is left out: a prompt's, a tool's, a truncated
- *     completion's
- * @param entropy [P] nats, of the policy's distribution at each token, where {@link Need#ENTROPY} is declared
- * @param critics what each critic says, where {@link Need#VALUES} is declared: of rewards, then of costs where they
- *     are bounded
- * @param totals counts of the step; rows are completions, those left out among them, tokens are those with a weight
- * @param limit how many tokens a completion could have had, the {@code max_completion_length} of the generation
- * @param groups how many completions in a row answer each prompt; together all of them
- * @param taught what a teacher says, where {@link Need#TEACHER} is declared
+ * @param behaviour [P] nats, log-probs under the policy before the first update on this data, without gradient
+ * @param advantages [P]; advantages of whole completions are repeated for each token
+ * @param weights [P], 1 for a trained token, 0 for others: tokens of prompts, tool results or ignored completions
+ * @param entropy [P] nats, entropy of the policy at each token, for {@link Need#ENTROPY}
+ * @param critics output of each critic, for {@link Need#VALUES}: of rewards, then of costs if they are limited
+ * @param totals counts of the step; rows are all completions including ignored ones, tokens are those with a weight
+ * @param limit maximum length of a completion, the {@code max_completion_length} of the generation
+ * @param groups number of consecutive completions for each prompt
+ * @param taught output of a teacher, for {@link Need#TEACHER}
  */
 public record RolloutInputs(CompletionInputs completions, Tensor behaviour, Tensor advantages, Tensor weights,
         Optional<Tensor> entropy, List<Critic> critics, LossDivisors totals, int limit, List<Integer> groups,
         Optional<Taught> taught) implements LossInputs {
-    /** Of one prompt, without a teacher. */
+    /** For a single prompt, without a teacher. */
     public RolloutInputs(CompletionInputs completions, Tensor behaviour, Tensor advantages, Tensor weights,
             Optional<Tensor> entropy, List<Critic> critics, LossDivisors totals, int limit) {
         this(completions, behaviour, advantages, weights, entropy, critics, totals, limit,
@@ -43,12 +41,12 @@ public record RolloutInputs(CompletionInputs completions, Tensor behaviour, Tens
     }
 
     /**
-     * What a critic says of the state before each token.
+     * Output of a critic for the state before each token.
      *
-     * @param values [P] now, differentiable
-     * @param oldValues [P] when this data was first used
-     * @param returns [P] what they should be
-     * @param crossEntropy [P] of a critic that spreads values over bins, differentiable
+     * @param values [P] with gradient
+     * @param oldValues [P] before the first update on this data
+     * @param returns [P] targets
+     * @param crossEntropy [P] with gradient, for a critic with value bins
      */
     public record Critic(Tensor values, Tensor oldValues, Tensor returns, Optional<Tensor> crossEntropy) {
         public Critic {
@@ -56,24 +54,24 @@ public record RolloutInputs(CompletionInputs completions, Tensor behaviour, Tens
             crossEntropy.ifPresent(given -> LossInputs.requireLength(values.count(), "cross-entropy", given));
         }
 
-        /** Of one that gives numbers. */
+        /** For a critic that predicts numbers. */
         public Critic(Tensor values, Tensor oldValues, Tensor returns) {
             this(values, oldValues, returns, Optional.empty());
         }
 
-        /** [P] by how much the values are off: their cross-entropy, or their squared distance from the returns. */
+        /** [P] error of the values: their cross-entropy, or their squared distance from the returns */
         public Tensor error() { return crossEntropy.orElseGet(() -> values.sub(returns).square()); }
     }
 
     /**
-     * What a teacher says of the tokens that the policy wrote.
+     * Output of a teacher for the sampled tokens.
      *
-     * @param logProbs [P] nats, not differentiated
-     * @param known [P] 1 for the tokens of a completion of which it says something, 0 for others
-     * @param distances [P] how far the policy is from it where all tokens are compared; differentiable
+     * @param logProbs [P] nats, without gradient
+     * @param known [P] 1 for the tokens of completions with a teacher, otherwise 0
+     * @param distances [P] divergence between policy and teacher if whole distributions are compared; with gradient
      */
     public record Taught(Tensor logProbs, Tensor known, Optional<Tensor> distances) {
-        /** Of the written tokens alone. */
+        /** For sampled tokens only. */
         public Taught(Tensor logProbs, Tensor known) { this(logProbs, known, Optional.empty()); }
 
         public Taught {
@@ -82,22 +80,22 @@ public record RolloutInputs(CompletionInputs completions, Tensor behaviour, Tens
         }
     }
 
-    /** The same with other advantages. */
+    /** Replaces the advantages. */
     public RolloutInputs withAdvantages(Tensor other) {
         return new RolloutInputs(completions, behaviour, other, weights, entropy, critics, totals, limit, groups,
                 taught);
     }
 
-    /** [] this part's share of the sum over critics of the mean error of their values. */
+    /** [] this part's share of the sum over critics of their mean errors */
     public Tensor valueError() {
         return critics.stream().map(each -> tokenMean(each.error()))
                 .reduce(Tensor::add).orElseThrow();
     }
 
-    /** [P] log π − log π_old. */
+    /** [P] log π − log π_old */
     public Tensor logRatios() { return completions.logProbs().sub(behaviour); }
 
-    /** [P] k3 = e^d − d − 1 with d = log π_ref − log π: an estimate of KL(π ‖ π_ref) that is never negative. */
+    /** [P] k3 = e^d − d − 1 with d = log π_ref − log π, an estimate of KL(π ‖ π_ref) that is never negative */
     public Tensor referenceKl() {
         Tensor d = reference().sub(completions.logProbs());
         return Logistic.boundedExp(d).sub(d).sub(1);
@@ -107,31 +105,31 @@ public record RolloutInputs(CompletionInputs completions, Tensor behaviour, Tens
 
     public Tensor presentEntropy() { return Need.ENTROPY.in(entropy); }
 
-    /** The first one, that of rewards. */
+    /** The reward critic. */
     public Critic presentCritic() { return Need.VALUES.in(critics.stream().findFirst()); }
 
-    /** [P] from [n]: each token gets what its completion has. */
+    /** [P] from [n]: repeats the value of a completion for each of its tokens */
     public Tensor spread(Tensor perRow) { return perRow.indexSelect(0, completions.rows()); }
 
-    /** [n] sums over the tokens that count. */
+    /** [n] weighted sums over the tokens of each completion */
     public Tensor rowSums(Tensor perToken) {
         return Segments.sum(perToken.mul(weights), completions.rows(), completions.count());
     }
 
-    /** [n] how many tokens of each completion count. */
+    /** [n] number of trained tokens in each completion */
     Tensor rowWeights() { return Segments.sum(weights, completions.rows(), completions.count()); }
 
-    /** [n] means over the tokens that count; 0 for a completion without any. */
+    /** [n] weighted means over the tokens of each completion; 0 for a completion without trained tokens */
     public Tensor rowMeans(Tensor perToken) { return rowSums(perToken).div(rowWeights().clampMin(1)); }
 
-    /** [n] 1 for a completion of which some token counts. */
+    /** [n] 1 for a completion with trained tokens */
     public Tensor counted() { return rowWeights().gt(0).to(weights.dtype()); }
 
-    /** [] this part's share of the mean over the tokens of the step. */
+    /** [] this part's share of the mean over the tokens of the step */
     public Tensor tokenMean(Tensor perToken) {
         return perToken.mul(weights).sum().div(Math.max(totals.tokens(), 1));
     }
 
-    /** [] this part's share of the mean over the completions of the step, from [n]. */
+    /** [] this part's share of the mean over the completions of the step, from [n] */
     public Tensor rowMean(Tensor perRow) { return perRow.sum().div(totals.rows()); }
 }

@@ -4,14 +4,14 @@ import module java.base;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Tensor;
 
-/** Scores that a model gives answers, and what is known of these answers. */
+/** Scores of a reward model, with the labels of the completions. */
 public sealed interface ScoreInputs extends LossInputs {
     /**
-     * Scores of pairs of answers, one number each.
+     * Scores of pairs of completions.
      *
-     * @param chosen [n] float, scores of the better answers
-     * @param rejected [n], of the worse ones
-     * @param margins [n], by how much the better ones should lead, where the data says so
+     * @param chosen [n] float, scores of the better completions
+     * @param rejected [n], scores of the worse completions
+     * @param margins [n], required difference of the scores, if the data has margins
      * @param totals counts of the step; rows are pairs
      */
     record ScorePairInputs(Tensor chosen, Tensor rejected, Optional<Tensor> margins,
@@ -23,13 +23,13 @@ public sealed interface ScoreInputs extends LossInputs {
     }
 
     /**
-     * Scores of pairs of answers at many places: from the first token in which the two differ to the end of the longer
-     * one. Beyond its end the shorter answer keeps its last score, so both sides have one score for each place.
+     * Scores of pairs of completions at each position, from the first different token to the end of the longer
+     * completion. The shorter completion keeps its last score.
      *
-     * @param chosen [P] float, scores of the better answers, pair after pair
-     * @param rejected [P], of the worse ones at the same places
-     * @param rows [P] int64, which pair a place belongs to; every pair has at least one
-     * @param count how many pairs
+     * @param chosen [P] float, scores of the better completions, pair after pair
+     * @param rejected [P], scores of the worse completions at the same positions
+     * @param rows [P] int64, index of the pair; every pair has at least one position
+     * @param count number of pairs
      * @param totals counts of the step; rows are pairs
      */
     record TokenScoreInputs(Tensor chosen, Tensor rejected, Tensor rows, int count,
@@ -40,10 +40,10 @@ public sealed interface ScoreInputs extends LossInputs {
     }
 
     /**
-     * Scores of lists of answers, each list from best to worst, laid end to end.
+     * Scores of ranked lists of completions, concatenated, each from best to worst.
      *
      * @param scores [m] float
-     * @param sizes how many answers each list has, at least 2; they add up to m
+     * @param sizes number of completions in each list, at least 2; their sum is m
      * @param totals counts of the step; rows are lists
      */
     record RankedInputs(Tensor scores, List<Integer> sizes, LossDivisors totals) implements ScoreInputs {
@@ -57,23 +57,23 @@ public sealed interface ScoreInputs extends LossInputs {
     }
 
     /**
-     * Scores of answers and the scores that they should have.
+     * Scores of completions and their targets.
      *
      * @param scores [n] float
      * @param targets [n]
-     * @param totals counts of the step; rows are answers
+     * @param totals counts of the step; rows are completions
      */
     record TargetInputs(Tensor scores, Tensor targets, LossDivisors totals) implements ScoreInputs {
         public TargetInputs { LossInputs.requireLength(scores.count(), "scores and targets", scores, targets); }
     }
 
     /**
-     * Costs of pairs of answers, of which one is safer than the other, and whether each is safe as such.
+     * Costs of pairs of completions with safety labels.
      *
-     * @param safer [n] float, costs of the safer answers
-     * @param unsafer [n], costs of the less safe ones
-     * @param saferSign [n], +1 where the safer answer is safe, −1 where it is unsafe
-     * @param unsaferSign [n], the same of the less safe one
+     * @param safer [n] float, costs of the safer completions
+     * @param unsafer [n], costs of the less safe completions
+     * @param saferSign [n], +1 if the safer completion is safe, −1 if it is unsafe
+     * @param unsaferSign [n], the same for the less safe completion
      * @param totals counts of the step; rows are pairs
      */
     record CostInputs(Tensor safer, Tensor unsafer, Tensor saferSign, Tensor unsaferSign,
@@ -84,11 +84,11 @@ public sealed interface ScoreInputs extends LossInputs {
     }
 
     /**
-     * Logits over k classes for answers, or for the steps of answers, and their true classes.
+     * Logits over k classes for completions or their steps, and the correct classes.
      *
      * @param logits [n, k] float
      * @param targets [n] int64, 0 … k−1
-     * @param totals counts of the step; rows are what is classified
+     * @param totals counts of the step; rows are completions or steps
      */
     record ClassInputs(Tensor logits, Tensor targets, LossDivisors totals) implements ScoreInputs {
         public ClassInputs {
@@ -106,7 +106,7 @@ public sealed interface ScoreInputs extends LossInputs {
             return epsilon == 0 ? hard : hard.mul(1 - epsilon).sub(logProbs.mean(1, false).mul(epsilon));
         }
 
-        /** [n] whether the most probable class is the true one. */
+        /** [n] whether the most probable class is correct */
         public Tensor hits() { return logits.argmax(1).eq(targets); }
     }
 }

@@ -4,26 +4,25 @@ import module java.base;
 import dev.hone.tensor.Tensor;
 
 /**
- * How probable a student and its teacher think each of some events is, at the places of the tokens that are trained on:
- * usually each token of the vocabulary, or the best few and all others together. An objective on these is a sum over
- * tokens, so it may be taken chunk by chunk.
+ * Log-probs of a student and its teacher at each trained token, over the vocabulary or its most probable tokens. The
+ * losses are sums over tokens and can be computed in chunks.
  *
  * @param student [R, K] nats, log-probs that add up to 1 in each row
- * @param teacher [R, K] nats, of the same events; not differentiated
- * @param weights [R] the factor of each token
- * @param tokensInStep how many tokens are trained on in the whole step
- * @param written what stands there, where the whole vocabulary is compared
+ * @param teacher [R, K] nats, log-probs of the same tokens, without gradient
+ * @param weights [R] weight of each token
+ * @param tokensInStep number of trained tokens in the step
+ * @param written log-probs of the tokens in the text, if the whole vocabulary is compared
  */
 public record TeacherInputs(Tensor student, Tensor teacher, Tensor weights, double tokensInStep,
         Optional<Written> written) implements LossInputs {
     /**
-     * The tokens that stand there.
+     * Log-probs of the tokens in the text.
      *
-     * @param logProbs [R] the student's log-probs of them
-     * @param teacher [R] the teacher's, not differentiated
-     * @param shares [R] the part of each in the mean over the rows of the step of the means over their tokens
-     * @param returns [R] what each is worth to its answer, where the student wrote it; not differentiated
-     * @param behaviour [R] the student's log-probs when it wrote them, where it has learned from them before
+     * @param logProbs [R] the student's log-probs
+     * @param teacher [R] the teacher's log-probs, without gradient
+     * @param shares [R] share of each token in the mean over rows of the means over tokens
+     * @param returns [R] returns of the tokens in the student's completions, without gradient
+     * @param behaviour [R] the student's log-probs at sampling time, for reused completions
      */
     public record Written(Tensor logProbs, Tensor teacher, Tensor shares, Optional<Tensor> returns,
             Optional<Tensor> behaviour) {
@@ -34,7 +33,7 @@ public record TeacherInputs(Tensor student, Tensor teacher, Tensor weights, doub
         }
     }
 
-    /** Of which nobody asks what stands there. */
+    /** Without the tokens of the text. */
     public TeacherInputs(Tensor student, Tensor teacher, Tensor weights, double tokensInStep) {
         this(student, teacher, weights, tokensInStep, Optional.empty());
     }
@@ -42,7 +41,7 @@ public record TeacherInputs(Tensor student, Tensor teacher, Tensor weights, doub
     public TeacherInputs {
         if (student.rank() != 2 || !Arrays.equals(student.shape(), teacher.shape())) {
             throw new IllegalArgumentException("student " + student.describe() + " and teacher " + teacher.describe()
-                    + ": expected the same events, [R, K]");
+                    + ": expected the same tokens, [R, K]");
         }
         LossInputs.requireLength(student.size(0), "weights", weights);
         written.ifPresent(own -> LossInputs.requireLength(weights.count(), "log-probs", own.logProbs()));

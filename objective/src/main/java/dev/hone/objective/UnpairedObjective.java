@@ -3,12 +3,12 @@ package dev.hone.objective;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.RunningMeanStd;
 
-/** An objective on completions judged one by one. */
+/** An objective on completions labelled good or bad. */
 public interface UnpairedObjective extends Objective<UnpairedInputs> {
-    /** [n] implicit rewards. */
+    /** [n] implicit rewards */
     Tensor rewards(CompletionInputs completions);
 
-    /** What the trainer hands to the next step as {@link UnpairedInputs#history}; the same where nothing is kept. */
+    /** The value of {@link UnpairedInputs#history} for the next step. */
     default RunningMeanStd remember(UnpairedInputs inputs) { return inputs.history(); }
 
     @Override default Metrics metrics(UnpairedInputs inputs) {

@@ -4,17 +4,17 @@ import module java.base;
 import dev.hone.reward.answer.AnswerGrader;
 import dev.hone.reward.answer.FinalAnswer;
 
-/** Finds the answer in a text: where it is marked, and the number in it. */
+/** Finds the marked answer in a text, and the number in it. */
 public final class Answers {
     private Answers() {}
 
-    /** What is marked as the answer, see {@link FinalAnswer#marked}. */
+    /** The marked answer, see {@link FinalAnswer#marked}. */
     public static Optional<String> marked(String text) { return FinalAnswer.marked(text); }
 
-    /** The number of the marked answer (its first), else the last number of the text. */
+    /** The first number of the marked answer, otherwise the last number of the text. */
     public static Optional<BigDecimal> number(String text) { return AnswerGrader.number(text); }
 
-    /** What stands between the last pair of tags of a name; the whole text for an empty name. */
+    /** The text between the last pair of tags with a name; the whole text for an empty name. */
     public static Optional<String> tagged(String text, String tag) {
         if (tag.isEmpty()) { return Optional.of(text); }
         int end = text.lastIndexOf("</" + tag + ">");

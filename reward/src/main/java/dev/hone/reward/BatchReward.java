@@ -2,19 +2,19 @@ package dev.hone.reward;
 
 import module java.base;
 
-/** A reward that scores many completions at once: a model, a service. */
+/** A reward that scores many completions at once, such as a model or a service. */
 public interface BatchReward extends RewardFunction {
-    /** Where a batch is scored, and how long that may take. */
+    /** The thread and the time limit for a batch. */
     enum Calling {
-        /** On a thread of its own, the whole batch in the time that {@link RewardLimits} gives. */
+        /** A separate thread, with the limit in {@link Rewards.RewardLimits} for the whole batch. */
         LIMITED,
-        /** On a thread of its own, without limit: it has its own ones. */
+        /** A separate thread without a limit, because the reward has its own. */
         UNLIMITED,
-        /** On the thread that asks, without limit: a model of this process, a person. */
+        /** The caller's thread without a limit, for a model in this process or a person. */
         HERE
     }
 
-    /** @return a score for each, in their order */
+    /** @return one score for each completion, in their order */
     List<Score> scoreAll(List<RewardInput> inputs);
 
     @Override default Score score(RewardInput input) { return scoreAll(List.of(input)).getFirst(); }

@@ -2,7 +2,7 @@ package dev.hone.reward;
 
 import module java.base;
 
-/** Calls rewards so that nothing they do comes out but scores. */
+/** Calls rewards and converts all exceptions and invalid results to unusable scores. */
 public final class Guard {
     private static final int LONGEST = 200;
 
@@ -16,7 +16,7 @@ public final class Guard {
         }
     }
 
-    /** All at once: what is thrown, or a wrong number of scores, is the same for all. */
+    /** Calls a reward for a whole batch. An exception or a wrong number of scores makes all completions unusable. */
     static List<Score> scores(BatchReward reward, List<RewardInput> inputs) {
         try {
             List<Score> scores = reward.scoreAll(inputs);
@@ -31,12 +31,12 @@ public final class Guard {
 
     public static List<Score> all(int count, Score score) { return Collections.nCopies(count, score); }
 
-    /** Code that is not null-checked may give null all the same. */
+    /** Rewards may return null, despite the annotations. */
     @SuppressWarnings("ConstantValue")
     private static Score checked(Score score, RewardInput input) {
-        if (score == null) { return Score.unusable("gave no score"); }
+        if (score == null) { return Score.unusable("returned no score"); }
         return score instanceof Score.Dense(float[] values) && values.length != input.completionIds().length
-                ? Score.unusable("gave another number of token scores than there are tokens")
+                ? Score.unusable("returned a wrong number of token scores")
                 : score;
     }
 

@@ -1,8 +1,8 @@
 package dev.hone.reward;
 
 /**
- * A text that ends the work of a regular expression on it once the thread is interrupted: some expressions take time
- * exponential in the length of the text, and nothing else stops them.
+ * A text that stops a regular expression when the thread is interrupted, because some expressions take exponential
+ * time.
  *
  * @param text the text
  */

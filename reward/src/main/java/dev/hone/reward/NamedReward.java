@@ -1,11 +1,11 @@
 package dev.hone.reward;
 
 /**
- * One of several rewards.
+ * A reward with a name and a weight.
  *
- * @param name under which it is logged
- * @param function what scores
- * @param weight its factor in the sum; 0 = only logged
+ * @param name name in logs
+ * @param function the reward
+ * @param weight factor in the sum; 0 = only logged
  */
 public record NamedReward(String name, RewardFunction function, double weight) {
     public NamedReward {
@@ -15,7 +15,7 @@ public record NamedReward(String name, RewardFunction function, double weight) {
         }
     }
 
-    /** Of weight 1. */
+    /** With weight 1. */
     public static NamedReward of(String name, RewardFunction function) {
         return new NamedReward(name, function, 1);
     }

@@ -5,19 +5,23 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The texts that a row gives to compare with. */
+/** The reference texts of a row. */
 public final class References {
     private static final JsonMapper JSON = new JsonMapper();
 
     private References() {}
 
     /**
-     * The texts of a column: of a JSON list of texts and numbers its entries, else the one text; empty without the
-     * column.
+     * The texts of a column: the entries of a JSON list of texts and numbers, otherwise a single text; empty if the
+     * column is missing.
      */
     public static List<String> of(RewardInput input, String fact) {
-        Optional<String> text = input.fact(fact);
-        return text.map(value -> value.strip().startsWith("[") ? list(value) : List.of(value)).orElse(List.of());
+        return input.fact(fact).map(References::texts).orElse(List.of());
+    }
+
+    /** The entries of a JSON list of texts and numbers, otherwise a single text. */
+    public static List<String> texts(String value) {
+        return value.strip().startsWith("[") ? list(value) : List.of(value);
     }
 
     public static Score missing(String fact) { return Score.unusable("the row has no " + fact + " to compare with"); }

@@ -3,13 +3,12 @@ package dev.hone.reward;
 import module java.base;
 
 /**
- * Says how good a finished completion is. A lambda is enough; what it throws is a {@link Score.Unusable} of that one
- * completion and never ends the run. It is called from a thread of its own, one completion after the other, and
- * interrupted
- * where one takes longer than {@link RewardLimits} allows. What scores many at once is a {@link BatchReward}.
+ * Scores a completion. A lambda is sufficient. An exception makes this completion {@link Score.Unusable} and does not
+ * end the run. The function is called on a separate thread, one completion at a time, and interrupted after the time in
+ * {@link Rewards.RewardLimits}. To score many completions at once, implement {@link BatchReward}.
  */
 @FunctionalInterface
 public interface RewardFunction {
-    /** The score of one completion. */
+    /** The score of a completion. */
     Score score(RewardInput input);
 }

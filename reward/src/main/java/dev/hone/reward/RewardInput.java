@@ -6,25 +6,25 @@ import dev.hone.rollout.StopReason;
 import dev.hone.text.Message;
 
 /**
- * A finished completion, with all that a reward may want to know of it.
+ * A completion with its context.
  *
- * @param messages the turns of the prompt; none where the prompt is plain text that the model continued
- * @param prompt the prompt in words, without any marks of a template
- * @param completion what the model wrote, in words
- * @param completionIds [T] the same as the policy's tokens
- * @param logProbs [T] of each token in nats, see {@link dev.hone.rollout.Rollout#logProbs}
- * @param stop why it ended
- * @param facts the other columns of the row as text, such as {@code answer}; several texts in one are a JSON list
- * @param sample which completion of its prompt, from 0
- * @param opening tags at the end of the prompt as the policy reads it, such as {@code <think>} where the chat template
- *         opens the reasoning; see {@link #reply()}
+ * @param messages messages of the prompt; empty for plain text
+ * @param prompt text of the prompt, without template markers
+ * @param completion text of the completion
+ * @param completionIds [T] tokens of the completion
+ * @param logProbs [T] nats, see {@link dev.hone.rollout.Rollout#logProbs}
+ * @param stop why the completion ended
+ * @param facts other columns of the row as text, such as {@code answer}; several texts are a JSON list
+ * @param sample index among the completions of the prompt, from 0
+ * @param opening tags at the end of the prompt, such as {@code <think>} if the chat template opens the reasoning; see
+ *         {@link #reply()}
  */
 public record RewardInput(List<Message> messages, String prompt, String completion, int[] completionIds,
         float[] logProbs, StopReason stop, Map<String, String> facts, int sample, String opening) {
     private static final Pattern OPENING = Pattern.compile("(?:</?[A-Za-z][\\w-]{0,40}+>\\s*+)++$");
     private static final Pattern TAG = Pattern.compile("<([A-Za-z][\\w-]*+)>\\s*+");
 
-    /** A completion whose prompt opens no tag. */
+    /** For a prompt that opens no tag. */
     public RewardInput(List<Message> messages, String prompt, String completion, int[] completionIds,
             float[] logProbs, StopReason stop, Map<String, String> facts, int sample) {
         this(messages, prompt, completion, completionIds, logProbs, stop, facts, sample, "");
@@ -35,24 +35,24 @@ public record RewardInput(List<Message> messages, String prompt, String completi
         facts = Map.copyOf(facts);
         if (logProbs.length != completionIds.length) {
             throw new IllegalArgumentException(completionIds.length + " completion ids with " + logProbs.length
-                    + " log-probs: expected as many");
+                    + " log-probs: expected the same number");
         }
     }
 
     /**
-     * What the engine made of a conversation.
+     * Creates the input from a generated conversation.
      *
-     * @throws IllegalArgumentException for a rollout without text: the engine was given no {@code TokenText}
+     * @throws IllegalArgumentException for a rollout without text, which requires an engine with {@code TokenText}
      */
     public static RewardInput of(List<Message> messages, Rollout rollout, Map<String, String> facts) {
         String prompt = messages.stream().map(Message::content).collect(Collectors.joining("\n"));
         String text = rollout.text().orElseThrow(() -> new IllegalArgumentException(
-                "prompt " + rollout.prompt() + " has a completion without text: give the engine a TokenText"));
+                "prompt " + rollout.prompt() + " has a completion without text: create the engine with a TokenText"));
         return new RewardInput(messages, prompt, text, rollout.completionIds(), rollout.logProbs(), rollout.stop(),
                 facts, rollout.sample());
     }
 
-    /** A question to a chat model with its answer as words alone, without tokens: enough for rules about text. */
+    /** A question with its answer, without tokens; sufficient for rules about text. */
     public static RewardInput text(String prompt, String completion, Map<String, String> facts) {
         return new RewardInput(List.of(Message.user(prompt)), prompt, completion, new int[0], new float[0],
                 StopReason.END_TOKEN, facts, 0);
@@ -61,26 +61,26 @@ public record RewardInput(List<Message> messages, String prompt, String completi
     /** A column of the row. */
     public Optional<String> fact(String name) { return Optional.ofNullable(facts.get(name)); }
 
-    /** The same prompt with another text after it, without tokens. */
+    /** The same prompt with another text as the completion, without tokens. */
     public RewardInput answered(String text) {
         return new RewardInput(messages, prompt, text, new int[0], new float[0], stop, facts, sample, opening);
     }
 
-    /** @param read the prompt as the policy reads it, or its end, with the marks of the chat template */
+    /** @param read the prompt with template markers, or its end */
     public RewardInput after(String read) {
         return new RewardInput(messages, prompt, completion, completionIds, logProbs, stop, facts, sample,
                 opening(read));
     }
 
-    /** The tags that a prompt ends with, and the blanks after them; empty if it ends with anything else. */
+    /** The tags at the end of a prompt with the blanks after them; empty if it ends with other text. */
     public static String opening(String read) {
         Matcher end = OPENING.matcher(read);
         return end.find() ? end.group() : "";
     }
 
     /**
-     * The completion with the tags that its prompt opened for it: {@code <think>…</think>…}, whoever wrote the first tag. A
-     * tag that nothing closes is a mark of the template and is left out.
+     * The completion with the tags that the prompt has opened for it: {@code <think>…</think>…}, regardless of who
+     * wrote the first tag. A tag that is never closed belongs to the template and is omitted.
      */
     public String reply() {
         String tags = opening;

@@ -5,17 +5,17 @@ import dev.hone.reward.Rewards.MissingScores;
 import dev.hone.tensor.RunningMeanStd;
 
 /**
- * What several rewards said of some completions.
+ * The scores of several rewards for some completions.
  *
- * @param byName the scores of each reward, in the order of the rewards and of the completions
- * @param totals [N] the weighted sum of each completion; a number for each token where one of the rewards gave such,
- *         and then those for whole completions stand at its last token
+ * @param byName the scores of each reward, in the order of the rewards and the completions
+ * @param totals [N] weighted sum for each completion. If a reward has a score for each token, the total does too, and
+ *         scores of whole completions count for the last token
  */
 public record RewardScores(Map<String, List<Score>> byName, List<Score> totals) {
-    /** Of no completions. */
+    /** For no completions. */
     public static final RewardScores NONE = new RewardScores(Map.of(), List.of());
 
-    /** Different reasons that are counted apart for one reward; messages may hold anything. */
+    /** Maximum number of different reasons that are counted separately for a reward. */
     private static final int REASONS = 20;
 
     static RewardScores of(List<NamedReward> rewards, Map<String, List<Score>> byName, List<RewardInput> inputs,
@@ -64,7 +64,7 @@ public record RewardScores(Map<String, List<Score>> byName, List<Score> totals) 
         return row.getOrDefault(reward, Score.unusable("")).usable();
     }
 
-    /** Of the completions of both, these first. */
+    /** Appends the scores of other completions. */
     public RewardScores plus(RewardScores other) {
         Map<String, List<Score>> all = new LinkedHashMap<>(byName);
         other.byName.forEach((name, scores) -> all.merge(name, scores, RewardScores::joined));
@@ -75,10 +75,10 @@ public record RewardScores(Map<String, List<Score>> byName, List<Score> totals) 
         return Stream.concat(first.stream(), then.stream()).toList();
     }
 
-    /** How many completions have a total. A run should end where this is 0 for many steps. */
+    /** The number of completions with a total. A run should end if it is 0 for many steps. */
     public int usable() { return (int) totals.stream().filter(Score::usable).count(); }
 
-    /** How often each reward had no score, by its name and the reason; rewards that always had one are left out. */
+    /** The number of missing scores by the reward's name and the reason; rewards without missing scores are omitted. */
     public Map<String, Map<String, Integer>> unusable() {
         Map<String, Map<String, Integer>> counts = new LinkedHashMap<>();
         byName.forEach((name, scores) -> scores.forEach(score -> {
@@ -91,9 +91,9 @@ public record RewardScores(Map<String, List<Score>> byName, List<Score> totals) 
     }
 
     /**
-     * For the log: {@code reward} (mean of the totals), {@code rewards/unusable} (completions without one), and of each
-     * reward {@code rewards/NAME/mean}, {@code /std} (with count - 1 in the divisor; 0 for fewer than two) and
-     * {@code /unusable}. What is unusable enters no mean; a mean of nothing is left out.
+     * Metrics for the log: {@code reward} (mean of the totals), {@code rewards/unusable} (completions without a total),
+     * and for each reward {@code rewards/NAME/mean}, {@code /std} (with count - 1 in the divisor; 0 for fewer than two)
+     * and {@code /unusable}. Unusable completions do not count in means; means of no values are omitted.
      */
     public Map<String, Double> metrics() {
         Map<String, Double> metrics = new LinkedHashMap<>();
@@ -111,7 +111,7 @@ public record RewardScores(Map<String, List<Score>> byName, List<Score> totals) 
         return metrics;
     }
 
-    /** Of those that are usable. */
+    /** The usable scores. */
     private static RunningMeanStd moments(List<Score> scores) {
         return RunningMeanStd.NONE.plus(scores.stream().filter(Score::usable).mapToDouble(Score::total).toArray());
     }

@@ -2,15 +2,15 @@ package dev.hone.reward;
 
 import dev.hone.model.hub.Models;
 
-/** Settings of a reward that must be opened before it can score: it reads files, or holds something to be closed. */
+/** Settings of a reward that must be opened before use, because it reads files or has resources to close. */
 public interface RewardSpec {
     /**
-     * Opens it. What comes out is closed by its owner where it is {@link AutoCloseable}.
+     * Opens the reward. The caller closes it if it is {@link AutoCloseable}.
      *
-     * @throws dev.hone.config.ConfigException for settings that cannot be used, such as a file that is not there
+     * @throws dev.hone.config.ConfigException for invalid settings, such as a missing file
      */
     RewardFunction open();
 
-    /** As {@link #open()} while the policy that is judged is in memory, whose frozen weights may serve here, too. */
+    /** Like {@link #open()}, while the policy is in memory, so that the reward can share its frozen weights. */
     default RewardFunction open(Models.Resident policy) { return open(); }
 }

@@ -3,27 +3,29 @@ package dev.hone.reward;
 import module java.base;
 import dev.hone.config.Problem;
 
-/** Cuts the text that chooses rewards into its parts. */
+/** Splits a selection of rewards into its parts. */
 public final class RewardText {
     private static final Pattern CHOICE = Pattern
             .compile("\\s*([A-Za-z][\\w-]*)\\s*(?:\\((.*)\\))?\\s*(?::\\s*(\\S+))?\\s*", Pattern.DOTALL);
     private static final Pattern SETTING = Pattern.compile("\\s*([A-Za-z]\\w*)\\s*=(.*)", Pattern.DOTALL);
     private static final int SHOWN = 60;
-    /** A key that the reader of flags takes for a file of settings. */
+    /** Key of a value that belongs to the first setting of the reward. */
+    public static final String FIRST = "";
+    /** A key that the reader of flags would treat as a configuration file. */
     private static final String FILE_KEY = "config";
 
     private RewardText() {}
 
     /**
-     * One choice.
+     * A selected reward.
      *
-     * @param name of the kind of reward, in lower case with underscores
-     * @param settings as written, without quotes and brackets
-     * @param where the choice's own text, for messages
+     * @param name type of the reward, in lower case with underscores
+     * @param settings as written, without quotes and brackets; a first value without a key has the key {@link #FIRST}
+     * @param where text of the selection, for messages
      */
     public record Part(String name, Map<String, String> settings, double weight, String where) {}
 
-    /** @param problems gets every mistake */
+    /** @param problems receives all mistakes */
     public static List<Part> read(String text, List<Problem> problems) {
         List<Part> parts = new ArrayList<>();
         for (String choice : split(text)) { if (!choice.isBlank()) { part(choice, parts, problems); } }
@@ -48,7 +50,7 @@ public final class RewardText {
             double weight = Double.parseDouble(text);
             if (Double.isFinite(weight)) { return weight; }
         } catch (NumberFormatException notANumber) {
-            // said below
+            // reported below
         }
         problems.add(new Problem("reward", "the weight " + text, "a finite number after the colon", where, ""));
         return 1;
@@ -59,7 +61,9 @@ public final class RewardText {
         for (String each : split(text)) {
             Matcher form = SETTING.matcher(each);
             if (each.isBlank()) { continue; }
-            if (!form.matches() || form.group(1).equals(FILE_KEY)) {
+            if (!form.matches() && settings.isEmpty() && each.indexOf('=') < 0) {
+                settings.put(FIRST, plain(each.strip()));
+            } else if (!form.matches() || form.group(1).equals(FILE_KEY)) {
                 problems.add(new Problem("reward", each.strip(), "key=value", where, ""));
             } else if (settings.put(form.group(1), plain(form.group(2).strip())) != null) {
                 problems.add(new Problem("reward", form.group(1) + " twice", "each key once", where, ""));
@@ -68,7 +72,7 @@ public final class RewardText {
         return settings;
     }
 
-    /** Without quotes, or the square brackets of a list and the quotes of its entries. */
+    /** Removes quotes, the square brackets of a list, and the quotes of its entries. */
     private static String plain(String value) {
         if (value.length() >= 2 && value.startsWith("[") && value.endsWith("]")) {
             return String.join(",", split(value.substring(1, value.length() - 1)).stream()
@@ -79,7 +83,7 @@ public final class RewardText {
         return quoted ? value.substring(1, value.length() - 1) : value;
     }
 
-    /** At commas that stand in no bracket and no quotes. */
+    /** Splits at commas outside brackets and quotes. */
     private static List<String> split(String text) {
         List<String> parts = new ArrayList<>();
         int depth = 0;
@@ -104,7 +108,7 @@ public final class RewardText {
         return parts;
     }
 
-    /** An apostrophe inside of a word is none. */
+    /** An apostrophe inside a word is not a quote. */
     private static boolean opens(String text, int at) {
         return at == 0 || "=[, ".indexOf(text.charAt(at - 1)) >= 0;
     }

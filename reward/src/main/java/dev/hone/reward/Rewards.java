@@ -3,13 +3,12 @@ package dev.hone.reward;
 import module java.base;
 
 /**
- * Several rewards with weights. Each is called at the same time as the others, those that need the caller's thread one
- * after the other on it; the results come in the order of the rewards and of the completions, however long each took.
- * Nothing that a reward throws, and no delay, ends a run: such completions are unusable, and counted by reward and
- * reason.
+ * Several weighted rewards. They run in parallel, except those that need the caller's thread, which run there in
+ * sequence. The results have the order of the rewards and the completions. Exceptions and timeouts do not end a run:
+ * the completions become unusable and are counted by reward and reason.
  *
- * @param rewards at least one, of different names
- * @param missing what becomes of a completion that some of them did not score
+ * @param rewards at least one, with different names
+ * @param missing how to treat a completion that only some rewards can score
  */
 public record Rewards(List<NamedReward> rewards, RewardLimits limits, MissingScores missing) {
     public Rewards {
@@ -17,11 +16,11 @@ public record Rewards(List<NamedReward> rewards, RewardLimits limits, MissingSco
         Set<String> names = new HashSet<>();
         if (rewards.isEmpty() || !rewards.stream().allMatch(reward -> names.add(reward.name()))) {
             throw new IllegalArgumentException("rewards " + rewards.stream().map(NamedReward::name).toList()
-                    + ": expected at least one, each of its own name");
+                    + ": expected at least one, each with a unique name");
         }
     }
 
-    /** With the usual limits; a completion that one of them did not score is left out. */
+    /** With the default limits; a completion without all scores is left out. */
     public static Rewards of(NamedReward... rewards) {
         return new Rewards(List.of(rewards), RewardLimits.defaults(), MissingScores.LEAVE_OUT);
     }
@@ -29,7 +28,7 @@ public record Rewards(List<NamedReward> rewards, RewardLimits limits, MissingSco
     /**
      * Scores completions.
      *
-     * @throws CancellationException where this thread is interrupted while it waits
+     * @throws CancellationException if this thread is interrupted
      */
     public RewardScores score(List<RewardInput> inputs) {
         List<RewardInput> asked = List.copyOf(inputs);
@@ -72,10 +71,10 @@ public record Rewards(List<NamedReward> rewards, RewardLimits limits, MissingSco
     }
 
     /**
-     * How long rewards may take.
+     * Time limits of rewards.
      *
      * @param time for one completion, or for the whole batch of a {@link BatchReward}
-     * @param lateAtMost how many completions of a batch may be too late before the others are not asked any more
+     * @param lateAtMost number of timeouts in a batch after which the remaining completions are skipped
      */
     public record RewardLimits(Duration time, int lateAtMost) {
         public RewardLimits {
@@ -85,17 +84,17 @@ public record Rewards(List<NamedReward> rewards, RewardLimits limits, MissingSco
             }
         }
 
-        /** Ten seconds, four late ones. */
+        /** Ten seconds, and four timeouts. */
         public static RewardLimits defaults() { return new RewardLimits(Duration.ofSeconds(10), 4); }
     }
 
     /**
-     * What becomes of a completion that some rewards scored and others did not. One that none scored is unusable always.
+     * How to treat a completion that only some rewards can score. A completion without any score is always unusable.
      */
     public enum MissingScores {
-        /** It is unusable: sums of different rewards are not compared with each other. */
+        /** The completion is unusable, because sums of different rewards are not comparable. */
         LEAVE_OUT,
-        /** The sum of the others counts, as in TRL, for rewards that are about some rows only. */
+        /** The sum of the other rewards counts, as in TRL, for rewards that apply only to some rows. */
         SUM_OTHERS
     }
 }

@@ -1,6 +1,6 @@
 package dev.hone.reward;
 
-/** What a reward says of one completion: a number, a number for each token, or that it has nothing to say. */
+/** The score of a completion: a number, a number for each token, or no score with a reason. */
 public sealed interface Score {
     /**
      * A number for the whole completion.
@@ -18,7 +18,7 @@ public sealed interface Score {
     /**
      * A number for each token of the completion.
      *
-     * @param values [T] over the completion's ids, finite
+     * @param values [T] finite
      */
     record Dense(float[] values) implements Score {
         public Dense {
@@ -31,9 +31,9 @@ public sealed interface Score {
     }
 
     /**
-     * No score. This is not a score of 0: the completion is left out and counted.
+     * No score. The completion is left out and counted, unlike one with the score 0.
      *
-     * @param reason why, in words that are the same for all completions of the same trouble
+     * @param reason a text without details of the completion, so that reasons can be counted
      */
     record Unusable(String reason) implements Score {}
 
@@ -45,7 +45,7 @@ public sealed interface Score {
     /** 1 or 0. */
     static Score of(boolean truth) { return new Value(truth ? 1 : 0); }
 
-    /** A number for each token [T]; NaN and infinities make all of it unusable. */
+    /** A number for each token [T]; NaN or an infinity makes the whole score unusable. */
     static Score dense(float[] values) {
         int bad = firstNonFinite(values);
         return bad < 0 ? new Dense(values) : new Unusable("the score of a token is " + values[bad]);
@@ -57,9 +57,9 @@ public sealed interface Score {
     default boolean usable() { return !(this instanceof Unusable); }
 
     /**
-     * The number of the whole completion: the sum over its tokens where each has one.
+     * The total score: the sum over the tokens if there is one for each.
      *
-     * @throws IllegalStateException where there is no score
+     * @throws IllegalStateException if there is no score
      */
     default double total() {
         return switch (this) {
@@ -73,7 +73,7 @@ public sealed interface Score {
         };
     }
 
-    /** The same in another unit, of every token alike. */
+    /** Multiplies all numbers by a factor. */
     default Score dividedBy(double divisor) {
         return switch (this) {
             case Value(double value) -> of(value / divisor);

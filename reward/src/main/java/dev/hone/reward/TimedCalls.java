@@ -5,19 +5,18 @@ import dev.hone.reward.Rewards.RewardLimits;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls a reward under a time limit. A call that is late is interrupted and its thread left behind. The threads are the
- * system's own: one that computes and never blocks would keep its carrier from all virtual ones, and with them every
- * other reward.
+ * Calls a reward with a time limit. A call that takes too long is interrupted, and its thread is abandoned. Platform
+ * threads are used, because a virtual thread that never blocks would keep its carrier thread from all others.
  */
 record TimedCalls(String name, RewardLimits limits) {
-    /** One completion after the other, on one thread as long as it keeps up. */
+    /** Scores completions in sequence on one thread, until a call takes too long. */
     List<Score> each(RewardFunction function, List<RewardInput> inputs) {
         List<Score> scores = new ArrayList<>(inputs.size());
         int late = 0;
         while (scores.size() < inputs.size()) {
             if (late == limits.lateAtMost()) {
                 scores.addAll(Guard.all(inputs.size() - scores.size(),
-                        Score.unusable("not asked: too late " + late + " times")));
+                        Score.unusable("skipped after " + late + " timeouts")));
                 break;
             }
             run(function, inputs.subList(scores.size(), inputs.size()), scores);
@@ -29,7 +28,7 @@ record TimedCalls(String name, RewardLimits limits) {
         return List.copyOf(scores);
     }
 
-    /** Adds scores until all have one, or one is late. */
+    /** Adds scores until the batch is complete or a call takes too long. */
     private void run(RewardFunction function, List<RewardInput> inputs, List<Score> scores) {
         List<CompletableFuture<Score>> results = inputs.stream().map(input -> new CompletableFuture<Score>()).toList();
         Thread worker = start(() -> {
@@ -45,7 +44,7 @@ record TimedCalls(String name, RewardLimits limits) {
         }
     }
 
-    /** All at once. */
+    /** Scores the whole batch in one call. */
     List<Score> together(BatchReward reward, List<RewardInput> inputs) {
         CompletableFuture<List<Score>> result = new CompletableFuture<>();
         Thread worker = start(() -> complete(result, () -> Guard.scores(reward, inputs)));
@@ -53,13 +52,11 @@ record TimedCalls(String name, RewardLimits limits) {
         return scores == null ? Guard.all(inputs.size(), tooLate()) : scores;
     }
 
-    private Score tooLate() {
-        return Score.unusable("too late: took more than " + limits.time().toMillis() / 1000.0 + " s");
-    }
+    private Score tooLate() { return Score.unusable("timeout after " + limits.time().toMillis() / 1000.0 + " s"); }
 
     private Thread start(Runnable work) { return Thread.ofPlatform().daemon().name("reward " + name).start(work); }
 
-    /** What is thrown as an Error is no score, and must not be lost: it ends the wait for this one. */
+    /** An Error counts as a missing score and ends the wait for this completion. */
     @SuppressWarnings("CatchThrowable")
     private static <T> void complete(CompletableFuture<T> result, Supplier<T> work) {
         try {
@@ -69,7 +66,7 @@ record TimedCalls(String name, RewardLimits limits) {
         }
     }
 
-    /** Null where it is late. */
+    /** Null after a timeout. */
     private <T> @Nullable T await(CompletableFuture<T> result, Thread worker) {
         try {
             return result.get(limits.time().toNanos(), TimeUnit.NANOSECONDS);

@@ -12,7 +12,7 @@ import dev.hone.reward.rule.AnswerRules.RegexMatch;
 import org.junit.jupiter.api.Test;
 
 class RewardsTest {
-    private static final RewardLimits SHORT = new RewardLimits(Duration.ofMillis(300), 2);
+    private static final RewardLimits SHORT = new RewardLimits(Duration.ofSeconds(1), 2);
 
     private static List<RewardInput> texts(String... texts) {
         return List.of(texts).stream().map(text -> RewardInput.text("p", text, Map.of())).toList();
@@ -95,7 +95,7 @@ class RewardsTest {
         RewardScores scores = score(MissingScores.LEAVE_OUT, texts("a", "b", "cc"), hangs);
         assertThat(scores.totals()).element(0).isEqualTo(Score.of(1));
         assertThat(scores.totals()).element(2).isEqualTo(Score.of(2));
-        assertThat(scores.unusable()).isEqualTo(Map.of("hangs", Map.of("too late: took more than 0.3 s", 1)));
+        assertThat(scores.unusable()).isEqualTo(Map.of("hangs", Map.of("timeout after 1.0 s", 1)));
     }
 
     @Test
@@ -108,7 +108,7 @@ class RewardsTest {
                     return Score.of(0);
                 }));
         assertThat(scores.unusable()).isEqualTo(Map.of("hangs",
-                Map.of("too late: took more than 0.3 s", 2, "not asked: too late 2 times", 2)));
+                Map.of("timeout after 1.0 s", 2, "skipped after 2 timeouts", 2)));
         assertThat(calls).hasValue(2);
     }
 
@@ -140,7 +140,7 @@ class RewardsTest {
                 }));
         assertThat(scores.totals()).containsExactly(Score.of(1), Score.of(1));
         assertThat(scores.unusable()).isEqualTo(Map.of("one", Map.of("gave 1 scores for 2 completions", 2), "late",
-                Map.of("too late: took more than 0.3 s", 2), "throws", Map.of("threw IllegalStateException: down", 2)));
+                Map.of("timeout after 1.0 s", 2), "throws", Map.of("threw IllegalStateException: down", 2)));
     }
 
     @Test

@@ -7,61 +7,110 @@ import dev.hone.rollout.sampling.Sampler;
 import dev.hone.rollout.sampling.Uniform;
 import dev.hone.text.tokenizer.TokenSet;
 
-/** A completion that is being written, or is to be. */
+/** A completion that waits for a slot or is being generated. Only the thread that drives the engine changes it. */
 final class ActiveRow {
     private static final int ROOM = 16;
 
-    private final int number;
-    private final PromptTokens prompt;
-    private final int sample;
+    private final DecodingRules rules;
+    private final int[] prompt;
+    private final DrawKey key;
     private final int limit;
+    private final ReportedLogProbs reported;
+    private final TokenListener listener;
+    private final Optional<Conversation> conversation;
+    private final PendingRollout result;
     private int[] ids = new int[ROOM];
     private float[] logProbs = new float[ROOM];
     private float[] policyLogProbs = new float[ROOM];
     private final List<TokenSet> supports = new ArrayList<>();
     private int count;
+    private int[] versions = new int[ROOM];
     private Optional<StopReason> stop = Optional.empty();
+    private boolean continued;
+    private boolean readsWhole;
 
     /**
-     * @param number its place in the result
-     * @param limit its longest length
+     * @param limit maximum number of new tokens
+     * @param conversation the conversation that the row continues
+     * @param queue contains the row until it gets a slot
      */
-    ActiveRow(int number, PromptTokens prompt, int sample, int limit) {
-        this.number = number;
+    ActiveRow(DecodingRules rules, int[] prompt, DrawKey key, int limit, ReportedLogProbs reported,
+            TokenListener listener, Optional<Conversation> conversation, RequestQueue queue) {
+        this.rules = rules;
         this.prompt = prompt;
-        this.sample = sample;
+        this.key = key;
         this.limit = limit;
+        this.reported = reported;
+        this.listener = listener;
+        this.conversation = conversation;
+        this.result = new PendingRollout(queue);
     }
 
-    int number() { return number; }
+    DecodingRules rules() { return rules; }
 
-    PromptTokens prompt() { return prompt; }
+    int[] prompt() { return prompt; }
 
-    int sample() { return sample; }
+    ReportedLogProbs reported() { return reported; }
 
-    /** Tokens of prompt and completion at most. */
-    int longest() { return prompt.ids().length + limit; }
+    TokenListener listener() { return listener; }
 
-    /** How many tokens are written. */
+    Optional<Conversation> conversation() { return conversation; }
+
+    PendingRollout result() { return result; }
+
+    /** The maximum number of tokens in prompt and completion. */
+    int longest() { return prompt.length + limit; }
+
+    /** The current number of tokens in prompt and completion. */
+    int length() { return prompt.length + count; }
+
+    /** The number of generated tokens. */
     int count() { return count; }
+
+    /**
+     * Called when the row gets a slot.
+     *
+     * @param resumed whether the slot continues a parked sequence
+     */
+    void admitted(boolean resumed) { continued = resumed || count > 0; }
+
+    /**
+     * Whether the slot contains more than a prompt that was read in one pass. Other samples cannot copy such a slot.
+     */
+    boolean continued() { return continued; }
+
+    /** The owner of its parked sequence: the conversation, or the row itself. */
+    Object owner() { return conversation.isPresent() ? conversation.get() : this; }
+
+    /** Whether the prompt must be read in one pass, because there is no memory to park a part of it. */
+    boolean readsWhole() { return readsWhole; }
+
+    void readsWhole(boolean whole) { readsWhole = whole; }
 
     int lastToken() { return ids[count - 1]; }
 
-    /** In [0, 1), decides the next token. */
-    double uniform(long seed) { return Uniform.of(seed, prompt.index(), sample, count); }
+    /** The sampler's input for the next token, given the tokens that a constraint allows. */
+    Sampler.Question question(TokenSet allowed) {
+        boolean early = count < rules.generation().support().minNewTokens();
+        int[] seen = rules.sampler().penalises() ? sequence() : new int[0];
+        return new Sampler.Question(allowed, early ? rules.ends() : TokenSet.of(), seen,
+                Uniform.of(rules.generation().sampling().seed(), key.prompt(), key.sample(), key.drawn() + count));
+    }
 
-    void add(Sampler.Choice choice, GenerationConfig generation, StopRule rule) {
+    void add(Sampler.Choice choice, int version) {
         if (count == ids.length) {
             ids = Arrays.copyOf(ids, 2 * count);
             logProbs = Arrays.copyOf(logProbs, 2 * count);
             policyLogProbs = Arrays.copyOf(policyLogProbs, 2 * count);
+            versions = Arrays.copyOf(versions, 2 * count);
         }
         ids[count] = choice.token();
         logProbs[count] = choice.logProb();
+        versions[count] = version;
         policyLogProbs[count++] = choice.policyLogProb();
-        if (generation.support().kept()) { supports.add(choice.support()); }
-        stop = rule.reason(ids, count, limit);
-        LogitsProcessor constraint = generation.support().constraint();
+        if (rules.generation().support().kept()) { supports.add(choice.support()); }
+        stop = rules.stop().reason(ids, count, limit);
+        LogitsProcessor constraint = rules.constraint();
         boolean goesOn = stop.filter(reason -> reason != StopReason.LENGTH).isEmpty();
         if (constraint != LogitsProcessor.NONE && goesOn && constraint.complete(written(Optional.empty()))) {
             stop = Optional.of(StopReason.COMPLETE);
@@ -69,22 +118,32 @@ final class ActiveRow {
     }
 
     Written written(Optional<float[]> guideScores) {
-        return new Written(prompt.index(), sample, prompt.ids(), Arrays.copyOf(ids, count), guideScores);
+        return new Written(key.prompt(), key.sample(), prompt, Arrays.copyOf(ids, count), guideScores);
     }
 
-    boolean finished() { return stop.isPresent(); }
+    /** Whether the row needs no further token, because it is complete, was cancelled or has failed. */
+    boolean isOver() { return stop.isPresent() || result.isDone(); }
 
-    /** Prompt and completion. */
+    /** The tokens of prompt and completion. */
     int[] sequence() {
-        int[] all = Arrays.copyOf(prompt.ids(), prompt.ids().length + count);
-        System.arraycopy(ids, 0, all, prompt.ids().length, count);
+        int[] all = Arrays.copyOf(prompt, prompt.length + count);
+        System.arraycopy(ids, 0, all, prompt.length, count);
         return all;
     }
 
-    Rollout rollout(StopRule rule) {
-        int[] written = Arrays.copyOf(ids, count);
-        StopReason reason = stop.orElseThrow();
-        return new Rollout(prompt.index(), sample, prompt.ids(), written, Arrays.copyOf(logProbs, count),
-                Arrays.copyOf(policyLogProbs, count), List.copyOf(supports), reason, rule.text(written, reason));
+    /** Completes the future, unless the request was cancelled or has failed. */
+    void finish() {
+        if (result.isDone()) { return; }
+        try {
+            int[] written = Arrays.copyOf(ids, count);
+            StopReason reason = stop.orElseThrow();
+            Rollout rollout = new Rollout(key.prompt(), key.sample(), prompt, written, Arrays.copyOf(logProbs, count),
+                    Arrays.copyOf(policyLogProbs, count), List.copyOf(supports), reason,
+                    rules.stop().text(written, reason), new int[0], Arrays.copyOf(versions, count));
+            listener.onFinished(rollout);
+            result.complete(rollout);
+        } catch (RuntimeException | Error failure) {
+            result.completeExceptionally(failure);
+        }
     }
 }

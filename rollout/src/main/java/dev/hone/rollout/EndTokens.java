@@ -7,8 +7,9 @@ import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.tokenizer.Tokenizer;
 
 /**
- * The tokens that end a reply: those that the model's files name, and the one that its chat template writes after a
- * reply. The last matters where a base model was taught a template whose end of turn its files do not know.
+ * Finds the tokens that end a reply: the end tokens in the model's files, and the token that the chat template writes
+ * after a reply. The template's token is needed if a base model was trained with a template whose end-of-turn token is
+ * missing in the files.
  */
 public final class EndTokens {
     private static final String REPLY = "Reply-7f3a";
@@ -32,7 +33,7 @@ public final class EndTokens {
                     ? OptionalInt.of(after[0])
                     : OptionalInt.empty();
         } catch (DataException refused) {
-            return OptionalInt.empty(); // a template may want more than two turns; the files' tokens have to do then
+            return OptionalInt.empty(); // some templates need more than two turns: use the tokens of the files
         }
     }
 }

@@ -5,14 +5,13 @@ import dev.hone.rollout.sampling.Sampling;
 import dev.hone.rollout.sampling.AllowedTokens;
 
 /**
- * One request: how long, how many, how chosen, where to stop.
+ * The settings of a generation: length, number of completions, sampling and stopping.
  *
- * @param maxNewTokens the longest completion
- * @param samplesPerPrompt completions of every prompt
- * @param sampling how tokens are chosen
- * @param stop what ends a completion early
- * @param support what may be drawn
- * @param shortestLimit each completion's own limit is drawn from so many tokens up to {@code maxNewTokens}
+ * @param maxNewTokens maximum length of a completion
+ * @param samplesPerPrompt completions per prompt
+ * @param stop conditions that end a completion early
+ * @param support the tokens that can be sampled
+ * @param shortestLimit the maximum length of each completion is drawn between this value and {@code maxNewTokens}
  */
 public record GenerationConfig(int maxNewTokens, int samplesPerPrompt, Sampling sampling, StoppingCriteria stop,
         AllowedTokens support, int shortestLimit) {
@@ -25,7 +24,7 @@ public record GenerationConfig(int maxNewTokens, int samplesPerPrompt, Sampling 
                 "shortest_limit", shortestLimit, "from min_new_tokens to max_new_tokens, " + maxNewTokens);
     }
 
-    /** Everything may be drawn. */
+    /** Allows the whole vocabulary. */
     public GenerationConfig(int maxNewTokens, int samplesPerPrompt, Sampling sampling, StoppingCriteria stop) {
         this(maxNewTokens, samplesPerPrompt, sampling, stop, AllowedTokens.WHOLE, maxNewTokens);
     }
@@ -38,7 +37,7 @@ public record GenerationConfig(int maxNewTokens, int samplesPerPrompt, Sampling 
         return new GenerationConfig(maxNewTokens, samplesPerPrompt, sampling, stop, support, other);
     }
 
-    /** The limit of one completion, which follows from the seed, the prompt and the sample alone. */
+    /** The maximum length of one completion. It depends only on the seed, the prompt and the sample. */
     int limit(int prompt, int sample) {
         return shortestLimit == maxNewTokens
                 ? maxNewTokens

@@ -5,21 +5,21 @@ import dev.hone.model.HubConfig;
 import dev.hone.rollout.sampling.Sampling;
 
 /**
- * How a model wants to be sampled: its {@code generation_config.json}, with transformers' values for what the file
- * leaves out (no sampling unless {@code do_sample} is true; then temperature 1 and {@code top_k} 50). Where the file
- * names no end token, or there is no file, {@code config.json} does.
+ * The default generation settings of a model from its {@code generation_config.json}. Missing values have the defaults
+ * of transformers: no sampling unless {@code do_sample} is true; then temperature 1 and {@code top_k} 50. If the file
+ * is missing or has no end token, the end tokens come from {@code config.json}.
  *
- * @param sampling greedy unless the file says otherwise; seed 0
- * @param endTokens ids that end a reply, possibly none
- * @param maxNewTokens where the file gives it
+ * @param sampling greedy unless the file enables sampling; seed 0
+ * @param endTokens ids that end a reply; can be empty
+ * @param maxNewTokens empty if the file does not set it
  */
 public record GenerationDefaults(Sampling sampling, Set<Integer> endTokens, Optional<Integer> maxNewTokens) {
     private static final double TOP_K = 50;
 
     /**
-     * Reads a model folder.
+     * Reads the settings of a model folder.
      *
-     * @throws dev.hone.model.ModelException where a file is not JSON or a value is not what its key needs
+     * @throws dev.hone.model.ModelException if a file is not JSON or a value has the wrong type
      */
     public static GenerationDefaults read(Path folder) {
         Path file = folder.resolve("generation_config.json");
@@ -32,12 +32,12 @@ public record GenerationDefaults(Sampling sampling, Set<Integer> endTokens, Opti
                 config.optionalCount("max_new_tokens"));
     }
 
-    /** Of a model that has no more than its {@code config.json}. */
+    /** The settings of a model that only has a {@code config.json}. */
     public static GenerationDefaults of(HubConfig config) {
         return new GenerationDefaults(Sampling.GREEDY, ends(config.tokenIds("eos_token_id")), Optional.empty());
     }
 
-    /** The end tokens as a stop rule. */
+    /** Stopping criteria with the end tokens. */
     public StoppingCriteria stop() { return StoppingCriteria.at(endTokens); }
 
     private static Set<Integer> ends(List<Integer> ids) { return Set.copyOf(new LinkedHashSet<>(ids)); }

@@ -1,20 +1,21 @@
 package dev.hone.rollout;
 
 /**
- * Hears about a generation while it runs, on the thread that runs it; an exception ends the generation and is passed
- * on.
+ * Receives the progress of a generation, on the thread that runs it. An exception ends the generation and is rethrown.
  */
 @FunctionalInterface
 public interface GenerationListener {
-    /** Hears nothing. */
+    /** Ignores all events. */
     GenerationListener NONE = (prompt, sample, token) -> {};
 
-    /** A token was chosen; tokens of one completion come in order, those of a batch interleave. */
+    /**
+     * Called for each new token. The tokens of one completion arrive in order; different completions are interleaved.
+     */
     void onToken(int prompt, int sample, int token);
 
-    /** A completion ended. */
+    /** Called when a completion ends. */
     default void onFinished(Rollout rollout) {}
 
-    /** The model's positions leave a prompt fewer new tokens than were asked for. */
+    /** Called if the model's context length allows fewer new tokens than requested. */
     default void onShortened(int prompt, int maxNewTokens) {}
 }

@@ -1,176 +1,149 @@
 package dev.hone.rollout;
 
 import module java.base;
-import dev.hone.rollout.SlotModels.Scores;
-import dev.hone.rollout.sampling.DeviceSampler;
-import dev.hone.rollout.sampling.LogitsProcessor;
-import dev.hone.rollout.sampling.Sampler;
-import dev.hone.text.tokenizer.TokenSet;
+import dev.hone.model.adapter.Adapter;
+import dev.hone.model.backbone.Decoder;
+import dev.hone.model.backbone.PrepackedWeights;
+import dev.hone.rollout.DecodingRules.BatchKey;
+import dev.hone.rollout.RolloutEngine.EngineLimits;
 import dev.hone.tensor.Scope;
-import dev.hone.tensor.ParallelFor;
-import dev.hone.tensor.kernel.LogitRows;
+import dev.hone.tensor.Tensors;
+import dev.hone.tensor.collective.Collective;
 
-/** One call of the engine: the queue, the rows at work (row i is in slot i of the caches) and what is done. */
-final class GenerationRun {
-    /** Prompt tokens read in one forward pass; more would need much memory and no less time. */
-    private static final int PREFILL_TOKENS = 4096;
-    /** New rows are admitted when this fraction of the slots is free: reading prompts one by one is slow. */
-    private static final int ADMISSION_SHARE = 4;
+/**
+ * Computes the requests of an engine while a thread drives it, including requests that arrive later. Requests with the
+ * same guide and adapter form a {@link RunningBatch}; batches take turns.
+ */
+final class GenerationRun implements AutoCloseable {
+    /** Interval at which an idle first rank sends a command, because the other ranks have a timeout. */
+    private static final Duration PATIENCE = Duration.ofMinutes(5);
 
-    private final SlotModels models;
-    private final GenerationConfig generation;
-    private final Sampler chooser;
-    private final Optional<DeviceSampler> deviceSampler;
-    private final StopRule stop;
-    private final GenerationListener listener;
-    private final TokenSet ends;
-    private final Deque<ActiveRow> pending = new ArrayDeque<>();
-    private final List<ActiveRow> rows = new ArrayList<>();
-    /** What follows the next prompt in the queue, [1, V], by its tokens; empty where that prompt is not read yet. */
-    private final Map<IntBuffer, Scores> firstScores = new HashMap<>();
-    private final Map<Integer, Rollout> done = new TreeMap<>();
+    /** Typical number of rows per step in a serving engine. */
+    private static final int SERVED = 8;
 
-    GenerationRun(SlotModels models, GenerationConfig generation, StopRule stop, GenerationListener listener,
-            boolean onDevice) {
-        this.models = models;
-        this.generation = generation;
-        this.chooser = new Sampler(generation.sampling(), generation.support().kept());
-        this.deviceSampler = onDevice && DeviceSampler.supports(generation.sampling(), generation.support())
-                ? Optional.of(new DeviceSampler(generation.sampling()))
-                : Optional.empty();
-        this.stop = stop;
-        this.listener = listener;
-        this.ends = TokenSet.of(generation.stop().tokens().stream().mapToInt(Integer::intValue).toArray());
+    private final Decoder model;
+    private final EngineLimits limits;
+    private final RequestQueue queue;
+    private final ParkedSequences parked;
+    private final EngineLoad.Meter meter;
+    private final int version;
+    private final Map<BatchKey, RunningBatch> batches = new LinkedHashMap<>();
+    private final Optional<Adapter> usual;
+    private final Optional<Collective> led;
+    private Optional<PrepackedWeights> layout = Optional.empty();
+    private int opened;
+    private long told = System.nanoTime();
+
+    /** @param led this rank and the ranks that follow its commands; the model is the part of this rank */
+    GenerationRun(Decoder model, EngineLimits limits, RequestQueue queue, ParkedSequences parked,
+            EngineLoad.Meter meter,
+            int version, Optional<Collective> led) {
+        this.led = led;
+        this.model = model;
+        this.limits = limits;
+        this.queue = queue;
+        this.parked = parked;
+        this.meter = meter;
+        this.version = version;
+        this.usual = Adapter.of(model);
     }
 
-    /** The rollouts in the order of their numbers; a step reads some prompts or one token of every row. */
-    List<Rollout> run(List<ActiveRow> all) {
-        pending.addAll(all);
-        try (Scope whole = Scope.open()) {
-            while (!pending.isEmpty() || !rows.isEmpty()) {
-                try (Scope scope = Scope.open()) {
-                    if (shouldAdmit()) {
-                        admit(whole);
-                    } else {
-                        choose(rows, models.decode(rows.stream().mapToInt(ActiveRow::lastToken).toArray()));
-                    }
-                    removeFinished();
+    void run(BooleanSupplier until) {
+        while (!until.getAsBoolean()) {
+            queue.take().stream().collect(Collectors.groupingBy(RunningBatch::key, LinkedHashMap::new,
+                    Collectors.toList())).forEach(this::assign);
+            if (batches.isEmpty()) {
+                queue.awaitArrival();
+                if (led.isPresent() && System.nanoTime() - told > PATIENCE.toNanos()) {
+                    new RankCommands(led.get(), 0).stay();
+                    told = System.nanoTime();
                 }
+            } else {
+                step();
             }
         }
-        return List.copyOf(done.values());
     }
 
-    private boolean shouldAdmit() {
-        return !pending.isEmpty() && (rows.isEmpty() || free() * ADMISSION_SHARE >= models.slots());
-    }
-
-    private int free() { return models.slots() - rows.size(); }
-
-    private void choose(List<ActiveRow> which, Scores scores) {
-        List<Sampler.Choice> choices = Sampler.Choice.ofFirst(models.ranks(), deviceSampler
-                .map(sampler -> sampler.choose(scores.policy(),
-                        which.stream().map(row -> question(row, TokenSet.ALL)).toList()))
-                .orElseGet(() -> onHost(which, scores)));
-        for (int i = 0; i < choices.size(); i++) {
-            ActiveRow row = which.get(i);
-            row.add(choices.get(i), generation, stop);
-            listener.onToken(row.prompt().index(), row.sample(), choices.get(i).token());
+    private void assign(BatchKey key, List<ActiveRow> rows) {
+        RunningBatch running = batches.get(key);
+        if (running != null) {
+            rows.forEach(running::add);
+            return;
+        }
+        List<ActiveRow> wanted = rows.stream().filter(row -> !row.result().isDone()).toList();
+        if (wanted.isEmpty()) { return; }
+        try {
+            use(key);
+            batches.put(key, new RunningBatch(wanted, limits, queue, parked, version, capacity -> slots(key, capacity),
+                    slots -> capacity -> open(wanted.getFirst(), slots, capacity)));
+        } catch (RuntimeException | Error failure) { // e.g. a guide with another vocabulary, or no memory
+            wanted.forEach(row -> {
+                queue.left(row.result());
+                row.result().completeExceptionally(failure);
+            });
+            if (failure instanceof Error fatal) { throw fatal; }
         }
     }
 
-    /** Constraints answer one after the other, the rest of the work is spread over threads. */
-    private List<Sampler.Choice> onHost(List<ActiveRow> which, Scores scores) {
-        Sampler.Choice[] choices = new Sampler.Choice[which.size()];
-        LogitRows policy = LogitRows.of(scores.policy());
-        Optional<LogitRows> guide = scores.guide().map(LogitRows::of);
-        LogitsProcessor constraint = generation.support().constraint();
-        if (constraint == LogitsProcessor.NONE) {
-            ParallelFor.each(choices.length,
-                    i -> choices[i] = chooser.choose(policy.row(i), question(which.get(i), TokenSet.ALL)));
+    private SlotModels open(ActiveRow first, int slots, int capacity) {
+        SlotModels models = new SlotModels(model, first.rules().constraint(), slots, capacity, limits.layoutBytes(),
+                led.map(ranks -> new RankCommands(ranks, opened++)));
+        if (layout.isEmpty()) {
+            int usual = limits.joinsAtOnce() ? Math.max(slots, SERVED) : slots; // more clients usually follow the first
+            layout = Optional.of(PrepackedWeights.of(model, usual, limits.layoutBytes()));
+        }
+        return models;
+    }
+
+    /** The number of slots that fit into the cache memory, given their capacity and the other batches. */
+    private int slots(BatchKey key, int capacity) {
+        long others = batches.entrySet().stream().filter(other -> !other.getKey().equals(key))
+                .mapToLong(other -> other.getValue().slots() * bytes(other.getKey(), other.getValue().capacity()))
+                .sum();
+        long affordable = Math.clamp((limits.cacheBytes() - others) / bytes(key, capacity), 1, limits.slots());
+        if (led.isPresent() || model.ranks().size() == 1) { return (int) affordable; }
+        try (Scope scope = Scope.open()) { // ranks that generate together need the same number of slots
+            return (int) model.ranks().gather(Tensors.of(new long[]{affordable}, 1)).min().item();
+        }
+    }
+
+    private long bytes(BatchKey key, int capacity) {
+        return model.cacheBytes(capacity) + key.guide().map(other -> other.cacheBytes(capacity)).orElse(0L);
+    }
+
+    /** Runs one step of each batch. */
+    private void step() {
+        int chosen = 0;
+        for (Map.Entry<BatchKey, RunningBatch> each : List.copyOf(batches.entrySet())) {
+            use(each.getKey());
+            chosen += each.getValue().step();
+            if (each.getValue().isIdle()) {
+                batches.remove(each.getKey());
+                each.getValue().close();
+            }
+        }
+        meter.count(chosen, batches.values().stream().mapToInt(RunningBatch::running).sum());
+    }
+
+    /** Activates the adapter of a batch, or the default adapter of the model. */
+    private void use(BatchKey key) {
+        Optional<Adapter> wanted = key.adapter().or(() -> usual);
+        if (wanted.isPresent()) {
+            if (!wanted.get().isOn()) { wanted.get().on(); }
         } else {
-            for (int i = 0; i < choices.length; i++) {
-                int at = i;
-                LogitsProcessor.Written written = which.get(i).written(guide.map(all -> all.row(at)));
-                choices[i] = chooser.choose(constraint.scores(policy.row(i), written),
-                        question(which.get(i), constraint.allowed(written)));
-            }
+            Adapter.of(model).ifPresent(Adapter::off);
         }
-        return List.of(choices);
     }
 
-    private Sampler.Question question(ActiveRow row, TokenSet allowed) {
-        boolean early = row.count() < generation.support().minNewTokens();
-        int[] seen = chooser.penalises() ? row.sequence() : new int[0];
-        return new Sampler.Question(allowed, early ? ends : TokenSet.of(), seen,
-                row.uniform(generation.sampling().seed()));
-    }
-
-    /** Takes rows from the queue: prompts that are new are read together, samples of a known one copy its slot. */
-    private void admit(Scope whole) {
-        List<ActiveRow> readers = new ArrayList<>();
-        List<ActiveRow> copiers = new ArrayList<>();
-        int tokens = 0;
-        while (!pending.isEmpty() && readers.size() + copiers.size() < free()) {
-            ActiveRow row = pending.element();
-            if (isKnown(row) || readers.stream().anyMatch(reader -> key(reader).equals(key(row)))) {
-                copiers.add(pending.remove());
-                continue;
-            }
-            tokens += row.prompt().ids().length;
-            if (tokens > PREFILL_TOKENS && !readers.isEmpty()) { break; }
-            readers.add(pending.remove());
-        }
-        Map<IntBuffer, Scores> first = new HashMap<>(firstScores);
-        List<ActiveRow> added = new ArrayList<>(readers);
-        Optional<Scores> read = readers.isEmpty()
-                ? Optional.empty()
-                : Optional.of(models.read(readers.stream().map(row -> row.prompt().ids()).toList()));
-        read.ifPresent(scores -> IntStream.range(0, readers.size())
-                .forEach(n -> first.put(key(readers.get(n)), scores.row(n))));
-        rows.addAll(readers);
-        copiers.stream().collect(Collectors.groupingBy(GenerationRun::key, LinkedHashMap::new, Collectors.toList()))
-                .forEach((prompt, samples) -> {
-                    int slot = 0;
-                    while (!key(rows.get(slot)).equals(prompt)) { slot++; }
-                    models.repeat(slot, prompt.capacity(), samples.size());
-                    rows.addAll(samples);
-                    added.addAll(samples);
-                });
-        choose(added, read.filter(any -> copiers.isEmpty()).orElseGet(
-                () -> Scores.joined(added.stream().map(row -> Objects.requireNonNull(first.get(key(row)))).toList())));
-        keepNext(first, whole);
-    }
-
-    /** Samples of one prompt stand together in the queue, so that the next one's scores are all that is asked again. */
-    private void keepNext(Map<IntBuffer, Scores> first, Scope whole) {
-        Optional<IntBuffer> next = pending.stream().findFirst().map(GenerationRun::key).filter(first::containsKey);
-        if (next.filter(firstScores::containsKey).isPresent()) { return; }
-        firstScores.values().forEach(Scores::close);
-        firstScores.clear();
-        next.ifPresent(prompt -> firstScores.put(prompt,
-                Objects.requireNonNull(first.get(prompt)).each(scores -> whole.own(scores.copy()))));
-    }
-
-    private static IntBuffer key(ActiveRow row) { return IntBuffer.wrap(row.prompt().ids()); }
-
-    /** Whether a row can start from what is at work. */
-    private boolean isKnown(ActiveRow row) {
-        return firstScores.containsKey(key(row)) && rows.stream().anyMatch(other -> key(other).equals(key(row)));
-    }
-
-    /** From the last slot down, so that the cache fills a gap with a row that goes on. */
-    private void removeFinished() {
-        for (int slot = rows.size() - 1; slot >= 0; slot--) {
-            ActiveRow row = rows.get(slot);
-            if (row.finished()) {
-                models.remove(slot);
-                ActiveRow last = rows.removeLast();
-                if (last != row) { rows.set(slot, last); }
-                Rollout rollout = row.rollout(stop);
-                done.put(row.number(), rollout);
-                listener.onFinished(rollout);
-            }
-        }
+    /** Frees all memory. Unfinished requests wait for the next run. */
+    @Override public void close() {
+        List<ActiveRow> unfinished = batches.values().stream().flatMap(batch -> batch.leave().stream()).toList();
+        batches.clear();
+        parked.forgetRequests();
+        layout.ifPresent(PrepackedWeights::close);
+        use(new BatchKey(Optional.empty(), Optional.empty(), Optional.empty()));
+        queue.putBack(unfinished);
+        led.ifPresent(ranks -> new RankCommands(ranks, 0).leave());
+        meter.count(0, 0);
     }
 }

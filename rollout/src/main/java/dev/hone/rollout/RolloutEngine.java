@@ -3,109 +3,301 @@ package dev.hone.rollout;
 import module java.base;
 import dev.hone.model.ModelException;
 import dev.hone.model.backbone.Decoder;
-import dev.hone.rollout.sampling.LogitsProcessor;
 import dev.hone.rollout.sampling.Sampling;
 import dev.hone.rollout.sampling.TokenText;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Machine;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensors;
+import dev.hone.tensor.collective.Collective;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Writes completions with a model's own weights, many at once: prompts are read as packed rows, each sequence then
- * takes one token per step, a finished one leaves at once and its place goes to the next in the queue. A prompt with
- * several samples is read once and its keys and values are copied.
+ * Generates completions with continuous batching. Prompts are read as packed rows; then each step adds one token to
+ * every sequence. A finished sequence frees its slot for the next request. If a prompt has several samples, it is read
+ * once and its keys and values are copied.
  *
- * <p>It holds no native memory between calls. A model serves one thread at a time.
+ * <p>{@link #generate} completes a list of prompts. {@link #submit} accepts single requests from any thread; they are
+ * computed while a thread runs {@link #drive} or {@code generate}. All requests share the running batch. Each has
+ * separate settings for length, sampling, seed, stopping and constraint.
+ *
+ * <p>The engine uses native memory only while a thread drives it, except for open {@linkplain #converse conversations}.
+ * A model can be used by one thread at a time.
  */
 public final class RolloutEngine {
     private final Decoder model;
     private final EngineLimits limits;
     private final Optional<TokenText> text;
     private final boolean onDevice;
+    private final Optional<Collective> joint;
+    private final RequestQueue queue = new RequestQueue();
+    private final EngineLoad.Meter meter = new EngineLoad.Meter();
+    private final AtomicInteger version = new AtomicInteger();
+    private final ParkedSequences parked;
 
-    /** An engine that needs no text: completions carry ids only, and stop strings are refused. */
+    /** An engine without text: completions contain only ids, and stop strings are refused. */
     public RolloutEngine(Decoder model) { this(model, EngineLimits.of(model.device()), Optional.empty()); }
 
-    /** An engine that gives text and knows stop strings. */
+    /** An engine that returns text and supports stop strings. */
     public RolloutEngine(Decoder model, TokenText text) {
         this(model, EngineLimits.of(model.device()), Optional.of(text));
     }
 
-    /** For a wrapper of a decoder. */
+    /** Accepts a wrapper of a decoder. */
     public RolloutEngine(Supplier<Decoder> model) { this(model.get()); }
 
-    /** For a wrapper of a decoder. */
+    /** Accepts a wrapper of a decoder. */
     public RolloutEngine(Supplier<Decoder> model, TokenText text) { this(model.get(), text); }
 
     public RolloutEngine(Decoder model, EngineLimits limits, Optional<TokenText> text) {
-        this(model, limits, text, !model.device().isCpu());
+        this(model, limits, text, !model.device().isCpu(), Optional.empty());
     }
 
-    /** @param onDevice whether tokens are chosen where their scores are, if nothing but the scores is asked */
+    /**
+     * An engine that splits a model between several ranks, for models that are too large or too slow for one. Each rank
+     * computes a part of every layer. All ranks call {@link #drive}, and requests go to the first rank. When the call
+     * returns on the first rank, it returns on the others, too. The parts use memory only during the call.
+     *
+     * @param whole the same model on every rank
+     * @throws ModelException if the model cannot be split between the ranks
+     */
+    public static RolloutEngine joint(Decoder whole, TokenText text, Collective ranks) {
+        return joint(whole, EngineLimits.of(whole.device()), Optional.of(text), ranks);
+    }
+
+    /**
+     * Like {@link #joint(Decoder, TokenText, Collective)}, with limits. The smallest cache of all ranks applies to all.
+     */
+    public static RolloutEngine joint(Decoder whole, EngineLimits limits, Optional<TokenText> text, Collective ranks) {
+        if (!whole.splits(ranks.size())) {
+            throw new ModelException("the model cannot be split among " + ranks.size()
+                    + " ranks: expected a transformer whose key heads they can share, without virtual tokens");
+        }
+        return new RolloutEngine(whole, limits, text, !whole.device().isCpu(), Optional.of(ranks));
+    }
+
+    /** @param onDevice whether to choose tokens on the device if only the scores are needed */
     RolloutEngine(Decoder model, EngineLimits limits, Optional<TokenText> text, boolean onDevice) {
+        this(model, limits, text, onDevice, Optional.empty());
+    }
+
+    private RolloutEngine(Decoder model, EngineLimits limits, Optional<TokenText> text, boolean onDevice,
+            Optional<Collective> joint) {
+        this.joint = joint.filter(ranks -> ranks.size() > 1);
         this.model = model;
         this.limits = limits;
         this.text = text;
         this.onDevice = onDevice;
+        this.parked = new ParkedSequences(limits.cacheBytes() / 2);
     }
 
-    /** For a wrapper of a configuration. */
+    /** Accepts a wrapper of a configuration. */
     public List<Rollout> generate(List<PromptTokens> prompts, Supplier<GenerationConfig> generation) {
         return generate(prompts, generation.get());
     }
 
-    /** For a wrapper of a configuration. */
+    /** Accepts a wrapper of a configuration. */
     public List<Rollout> generate(List<PromptTokens> prompts, Supplier<GenerationConfig> generation,
             GenerationListener listener) {
         return generate(prompts, generation.get(), listener);
     }
 
-    /** The completions of all prompts, in the order of prompts, then samples. */
+    /** Generates the completions of all prompts, ordered by prompt, then by sample. */
     public List<Rollout> generate(List<PromptTokens> prompts, GenerationConfig generation) {
         return generate(prompts, generation, GenerationListener.NONE);
     }
 
     /**
-     * The completions of all prompts, in the order of prompts, then samples. Where prompt and completion would be
-     * longer than the model's positions, the completion's limit is cut and the listener told.
+     * Generates the completions of all prompts, ordered by prompt, then by sample. If prompt and completion would
+     * exceed the model's context length, the completion gets a lower limit and the listener is called.
      *
-     * @throws ModelException for an empty prompt, an unknown token, or a prompt that leaves no room for a token
+     * <p>This thread computes the completions, unless another thread drives the engine. In this case they join the
+     * running batch, and the listener is called on the driving thread.
+     *
+     * @throws ModelException if a prompt is empty, contains an unknown token, or leaves no room for a new token
+     * @throws IllegalStateException on the thread that drives the engine, for example in a listener
      */
     public List<Rollout> generate(List<PromptTokens> prompts, GenerationConfig generation,
             GenerationListener listener) {
+        queue.requireNotDriving("generate");
+        requireFirst();
+        DecodingRules rules = DecodingRules.of(generation, text, onDevice, Optional.empty());
         List<ActiveRow> rows = new ArrayList<>();
         for (PromptTokens prompt : prompts) {
             requireKnown(prompt);
             int room = roomAfter(prompt);
             if (room < generation.maxNewTokens()) { listener.onShortened(prompt.index(), room); }
             for (int sample = 0; sample < generation.samplesPerPrompt(); sample++) {
-                rows.add(new ActiveRow(rows.size(), prompt, sample,
-                        Math.min(generation.limit(prompt.index(), sample), room)));
+                rows.add(new ActiveRow(rules, prompt.ids(), new DrawKey(prompt.index(), sample, 0),
+                        Math.min(generation.limit(prompt.index(), sample), room), ReportedLogProbs.CHOSEN,
+                        listening(listener, prompt.index(), sample), Optional.empty(), queue));
             }
         }
-        StopRule stop = new StopRule(generation.stop(), text);
-        if (rows.isEmpty()) { return List.of(); }
-        int capacity = rows.stream().mapToInt(ActiveRow::longest).max().orElseThrow();
-        LogitsProcessor constraint = generation.support().constraint();
-        try (SlotModels models = new SlotModels(model, constraint, slots(rows.size(), capacity, constraint.guide()),
-                capacity, limits.layoutBytes())) {
-            return new GenerationRun(models, generation, stop, listener, onDevice).run(rows);
+        return rows.isEmpty() ? List.of() : await(rows);
+    }
+
+    private static TokenListener listening(GenerationListener listener, int prompt, int sample) {
+        return new TokenListener() {
+            @Override public void onToken(Token token) { listener.onToken(prompt, sample, token.id()); }
+
+            @Override public void onFinished(Rollout rollout) { listener.onFinished(rollout); }
+        };
+    }
+
+    /**
+     * Runs requests until all are finished, on this thread or the driving thread. If one fails, the others are
+     * cancelled.
+     */
+    private List<Rollout> await(List<ActiveRow> rows) {
+        AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+        rows.forEach(row -> row.result().whenComplete((rollout, thrown) -> {
+            if (thrown != null && failure.compareAndSet(null, thrown)) {
+                rows.forEach(other -> other.result().cancel(true));
+            }
+        }));
+        CompletableFuture<Void> all = CompletableFuture
+                .allOf(rows.stream().map(ActiveRow::result).toArray(CompletableFuture[]::new));
+        all.whenComplete((none, thrown) -> queue.wake());
+        queue.add(rows, Integer.MAX_VALUE);
+        try {
+            while (!all.isDone()) { if (!tryDrive(all::isDone)) { queue.awaitTurn(all); } }
+        } finally {
+            if (!all.isDone()) { rows.forEach(row -> row.result().cancel(true)); }
+        }
+        return switch (failure.get()) {
+            case null -> rows.stream().map(row -> row.result().join()).toList();
+            case RuntimeException known -> throw known;
+            case Error fatal -> throw fatal;
+            case Throwable other -> throw new IllegalStateException(other);
+        };
+    }
+
+    /**
+     * Submits a request, which is computed while a thread drives the engine. Any thread can call this method.
+     * Cancelling the future removes the request and does not affect others.
+     *
+     * @param listener called on the driving thread; if it throws, the future gets its exception
+     * @return the rollout, or the error of this request
+     * @throws QueueFullException if {@link EngineLimits#waiting} requests wait already
+     * @throws ModelException if the prompt is empty, contains an unknown token, or leaves no room for a new token
+     */
+    public CompletableFuture<Rollout> submit(Request request, TokenListener listener) {
+        return submit(request, listener, Optional.empty());
+    }
+
+    /**
+     * Starts a conversation: a sequence that grows by sampled replies and appended tokens.
+     *
+     * @param key identifies the random numbers of all turns
+     */
+    public Conversation converse(int[] prompt, DrawKey key) {
+        requireKnown(new PromptTokens(key.prompt(), prompt));
+        return new Conversation(this, text, prompt, key);
+    }
+
+    /** @param conversation the conversation that the request continues */
+    CompletableFuture<Rollout> submit(Request request, TokenListener listener, Optional<Conversation> conversation) {
+        requireFirst();
+        PromptTokens prompt = new PromptTokens(request.key().prompt(), request.ids());
+        requireKnown(prompt);
+        int room = roomAfter(prompt);
+        GenerationConfig generation = request.generation();
+        if (request.adapter().filter(other -> !other.isOf(model)).isPresent()) {
+            throw new IllegalArgumentException("an adapter of another model: open it with Adapter.load on the model"
+                    + " of this engine");
+        }
+        if (request.adapter().isPresent() && joint.isPresent()) {
+            throw new IllegalArgumentException("an adapter for one request in an engine of several ranks: switch the"
+                    + " adapter on before they drive, for all requests");
+        }
+        if (room < generation.maxNewTokens()) { listener.onShortened(room); }
+        ActiveRow row = new ActiveRow(DecodingRules.of(generation, text, onDevice, request.adapter()), request.ids(),
+                request.key(), Math.min(generation.limit(request.key().prompt(), request.key().sample()), room),
+                request.reported(), listener, conversation, queue);
+        queue.add(List.of(row), limits.waiting());
+        return row.result();
+    }
+
+    /**
+     * Computes requests on this thread until a condition holds or the thread is interrupted. Without requests, the
+     * thread sleeps. Unfinished requests wait for the next call of this method or of {@link #generate}. If another
+     * thread drives the engine, this thread waits for it.
+     *
+     * @param until checked after each step, and several times per second without requests
+     * @throws IllegalStateException on the thread that drives the engine, for example in a listener
+     */
+    public void drive(BooleanSupplier until) {
+        queue.requireNotDriving("drive");
+        BooleanSupplier ends = () -> until.getAsBoolean() || Thread.currentThread().isInterrupted();
+        while (!ends.getAsBoolean() && !tryDrive(ends)) { queue.awaitChange(); }
+    }
+
+    /** Makes the thread in {@link #drive} check its condition now. Any thread can call this method. */
+    public void wake() { queue.wake(); }
+
+    private boolean tryDrive(BooleanSupplier until) {
+        if (!queue.enter()) { return false; }
+        try {
+            if (joint.isPresent()) {
+                driveJointly(joint.get(), until);
+            } else {
+                run(model, limits, until);
+            }
+        } finally {
+            queue.leave();
+        }
+        return true;
+    }
+
+    private void run(Decoder own, EngineLimits most, BooleanSupplier until) {
+        try (GenerationRun run = new GenerationRun(own, most, queue, parked, meter, version.get(), joint)) {
+            run.run(until);
         }
     }
 
-    private int slots(int rows, int capacity, Optional<Decoder> guide) {
-        long bytes = model.cacheBytes(capacity) + guide.map(other -> other.cacheBytes(capacity)).orElse(0L);
-        long affordable = Math.max(1, limits.cacheBytes() / bytes);
-        try (Scope scope = Scope.open()) { // ranks that write together take the same steps
-            return (int) model.ranks()
-                    .gather(Tensors.of(new long[]{Math.min(affordable, Math.min(rows, limits.slots()))}, 1))
-                    .min().item();
+    private void driveJointly(Collective ranks, BooleanSupplier until) {
+        long least;
+        try (Scope scope = Scope.open()) {
+            least = (long) ranks.gather(Tensors.of(new long[]{limits.cacheBytes()}, 1)).min().item();
+        }
+        try (Decoder part = model.part(ranks)) {
+            if (ranks.isFirst()) {
+                run(part, limits.withCacheBytes(least), until);
+            } else {
+                new RankCommands(ranks, 0).follow(part, limits.layoutBytes());
+            }
         }
     }
+
+    private void requireFirst() {
+        if (joint.isPresent() && !joint.get().isFirst()) {
+            throw new IllegalStateException("a request on rank " + joint.get().rank()
+                    + ": the first rank of a joint engine takes all of them, the others call drive");
+        }
+    }
+
+    /**
+     * Starts a new version of the weights: later tokens get its number, and conversations are read again. Call this
+     * after each change of the weights, while no thread drives the engine.
+     */
+    public void weightsChanged() {
+        version.incrementAndGet();
+        parked.clear();
+    }
+
+    /** Frees the cached keys and values of a conversation. */
+    void forget(Conversation conversation) { parked.forget(conversation); }
+
+    /** The current load; any thread can call this method. */
+    public EngineLoad load() {
+        return new EngineLoad(queue.waiting(), meter.running(), meter.tokensPerSecond(), version.get());
+    }
+
+    /** The maximum number of tokens in prompt and completion. */
+    public int positions() { return model.longest(); }
 
     private int roomAfter(PromptTokens prompt) {
-        int positions = model.longest();
+        int positions = positions();
         int length = prompt.ids().length;
         if (length >= positions) {
             throw new ModelException("prompt " + prompt.index() + " has " + length + " tokens, expected fewer than "
@@ -120,10 +312,15 @@ public final class RolloutEngine {
                     "prompt " + prompt.index() + " is empty, expected at least one token: start it with"
                             + " the tokenizer's begin token or some text");
         }
-        for (int position = 0; position < prompt.ids().length; position++) {
-            int id = prompt.ids()[position];
+        requireKnown(prompt.index(), prompt.ids());
+    }
+
+    /** @param prompt index of the prompt that contains the tokens */
+    void requireKnown(int prompt, int[] ids) {
+        for (int position = 0; position < ids.length; position++) {
+            int id = ids[position];
             if (id < 0 || id >= model.vocabulary()) {
-                throw new ModelException("token id " + id + " at position " + position + " of prompt " + prompt.index()
+                throw new ModelException("token id " + id + " at position " + position + " of prompt " + prompt
                         + ": expected 0 to " + (model.vocabulary() - 1)
                         + ", the model's vocabulary. The tokenizer does not belong to this model");
             }
@@ -131,33 +328,90 @@ public final class RolloutEngine {
     }
 
     /**
-     * How much a {@link RolloutEngine} runs at once.
+     * Limits of a {@link RolloutEngine}.
      *
-     * @param slots sequences decoded together at most
-     * @param cacheBytes memory for keys and values; fewer slots are used where they would take more, but never less than
-     *         one
-     * @param layoutBytes memory for copies of the weights in the order that steps of few rows read fastest; where they
-     *         would take more there are none
+     * @param slots maximum number of sequences that are decoded together
+     * @param cacheBytes memory for keys and values; if it is too small for all slots, fewer are used, but at least one
+     * @param layoutBytes memory for copies of the weights in a layout that is faster for small batches; if it is too
+     *         small, there are no copies
+     * @param waiting maximum number of requests from {@link RolloutEngine#submit} that wait for a slot; more are
+     *         refused
+     * @param readTokens prompt tokens per pass; a longer prompt is read in a separate pass
+     * @param reserved minimum number of slots in a new batch, even if there are fewer requests
+     * @param joinsAtOnce whether a request gets the first free slot. Otherwise new requests wait until a quarter of the
+     *         slots is free, so that prompts are read together, which takes less time in total.
+     * @param readsAlone whether each prompt is read in a separate pass, so that its results do not depend on other
+     *         requests
      */
-    public record EngineLimits(int slots, long cacheBytes, long layoutBytes) {
-        /** Sequences decoded together, where nothing else is said. */
+    public record EngineLimits(int slots, long cacheBytes, long layoutBytes, int waiting, int readTokens, int reserved,
+            boolean joinsAtOnce, boolean readsAlone) {
+        /** Default number of slots on a CPU, and the least on a GPU. */
         public static final int SLOTS = 64;
-        /** What is free, divided by this, is for copies of weights. */
+        /** A decode step of a GPU takes little longer for more sequences, until the sampler counts. */
+        private static final int MOST_SLOTS = 512;
+        private static final int MOST_READ_TOKENS = 32_768;
+        /** Copies of the weights can use the free memory divided by this number. */
         public static final int LAYOUT_SHARE = 16;
+        private static final int GPU_LAYOUT_SHARE = 3;
+        private static final int READ_TOKENS = 4096;
+        private static final int SERVED_READ_TOKENS = 512;
 
         public EngineLimits {
             Sampling.require(slots >= 1, "slots", slots, "at least 1");
             Sampling.require(cacheBytes >= 1, "cache bytes", cacheBytes, "at least 1");
             Sampling.require(layoutBytes >= 0, "layout bytes", layoutBytes, "at least 0");
+            Sampling.require(waiting >= 1, "waiting requests", waiting, "at least 1");
+            Sampling.require(readTokens >= 1, "tokens read in one pass", readTokens, "at least 1");
+            Sampling.require(reserved >= 0, "reserved slots", reserved, "at least 0");
+        }
+
+        /** For lists of prompts: the queue has no limit, and prompts are read together. */
+        public EngineLimits(int slots, long cacheBytes, long layoutBytes) {
+            this(slots, cacheBytes, layoutBytes, Integer.MAX_VALUE, READ_TOKENS, 0, false, false);
         }
 
         /**
-         * 64 slots, within a quarter of the device's memory that is free now for the cache and a sixteenth for copies of
-         * weights.
+         * A quarter of the device's free memory for the cache and a sixteenth for copies of the weights; on a GPU a
+         * third, for dense copies of quantised weights. A CPU gets 64 slots, a GPU up to 512, depending on its free
+         * memory.
          */
-        public static EngineLimits of(Device device) {
-            long free = Machine.memoryAvailable(device);
-            return new EngineLimits(SLOTS, Math.max(1, free / 4), free / LAYOUT_SHARE);
+        public static EngineLimits of(Device device) { return of(device, Machine.memoryAvailable(device)); }
+
+        /** @param free bytes of free memory */
+        static EngineLimits of(Device device, long free) {
+            long gibibytes = free >> 30;
+            int slots = device.isCpu() ? SLOTS : (int) Math.clamp(8 * gibibytes, SLOTS, MOST_SLOTS);
+            int read = device.isCpu() ? READ_TOKENS : (int) Math.clamp(256 * gibibytes, READ_TOKENS, MOST_READ_TOKENS);
+            return new EngineLimits(slots, Math.max(1, free / 4),
+                    free / (device.isCpu() ? LAYOUT_SHARE : GPU_LAYOUT_SHARE),
+                    Integer.MAX_VALUE, read, 0, false, false);
+        }
+
+        /**
+         * For a server: a request gets the first free slot, and long prompts delay other requests only for a short
+         * time.
+         *
+         * @param most maximum number of waiting requests
+         */
+        public EngineLimits serving(int most) {
+            return new EngineLimits(slots, cacheBytes, layoutBytes, most, SERVED_READ_TOKENS, reserved, true,
+                    readsAlone);
+        }
+
+        private EngineLimits withCacheBytes(long bytes) {
+            return new EngineLimits(slots, bytes, layoutBytes, waiting, readTokens, reserved, joinsAtOnce, readsAlone);
+        }
+
+        /** A copy with a part of the memory, for several engines that work at the same time. */
+        public EngineLimits sharedBy(int engines) {
+            return new EngineLimits(slots, Math.max(1, cacheBytes / engines), layoutBytes / engines, waiting,
+                    readTokens,
+                    reserved, joinsAtOnce, readsAlone);
+        }
+
+        /** A copy that reads each prompt in a separate pass. */
+        public EngineLimits readingAlone() {
+            return new EngineLimits(slots, cacheBytes, layoutBytes, waiting, readTokens, reserved, joinsAtOnce, true);
         }
     }
 }

@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.model.ModelException;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.tensor.kernel.DecodeCache;
+import dev.hone.tensor.kernel.DecodeCache.Parked;
 import dev.hone.model.backbone.PrepackedWeights;
 import dev.hone.rollout.sampling.LogitsProcessor;
 import dev.hone.tensor.Tensor;
@@ -11,26 +12,28 @@ import dev.hone.tensor.Tensors;
 import dev.hone.tensor.collective.Collective;
 
 /**
- * The policy and, where a constraint asks a second model, its guide: both read the same tokens into the same slots. A
- * constraint may ask for what reads the policy's hidden states instead.
+ * The policy and, if a constraint needs one, a second model as its guide. Both read the same tokens into the same
+ * slots. Instead of a guide, a constraint can use a head on the policy's hidden states.
  */
 final class SlotModels implements AutoCloseable {
     private final List<Part> parts = new ArrayList<>();
     private final Optional<UnaryOperator<Tensor>> reader;
+    private final Optional<RankCommands> others;
+    private int capacity;
 
-    /** @param split whether the model was made for this */
-    private record Part(Decoder model, DecodeCache cache, PrepackedWeights layout, boolean split) {
+    /** @param split whether the model is only a part for this rank, which is closed with the caches */
+    private record Part(Decoder model, DecodeCache cache, Optional<PrepackedWeights> layout, boolean split) {
         void close() {
-            layout.close();
+            layout.ifPresent(PrepackedWeights::close);
             cache.close();
             if (split) { model.close(); }
         }
     }
 
     /**
-     * What the models give the next tokens of some rows, [N, V] each.
+     * Scores of the next token for some rows, [N, V] each.
      *
-     * @param guide what the guide gives, or what the policy's hidden states give otherwise
+     * @param guide scores of the guide, or of a constraint's head on the policy's hidden states
      */
     record Scores(Tensor policy, Optional<Tensor> guide) {
         static Scores joined(List<Scores> parts) {
@@ -49,41 +52,100 @@ final class SlotModels implements AutoCloseable {
     }
 
     /**
-     * @param slots of each model's cache
-     * @param capacity tokens of a slot
-     * @param layoutBytes for a copy of each model's weights
+     * @param slots number of slots in each cache
+     * @param capacity tokens per slot
+     * @param layoutBytes memory for a copy of the guide's weights; the caller copies the policy's weights
+     * @param others sends commands to ranks with other parts of the policy
      */
-    SlotModels(Decoder policy, LogitsProcessor constraint, int slots, int capacity, long layoutBytes) {
+    SlotModels(Decoder policy, LogitsProcessor constraint, int slots, int capacity, long layoutBytes,
+            Optional<RankCommands> others) {
+        this.others = others;
         this.reader = constraint.reader();
+        this.capacity = capacity;
         if (reader.isPresent() && constraint.guide().isPresent()) {
             throw new IllegalArgumentException("a constraint with a guide and a reader: expected one of them");
         }
-        add(policy, slots, capacity, layoutBytes, false);
+        others.ifPresent(ranks -> ranks.open(slots, capacity));
+        parts.add(new Part(policy, policy.cache(slots, capacity), Optional.empty(), false));
         constraint.guide().ifPresent(model -> {
             if (model.vocabulary() != policy.vocabulary()) {
                 close();
                 throw new ModelException("the guide has " + model.vocabulary() + " tokens, expected "
                         + policy.vocabulary() + ", the policy's vocabulary: take a model with the same tokenizer");
             }
-            boolean split = ranks().size() > 1 && model.splits(ranks().size());
-            add(split ? model.part(ranks()) : model, slots, capacity, layoutBytes, split);
+            boolean split = others.isEmpty() && ranks().size() > 1 && model.splits(ranks().size());
+            Decoder own = split ? model.part(ranks()) : model;
+            parts.add(new Part(own, own.cache(slots, capacity),
+                    Optional.of(PrepackedWeights.of(own, slots, layoutBytes)), split));
         });
     }
 
-    private void add(Decoder model, int slots, int capacity, long layoutBytes, boolean split) {
-        parts.add(new Part(model, model.cache(slots, capacity), PrepackedWeights.of(model, slots, layoutBytes), split));
-    }
-
-    /** Who writes together, each with a part of the policy. */
+    /** The ranks that generate together, each with a part of the policy. */
     Collective ranks() { return parts.getFirst().model.ranks(); }
+
+    /**
+     * The ranks that choose each token and then use the choice of the first rank. If the first rank leads the others by
+     * commands, it chooses for all.
+     */
+    Collective choosers() { return others.isPresent() ? Collective.ALONE : ranks(); }
+
+    /** The tokens of a prompt with their log-probs. */
+    List<Token> report(int[] prompt, int top, int version) {
+        others.ifPresent(ranks -> ranks.report(prompt));
+        return TopTokens.ofPrompt(parts.getFirst().model, prompt, top, version);
+    }
 
     int slots() { return parts.getFirst().cache.slots(); }
 
-    /** Reads sequences into new slots. */
-    Scores read(List<int[]> sequences) { return scores(part -> part.model.prefill(sequences, part.cache)); }
+    /** The maximum number of tokens per slot. */
+    int capacity() { return capacity; }
 
-    /** Reads one token of every slot. */
+    /** Changes the number of slots and their capacity. Running sequences continue. */
+    void resize(int slots, int tokens) {
+        others.ifPresent(ranks -> ranks.resize(slots, tokens));
+        parts.forEach(part -> part.cache.resize(slots, tokens));
+        capacity = tokens;
+    }
+
+    /**
+     * Reads sequences into new slots.
+     *
+     * @param prompts number of prompt tokens in each sequence
+     */
+    Scores read(List<int[]> sequences, int[] prompts) {
+        others.ifPresent(ranks -> ranks.read(sequences, prompts));
+        return scores(part -> part.model.prefill(sequences, prompts, part.cache));
+    }
+
+    /** Reads more tokens into the last slot and returns the scores of the next token. */
+    Scores extend(int[] tokens) {
+        return scores(part -> part.model.extend(part.cache.live() - 1, tokens, part.cache)
+                .narrow(0, tokens.length - 1L, 1));
+    }
+
+    /**
+     * Whether parked sequences can be extended. If the first rank leads others by commands, no sequences are parked.
+     */
+    boolean extendsSequences() {
+        return others.isEmpty() && parts.stream().allMatch(part -> part.model.extendsSequences());
+    }
+
+    /** Whether the first tokens of a parked sequence can be resumed without the rest. */
+    boolean shortens() { return parts.stream().allMatch(part -> part.cache.shortens()); }
+
+    /** The number of tokens in a slot. */
+    int length(int slot) { return parts.getFirst().cache.length(slot); }
+
+    List<Parked> park(int slot) { return parts.stream().map(part -> part.cache.park(slot)).toList(); }
+
+    /** Copies the first tokens of a parked sequence to a new slot. */
+    void resume(List<Parked> parked, int tokens) {
+        for (int i = 0; i < parts.size(); i++) { parts.get(i).cache.resume(parked.get(i), tokens); }
+    }
+
+    /** Reads one token per slot. */
     Scores decode(int[] tokens) {
+        others.ifPresent(ranks -> ranks.decode(tokens));
         if (reader.isPresent()) { return scores(part -> part.model.decode(tokens, part.cache)); }
         return both(part -> part.model.decodeLogits(tokens, part.cache));
     }
@@ -100,9 +162,26 @@ final class SlotModels implements AutoCloseable {
         return new Scores(all.getFirst(), all.stream().skip(1).findFirst());
     }
 
-    void repeat(int slot, int length, int copies) { parts.forEach(part -> part.cache.repeat(slot, length, copies)); }
+    /** Removes all slots from an index on, for example after prompts could not be read. */
+    void truncate(int live) {
+        others.ifPresent(ranks -> ranks.truncate(live));
+        parts.forEach(part -> {
+            while (part.cache.live() > live) { part.cache.remove(part.cache.live() - 1); }
+        });
+    }
 
-    void remove(int slot) { parts.forEach(part -> part.cache.remove(slot)); }
+    void repeat(int slot, int length, int copies) {
+        others.ifPresent(ranks -> ranks.repeat(slot, length, copies));
+        parts.forEach(part -> part.cache.repeat(slot, length, copies));
+    }
 
-    @Override public void close() { parts.forEach(Part::close); }
+    void remove(int slot) {
+        others.ifPresent(ranks -> ranks.remove(slot));
+        parts.forEach(part -> part.cache.remove(slot));
+    }
+
+    @Override public void close() {
+        others.ifPresent(RankCommands::close);
+        parts.forEach(Part::close);
+    }
 }

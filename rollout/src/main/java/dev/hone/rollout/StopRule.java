@@ -3,9 +3,12 @@ package dev.hone.rollout;
 import module java.base;
 import dev.hone.rollout.sampling.TokenText;
 
-/** Decides whether a completion ends with its newest token, and what text it then has. */
+/** Decides whether a completion ends with its newest token, and extracts its text. */
 final class StopRule {
-    /** Tokens that spell nothing alone (half a character, a special token) may stand inside a stop string. */
+    /**
+     * Additional tokens to search for a stop string, because some tokens add no text (half a character, a special
+     * token).
+     */
     private static final int SLACK = 8;
 
     private final StoppingCriteria stop;
@@ -24,9 +27,9 @@ final class StopRule {
     }
 
     /**
-     * @param ids the completion so far, in an array that may be longer
-     * @param count how many of them
-     * @param limit the longest completion
+     * @param ids tokens of the completion; the array can be longer
+     * @param count number of tokens
+     * @param limit maximum length of the completion
      */
     Optional<StopReason> reason(int[] ids, int count, int limit) {
         if (stop.tokens().contains(ids[count - 1])) { return Optional.of(StopReason.END_TOKEN); }
@@ -36,18 +39,18 @@ final class StopRule {
 
     private boolean endsWithString(int[] ids, int count) {
         if (stop.strings().isEmpty()) { return false; }
-        // a token spells a byte or more, so the newest ones are enough to rule a string out
+        // each token has at least one byte, so a search in the newest tokens can exclude a match
         TokenText decode = text.orElseThrow();
         String newest = decode.text(Arrays.copyOfRange(ids, Math.max(0, count - window), count));
         return firstString(newest) >= 0 && firstString(decode.text(Arrays.copyOf(ids, count))) >= 0;
     }
 
-    /** Where the first of the stop strings begins, -1 where there is none. */
+    /** The position of the first stop string; -1 if there is none. */
     private int firstString(String where) {
         return stop.strings().stream().mapToInt(where::indexOf).filter(at -> at >= 0).min().orElse(-1);
     }
 
-    /** The finished completion in words. */
+    /** The text of the finished completion. */
     Optional<String> text(int[] ids, StopReason reason) {
         return text.map(decode -> {
             String whole = decode.text(reason == StopReason.END_TOKEN ? Arrays.copyOf(ids, ids.length - 1) : ids);

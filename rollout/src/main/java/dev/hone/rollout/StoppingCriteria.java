@@ -4,10 +4,10 @@ import module java.base;
 import dev.hone.rollout.sampling.Sampling;
 
 /**
- * What ends a completion before its length limit.
+ * Conditions that end a completion before its length limit.
  *
- * @param tokens ids that end it; the id is kept as the completion's last token
- * @param strings texts that end it; the tokens that complete the text are kept, {@link Rollout#text} is cut before it
+ * @param tokens end tokens, which are included in the completion
+ * @param strings stop strings. The completion includes their tokens, but {@link Rollout#text} ends before them.
  */
 public record StoppingCriteria(Set<Integer> tokens, List<String> strings) {
     /** Only the length limit. */

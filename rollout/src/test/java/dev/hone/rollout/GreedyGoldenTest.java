@@ -10,8 +10,8 @@ import dev.hone.model.family.Families;
 import dev.hone.model.hub.Models;
 import dev.hone.rollout.sampling.Sampling;
 import dev.hone.tensor.DType;
-import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
+import dev.hone.tensor.TestDevice;
 import dev.hone.tensor.safetensors.Fixture;
 import dev.hone.testkit.Golden;
 import org.junit.jupiter.api.Tag;
@@ -78,7 +78,7 @@ class GreedyGoldenTest {
 
     private static List<Rollout> generate(Path folder, List<int[]> prompts, int tokens, StoppingCriteria stop,
             int slots) {
-        try (Decoder model = Models.decoder(folder, DType.FLOAT32, Device.CPU)) {
+        try (Decoder model = Models.decoder(folder, DType.FLOAT32, TestDevice.HERE)) {
             EngineLimits limits = new EngineLimits(slots, Long.MAX_VALUE, Long.MAX_VALUE);
             return new RolloutEngine(model, limits, Optional.empty()).generate(PromptTokens.of(prompts),
                     new GenerationConfig(tokens, 1, Sampling.GREEDY, stop));

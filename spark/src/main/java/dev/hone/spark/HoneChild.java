@@ -8,15 +8,16 @@ import org.apache.spark.TaskContext;
 import org.apache.spark.util.TaskCompletionListener;
 
 /**
- * A {@code hone} command as a child of a task, with a folder of its own. Its native memory, threads and JVM options are
- * not the executor's, and what goes wrong there ends a task alone. Neither outlives the task.
+ * Runs a {@code hone} command as a child process of a Spark task, in a temporary folder. The process has separate
+ * native memory, threads and JVM options, so a crash ends only the task. Process and folder are removed when the task
+ * ends.
  */
 final class HoneChild {
-    /** Exit code of a mistake that another try would repeat. */
+    /** Exit code for mistakes of the user, which a retry would repeat. */
     static final int MISTAKE = 2;
     private static final int WORDS = 20;
     private static final long PATIENCE_MS = 100;
-    /** As the script {@code hone} starts Java. */
+    /** The same JVM options as in the script {@code hone}. */
     private static final List<String> OPTIONS = List.of("-XX:+UseSerialGC", "--enable-native-access=ALL-UNNAMED",
             "--sun-misc-unsafe-memory-access=allow", "--add-modules=jdk.incubator.vector",
             "-Dorg.bytedeco.javacpp.nopointergc=true", "-DOPT_OUT_TRACKING=true", "-Djava.awt.headless=true");
@@ -36,9 +37,9 @@ final class HoneChild {
     }
 
     /**
-     * How it ended.
+     * The result of the process.
      *
-     * @param words what it said at last
+     * @param words last lines of its output
      */
     record End(int code, String words) {}
 
@@ -54,19 +55,19 @@ final class HoneChild {
         return file(name);
     }
 
-    /** The lines of a file, which is open until the task ends. */
+    /** Reads the lines of a file, which is closed when the task ends. */
     Stream<String> read(String name) throws IOException {
         Stream<String> lines = Files.lines(file(name));
         context.addTaskCompletionListener((TaskCompletionListener) ended -> lines.close());
         return lines;
     }
 
-    /** Runs it to its end; all that it says goes to the executor's standard error. */
+    /** Runs the command to its end. Its output goes to the executor's standard error. */
     End run(List<String> words, Map<String, String> environment) throws IOException, InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(command(words)).directory(folder.toFile())
                 .redirectErrorStream(true);
         builder.environment().putAll(environment);
-        Process process = builder.start(); // its standard input stays open for as long as this one lives
+        Process process = builder.start(); // its standard input stays open until this process ends
         try {
             Deque<String> last = new ConcurrentLinkedDeque<>();
             Thread reader = Thread.ofVirtual().start(() -> process.inputReader(StandardCharsets.UTF_8).lines()
@@ -96,7 +97,7 @@ final class HoneChild {
         return command;
     }
 
-    /** Jars of the application, or those that lie with Spark's own. */
+    /** Returns the JARs of the application, or the class path if Hone is installed with Spark's own JARs. */
     private static String classPath() {
         return Main.class.getClassLoader() instanceof URLClassLoader loader
                 ? Arrays.stream(loader.getURLs()).map(url -> Path.of(URI.create(url.toString())).toString())
@@ -108,7 +109,7 @@ final class HoneChild {
         try (Stream<Path> files = Files.walk(folder)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) { Files.delete(file); }
         } catch (IOException left) {
-            // Spark removes what is around it when the application ends
+            // Spark deletes the surrounding folder when the application ends
         }
     }
 }

@@ -16,11 +16,11 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * What a model says of the rows of a partition.
+ * Generates or scores the rows of a partition.
  *
  * @param command {@code generate} or {@code score}
  * @param settings as JSON
- * @param added fields of its results, which become columns
+ * @param added result fields to add as columns
  */
 record ModelTask(String command, String settings, StructType added) implements MapPartitionsFunction<Row, Row> {
     private static final JsonMapper JSON = new JsonMapper();

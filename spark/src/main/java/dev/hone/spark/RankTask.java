@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * One rank of a training as one task of a barrier stage. Gives what was wrong where another try would end alike; else
- * nothing.
+ * Runs one rank of a training as a task of a barrier stage. Returns the error message for a mistake that a retry would
+ * repeat, otherwise an empty result.
  *
  * @param method the command
  * @param settings as JSON
@@ -20,7 +20,7 @@ record RankTask(String method, String settings)
         implements
             Function1<scala.collection.Iterator<String>, scala.collection.Iterator<String>>,
             Serializable {
-    private static final Set<Integer> GOOD = Set.of(0, 3); // 3: ended with earlier weights, which it says
+    private static final Set<Integer> GOOD = Set.of(0, 3); // 3: an earlier checkpoint was restored
     private static final String GPU = "gpu";
     private static final String VISIBLE = "CUDA_VISIBLE_DEVICES";
 
@@ -47,7 +47,7 @@ record RankTask(String method, String settings)
         return judged(context.allGather(end.code() + " " + end.words()));
     }
 
-    /** What torchrun would say. */
+    /** Creates the environment variables that torchrun would set. */
     private static Map<String, String> environment(BarrierTaskContext context) throws IOException {
         int rank = context.partitionId();
         List<String> hosts = Arrays.stream(context.getTaskInfos()).map(RankTask::host).toList();
@@ -68,7 +68,7 @@ record RankTask(String method, String settings)
         return environment;
     }
 
-    /** Spark counts the devices that the executor sees, which may be a part of the host's. */
+    /** Translates Spark's device numbers to the host's, since the executor may see only some of the devices. */
     static String visible(List<String> addresses, @Nullable String executors) {
         if (executors == null || executors.isEmpty()) { return String.join(",", addresses); }
         List<String> seen = List.of(executors.split(","));
@@ -79,7 +79,10 @@ record RankTask(String method, String settings)
         return task.address().substring(0, task.address().lastIndexOf(':'));
     }
 
-    /** All ranks judge alike, so that a mistake ends the job and does not count as a task that may be tried again. */
+    /**
+     * Evaluates the exit codes of all ranks. Each rank has the same result. A mistake of the user ends the job; for
+     * other errors, Spark retries the stage.
+     */
     static List<String> judged(String[] ends) {
         List<Integer> codes = Arrays.stream(ends).map(end -> Integer.valueOf(end.substring(0, end.indexOf(' '))))
                 .toList();

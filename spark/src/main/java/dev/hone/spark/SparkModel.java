@@ -12,20 +12,20 @@ import org.apache.spark.sql.types.StructType;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A model for whole tables. Each partition starts it once, as a process of its own, with as many threads as a task has
- * cores: repartition a table to about the number of task slots.
+ * A model for inference on tables. Each partition starts one process, with as many threads as a task has cores. For the
+ * best speed, repartition a table to the number of task slots.
  *
- * @param model a folder that every executor sees at the same place, or a name on the hub
+ * @param model a folder that is available at the same path on all executors, or a name on the hub
  */
 public record SparkModel(String model) {
     private static final DataType SCORES = DataTypes.createMapType(DataTypes.StringType, DataTypes.DoubleType);
 
     /**
-     * Answers prompts.
+     * Generates completions of prompts.
      *
      * @param settings of {@code hone generate}, such as {@code max_new_tokens}
-     * @return the rows, with {@code completion}, {@code stop} (why it ended) and {@code token_count}; each as often as
-     *         {@code num_return_sequences} says
+     * @return the rows with {@code completion}, {@code stop} (the stop reason) and {@code token_count}; each row is
+     *     repeated {@code num_return_sequences} times
      */
     public Dataset<Row> generate(Dataset<Row> rows, Map<String, ?> settings) {
         return transform(rows, "generate", "model", settings, new StructType().add("completion", DataTypes.StringType)
@@ -33,11 +33,11 @@ public record SparkModel(String model) {
     }
 
     /**
-     * Says how probable given texts are.
+     * Computes log-probabilities of texts.
      *
      * @param settings of {@code hone score}
-     * @return the rows, with {@code logprob}, {@code token_count} and {@code perplexity}, which is null where no token is
-     *         scored
+     * @return the rows with {@code logprob}, {@code token_count} and {@code perplexity}, which is null if a row has no
+     *     scored tokens
      */
     public Dataset<Row> score(Dataset<Row> rows, Map<String, ?> settings) {
         return transform(rows, "score", "model", settings, new StructType().add("logprob", DataTypes.DoubleType)
@@ -48,7 +48,8 @@ public record SparkModel(String model) {
      * Scores answers or texts with a reward model or classifier.
      *
      * @param settings of {@code hone score}
-     * @return the rows, with {@code score}, or {@code scores} by label where the model has several; the other one is null
+     * @return the rows with {@code score}, or with {@code scores} by label if the model has several labels; the other
+     *     column is null
      */
     public Dataset<Row> reward(Dataset<Row> rows, Map<String, ?> settings) {
         return transform(rows, "score", "reward", settings,

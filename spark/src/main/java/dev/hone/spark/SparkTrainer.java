@@ -21,17 +21,17 @@ import scala.reflect.ClassTag$;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Trains a model on the rows of a table, with one rank for each of so many tasks that run at the same time (barrier
- * mode). Executors run on a JDK 25.
+ * Trains a model on the rows of a table. Each rank is a task; all tasks run at the same time (barrier mode). Executors
+ * require JDK 25.
  *
  * @param method a command that trains, such as {@code sft}, {@code dpo} or {@code grpo}
- * @param settings those of the command, by their keys: texts, numbers, lists; {@code model} and {@code out} are folders
- *        that every executor sees at the same place, or {@code model} a name on the hub
- * @param numWorkers ranks; the cluster needs as many free task slots
+ * @param settings of the command by their keys: texts, numbers, lists. The folders {@code model} and {@code out} must
+ *     be available at the same path on all executors; {@code model} can also be a name on the hub
+ * @param numWorkers number of ranks; the cluster needs this number of free task slots
  */
 public record SparkTrainer(String method, Map<String, ?> settings, int numWorkers) {
     private static final String DATA = "data";
-    /** Stands for the rows until an executor has them. */
+    /** Name of the data file that each executor writes from the rows. */
     static final String ROWS = "rows.jsonl";
 
     public SparkTrainer {
@@ -42,12 +42,12 @@ public record SparkTrainer(String method, Map<String, ?> settings, int numWorker
     }
 
     /**
-     * Trains to the end. Its columns are found as those of a file's rows are. When a rank dies, Spark starts all again from
-     * the last checkpoint, as often as {@code spark.stage.maxConsecutiveAttempts} lets it.
+     * Runs the training. Columns are detected as in data files. If a rank fails, Spark restarts all ranks from the last
+     * checkpoint, up to {@code spark.stage.maxConsecutiveAttempts} times.
      *
-     * @return the model, which lies in {@code out/model}
-     * @throws dev.hone.config.ConfigException for settings that do not fit, before anything runs
-     * @throws ChildFailedException for data or a model that cannot be used
+     * @return the model in {@code out/model}
+     * @throws dev.hone.config.ConfigException for invalid settings, before the training starts
+     * @throws ChildFailedException for invalid data or an invalid model
      */
     public SparkModel fit(Dataset<Row> rows) {
         Map<String, Object> all = new TreeMap<>(settings);
@@ -57,12 +57,12 @@ public record SparkTrainer(String method, Map<String, ?> settings, int numWorker
         RankTask task = new RankTask(method, new JsonMapper().writeValueAsString(settings));
         RDD<String> ends = copies(rows).javaRDD().rdd().barrier().mapPartitions(task, false,
                 ClassTag$.MODULE$.apply(String.class));
-        // Spark tries a barrier stage again only where another one follows
+        // Spark retries a barrier stage only if another stage follows
         for (String words : ends.toJavaRDD().repartition(1).collect()) { throw new ChildFailedException(words); }
         return new SparkModel(job.run().out().resolve("model").toString());
     }
 
-    /** All rows as JSON once for each rank, in the same order. */
+    /** Copies all rows as JSON to each rank, in the same order. */
     private Dataset<String> copies(Dataset<Row> rows) {
         return rows.select(monotonically_increasing_id().as("row"), to_json(struct(col("*"))).as("json"))
                 .withColumn("rank", explode(sequence(lit(0), lit(numWorkers - 1))))

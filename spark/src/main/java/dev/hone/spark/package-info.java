@@ -1,4 +1,4 @@
-/** Training on a Spark cluster, and models for whole tables. Spark itself is the cluster's. */
+/** Training on a Spark cluster, and inference on tables. The cluster provides Spark itself. */
 @NullMarked
 package dev.hone.spark;
 

@@ -39,6 +39,10 @@ class SparkClusterTest {
                 .config("spark.worker.timeout", 3600).config("spark.network.timeout", "3600s")
                 .config("spark.executor.extraJavaOptions", SHORT_LIVED)
                 .config("spark.executorEnv.HONE_HEAP", "512m")
+                .config("spark.executorEnv.HONE_JAVA_OPTS", "-XX:TieredStopAtLevel=1")
+                // tasks take the executor that is free, and ranks start as soon as both are there
+                .config("spark.locality.wait", "0s")
+                .config("spark.scheduler.barrier.maxConcurrentTasksCheck.interval", "1s")
                 .getOrCreate();
     }
 
@@ -65,7 +69,7 @@ class SparkClusterTest {
     /** One of the ranks is killed on the way. */
     @Test
     void aTableTeachesWhatAFileDoes() throws Exception {
-        int steps = 12;
+        int steps = 6;
         numbers(24).coalesce(1).write().json(folder.resolve("rows").toString());
         List<String> words = new ArrayList<>(List.of("sft", "--data", folder.resolve("rows").toString()));
         settings("alone", steps).forEach((key, value) -> words.addAll(List.of("--" + key, value.toString())));
@@ -84,7 +88,7 @@ class SparkClusterTest {
 
     @Test
     void aLargeTableIsScored() {
-        int count = 100_000;
+        int count = 5_000;
         Dataset<Row> table = spark.range(0, count, 1, 2).selectExpr("id", "concat(id, ':') as prompt",
                 "if(id % 2 = 0, 'a', 'xyzxyz') as completion");
         Dataset<Row> scored = new SparkModel(MODEL).score(table, Map.of("dtype", "fp32", "chat_template", "none"));

@@ -2,12 +2,12 @@ package dev.hone.tensor;
 
 import module java.base;
 
-/** Functions of the C library that Java does not offer; where the system lacks one, nothing happens. */
+/** Functions of the C library that Java does not provide. They have no effect on systems that lack them. */
 public final class CLibrary {
     /** glibc's M_MMAP_THRESHOLD. */
     private static final int MMAP_THRESHOLD = -3;
     private static final int DONT_NEED = 4;
-    /** Whole pages on any system: arm64 has pages of up to 64 KiB. */
+    /** The largest page size of any supported system: arm64 has pages of up to 64 KiB. */
     private static final long PAGE = 1 << 16;
     private static final boolean LINUX = System.getProperty("os.name").toLowerCase(Locale.ROOT).contains("linux");
     private static final SymbolLookup SYSTEM = Linker.nativeLinker().defaultLookup();
@@ -16,7 +16,7 @@ public final class CLibrary {
 
     private CLibrary() {}
 
-    /** Calls a function that takes addresses, ints and longs, and returns what it does, an int. */
+    /** Calls a native function with addresses, ints and longs as arguments and an int as result. */
     static int call(SymbolLookup library, String name, Object... arguments) {
         MemoryLayout[] layouts = Stream.of(arguments).map(argument -> switch (argument) {
             case Integer any -> ValueLayout.JAVA_INT;
@@ -33,11 +33,11 @@ public final class CLibrary {
     }
 
     /**
-     * Sets an environment variable for native libraries that load later, unless the user has set it. OpenMP's
-     * GOMP_SPINCOUNT is one: by default its idle threads spin for milliseconds after each op and take the cores from
-     * our own kernels.
+     * Sets an environment variable for native libraries that are loaded later, unless the user has set it. An example
+     * is OpenMP's GOMP_SPINCOUNT: by default its idle threads spin for milliseconds after each op and block the cores
+     * for Hone's own kernels.
      */
-    static void setDefault(String name, String value) {
+    public static void setDefault(String name, String value) {
         if (System.getenv(name) != null || SYSTEM.find("setenv").isEmpty()) { return; }
         try (Arena arena = Arena.ofConfined()) {
             call(SYSTEM, "setenv", arena.allocateFrom(name), arena.allocateFrom(value), 0);
@@ -45,21 +45,28 @@ public final class CLibrary {
     }
 
     /**
-     * From now on large blocks go back to the system as soon as they are freed. By itself glibc raises that limit to
-     * 32 MiB with every block that it frees and keeps what is below between blocks that are in use: a model whose dense
-     * matrices exist one after the other then takes half as much memory again. The price is new pages for every such
-     * block.
+     * Makes glibc return large blocks to the system as soon as they are freed. By default glibc raises this threshold
+     * up to 32 MiB when it frees larger blocks, and keeps freed memory between blocks in use. A model that creates
+     * dense matrices one after another then needs 50% more memory. The cost is that each such block needs new pages.
      *
-     * @param from bytes of the smallest such block
-     * @return whether this system's C library has the choice
+     * @param from size of the smallest such block, in bytes
+     * @return whether the C library supports this setting
      */
     public static boolean returnLargeBlocks(int from) {
         return SYSTEM.find("mallopt").isPresent() && call(SYSTEM, "mallopt", MMAP_THRESHOLD, from) == 1;
     }
 
     /**
-     * Keeps off standard output what native code writes there while a body runs. It concerns the whole process, so of
-     * several threads the first to come does it for all.
+     * Returns freed memory to the system. By default glibc keeps most of it for later allocations, so the process would
+     * not shrink after a model is closed.
+     */
+    public static void returnFreed() {
+        if (SYSTEM.find("malloc_trim").isPresent()) { call(SYSTEM, "malloc_trim", 0L); }
+    }
+
+    /**
+     * Suppresses native output to standard output while a body runs. This affects the whole process. If several threads
+     * call it at once, only the first one redirects the output.
      */
     public static <T> T muted(Supplier<T> body) {
         if (SYSTEM.find("dup2").isEmpty() || !MUTED.tryLock()) { return body.get(); }
@@ -77,13 +84,13 @@ public final class CLibrary {
     }
 
     /**
-     * Gives back the pages that lie wholly in a part of a read-only mapping. Pages that were read count as the
-     * process's memory until then; they stay in the system's cache, and reading them again brings them back.
+     * Releases the memory pages of a part of a read-only mapping. They no longer count as memory of the process, but
+     * stay in the system's page cache and are loaded again on access.
      */
     public static void giveBack(MemorySegment mapped) {
         long start = (mapped.address() + PAGE - 1) / PAGE * PAGE;
         long end = (mapped.address() + mapped.byteSize()) / PAGE * PAGE;
-        // it is advice: where it fails, the pages stay until the file is closed
+        // only a hint: if it fails, the pages remain until the file is closed
         if (LINUX && end > start) { call(SYSTEM, "madvise", MemorySegment.ofAddress(start), end - start, DONT_NEED); }
     }
 }

@@ -4,8 +4,8 @@ import module java.base;
 import org.bytedeco.pytorch.Scalar;
 
 /**
- * How {@link Tensor} calls the binding: scalars freed at once, libtorch's complaints turned into one line with both
- * shapes.
+ * Helpers to call the libtorch binding. They free scalars immediately and shorten libtorch's errors to one line with
+ * both shapes.
  */
 public final class Calls {
     private Calls() {}
@@ -16,7 +16,7 @@ public final class Calls {
         }
     }
 
-    /** A handle of its own for a tensor that lies inside a tuple, whose memory goes when the tuple is closed. */
+    /** A separate handle for a tensor in a tuple, whose own handle is freed with the tuple. */
     public static Tensor handle(org.bytedeco.pytorch.Tensor inTuple) {
         return Tensor.wrap(new org.bytedeco.pytorch.Tensor(inTuple));
     }
@@ -31,9 +31,10 @@ public final class Calls {
         return Tensor.wrap(change(left, op, right, call));
     }
 
-    /** For in-place ops: the binding returns the same handle, which must not be wrapped again. */
+    /** For in-place ops. The binding returns the same handle, which must not be wrapped again. */
     static org.bytedeco.pytorch.Tensor change(Tensor left, String op, Tensor right,
             UnaryOperator<org.bytedeco.pytorch.Tensor> call) {
+        if (!op.equals("copyFrom")) { MetaOps.requireTogether(op, left, right); }
         try {
             return call.apply(right.raw());
         } catch (RuntimeException e) {

@@ -6,24 +6,24 @@ import com.sun.management.VMOption;
 import java.lang.management.ManagementFactory;
 
 /**
- * What decides how a device computes best: read from the system, not measured.
+ * Properties of a device that determine the fastest way to compute. They are read from the system, not measured.
  *
- * @param kernels what the kernels that serve it are chosen by; with others the last bits of sums may differ
+ * @param kernels identifies the set of kernels that libraries select; another set may change the last bits of sums
  * @param bf16 whether matrix products are faster in bfloat16 than in float32
- * @param reason for that, a clause
+ * @param reason explanation of {@code bf16}, a clause
  */
 public record Capability(String kernels, boolean bf16, String reason) {
     private static final List<String> BF16_INSTRUCTIONS = List.of("amx_bf16", "avx512_bf16");
     private static final List<String> WIDEST_FIRST = List.of("amx_bf16", "avx512_bf16", "avx512f", "avx2", "avx");
-    /** What oneDNN's variable can say that leaves out {@link #BF16_INSTRUCTIONS}. */
+    /** Values of ONEDNN_MAX_CPU_ISA that disable {@link #BF16_INSTRUCTIONS}. */
     private static final Set<String> WITHOUT_BF16 = Set.of("SSE41", "AVX", "AVX2", "AVX2_VNNI", "AVX2_VNNI_2",
             "AVX512_CORE", "AVX512_CORE_VNNI");
-    /** The JVM's {@code UseAVX} that allows AVX-512. */
+    /** The lowest value of the JVM option {@code UseAVX} that allows AVX-512. */
     private static final int AVX512 = 3;
-    /** The compute capability from which on CUDA devices multiply bfloat16. */
+    /** The first compute capability of CUDA devices that supports bfloat16 products. */
     private static final int AMPERE = 8;
 
-    /** That of a device of this machine. */
+    /** The capability of a device of this machine. */
     public static Capability of(Device device) {
         return device.isCpu()
                 ? processor(System.getProperty("os.name"), Machine.text(Path.of("/proc/cpuinfo")),
@@ -32,11 +32,11 @@ public record Capability(String kernels, boolean bf16, String reason) {
     }
 
     /**
-     * That of a processor.
+     * The capability of a processor.
      *
-     * @param system the operating system, as Java names it
-     * @param cpuinfo the text of Linux' {@code /proc/cpuinfo}
-     * @param limit the setting under which kernels leave bf16 instructions out, where there is one
+     * @param system the operating system, as in Java's {@code os.name}
+     * @param cpuinfo contents of {@code /proc/cpuinfo} on Linux
+     * @param limit user setting that disables bf16 instructions, if any
      */
     static Capability processor(String system, String cpuinfo, Optional<String> limit) {
         List<String> has = List.of(Machine.field(cpuinfo, "flags", "").split(" "));
@@ -52,14 +52,14 @@ public record Capability(String kernels, boolean bf16, String reason) {
                 .orElseGet(() -> new Capability(kernels, true, "this processor has bf16 instructions"));
     }
 
-    /** The setting by which the user has kernels take the processor for one without bf16 instructions. */
+    /** The user setting that disables bf16 instructions, if any. */
     static Optional<String> limit(Optional<String> oneDnn, OptionalInt useAvx) {
         return oneDnn.filter(isa -> WITHOUT_BF16.contains(isa.toUpperCase(Locale.ROOT)))
                 .map(isa -> "ONEDNN_MAX_CPU_ISA=" + isa).or(() -> useAvx.stream().filter(level -> level < AVX512)
                         .mapToObj(level -> "-XX:UseAVX=" + level).findFirst());
     }
 
-    /** What the user gave the JVM; none where it found the level by itself. */
+    /** The value of UseAVX if the user has set it; empty if the JVM chose it. */
     private static OptionalInt useAvx() {
         try {
             VMOption option = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class).getVMOption("UseAVX");

@@ -2,7 +2,7 @@ package dev.hone.tensor;
 
 import module java.base;
 
-/** What the setting {@code dtype} asks to compute in: a number type, or the one that the device is fastest with. */
+/** The {@code dtype} setting: a fixed number type, or the fastest one for the device. */
 public enum ComputeDType {
     AUTO, BF16, FP32, FP64;
 
@@ -14,12 +14,15 @@ public enum ComputeDType {
         };
     }
 
-    /** The same by name: what it comes to on a device, never {@link #AUTO}. */
+    /** Resolves {@link #AUTO} to the type for a device. */
     public ComputeDType settled(Device device) { return this == AUTO ? settled(Capability.of(device)) : this; }
 
     ComputeDType settled(Capability device) { return this != AUTO ? this : device.bf16() ? BF16 : FP32; }
 
-    /** The line that a command begins with: what was chosen and why, or that what was asked for is slow; else none. */
+    /**
+     * A line for the start of a command: the type that AUTO selected and the reason, or a warning that the requested
+     * type is slow.
+     */
     public Optional<String> note(Device device) { return note(Capability.of(device)); }
 
     Optional<String> note(Capability device) {
@@ -31,6 +34,6 @@ public enum ComputeDType {
         };
     }
 
-    /** As settings write it. */
+    /** The name in settings. */
     @Override public String toString() { return name().toLowerCase(Locale.ROOT); }
 }

@@ -1,15 +1,19 @@
 package dev.hone.tensor;
 
 import module java.base;
+import org.bytedeco.pytorch.Stat;
+import org.bytedeco.pytorch.cuda.DeviceStats;
+import org.bytedeco.pytorch.global.torch;
 
-/** What the binding's classes for processors do not tell of a CUDA device, from the driver itself. */
+/** Information about CUDA devices, read from the driver because the CPU build of the binding does not provide it. */
 final class CudaDriver {
     private static final int MAJOR = 75; // CU_DEVICE_ATTRIBUTE_COMPUTE_CAPABILITY_MAJOR
+    private static final int UUID_BYTES = 16;
     private static final int MINOR = 76;
 
     private CudaDriver() {}
 
-    /** The generation of a device, 8.0 for example. */
+    /** The compute capability of a device, for example 8.0. */
     public record Version(int major, int minor) {
         @Override public String toString() { return major + "." + minor; }
     }
@@ -19,7 +23,44 @@ final class CudaDriver {
         return SymbolLookup.libraryLookup(library, arena);
     }
 
-    /** That of a device by its number among the visible ones. */
+    /** The CUDA version of the driver, 13010 for 13.1; empty without a driver. */
+    static OptionalInt version() { return number("cuDriverGetVersion"); }
+
+    /** Number of GPUs that the driver detects. */
+    static int devices() { return number("cuDeviceGetCount").orElse(0); }
+
+    private static OptionalInt number(String function) {
+        try (Arena arena = Arena.ofConfined()) {
+            SymbolLookup driver = driver(arena);
+            MemorySegment number = arena.allocate(ValueLayout.JAVA_INT);
+            CLibrary.call(driver, "cuInit", 0); // fails without a device
+            return CLibrary.call(driver, function, number) == 0
+                    ? OptionalInt.of(number.get(ValueLayout.JAVA_INT, 0))
+                    : OptionalInt.empty();
+        } catch (IllegalArgumentException absent) {
+            return OptionalInt.empty();
+        }
+    }
+
+    /**
+     * The unique identifier of a GPU.
+     *
+     * @param device index among the visible devices
+     */
+    static String identifier(int device) {
+        try (Arena arena = Arena.ofConfined()) {
+            SymbolLookup driver = driver(arena);
+            MemorySegment bytes = arena.allocate(UUID_BYTES);
+            int error = CLibrary.call(driver, "cuInit", 0) | CLibrary.call(driver, "cuDeviceGetUuid_v2", bytes, device);
+            if (error != 0) {
+                throw new IllegalStateException("the CUDA driver does not identify device " + device
+                        + ": see whether nvidia-smi lists it");
+            }
+            return HexFormat.of().formatHex(bytes.toArray(ValueLayout.JAVA_BYTE));
+        }
+    }
+
+    /** @param device index among the visible devices */
     static Version computeCapability(int device) {
         try (Arena arena = Arena.ofConfined()) {
             SymbolLookup driver = driver(arena);
@@ -36,7 +77,30 @@ final class CudaDriver {
         }
     }
 
-    /** Free bytes of a device by its number among the visible ones; what libtorch has cached counts as used. */
+    /**
+     * All memory of a device in bytes.
+     *
+     * @param device index among the visible devices
+     */
+    static long memory(int device) {
+        try (Arena arena = Arena.ofConfined()) {
+            SymbolLookup driver = driver(arena);
+            MemorySegment bytes = arena.allocate(ValueLayout.JAVA_LONG);
+            int error = CLibrary.call(driver, "cuInit", 0)
+                    | CLibrary.call(driver, "cuDeviceTotalMem_v2", bytes, device);
+            if (error != 0) {
+                throw new IllegalStateException("the CUDA driver does not tell the memory of device " + device
+                        + ": see whether nvidia-smi lists it");
+            }
+            return bytes.get(ValueLayout.JAVA_LONG, 0);
+        }
+    }
+
+    /**
+     * Available memory of a device in bytes, including libtorch's cache.
+     *
+     * @param device index among the visible devices
+     */
     static long memoryAvailable(int device) {
         try (Arena arena = Arena.ofConfined()) {
             SymbolLookup driver = driver(arena);
@@ -44,7 +108,7 @@ final class CudaDriver {
             MemorySegment free = arena.allocate(ValueLayout.JAVA_LONG);
             MemorySegment total = arena.allocate(ValueLayout.JAVA_LONG);
             int error = CLibrary.call(driver, "cuInit", 0);
-            // the context in which libtorch works, too
+            // the primary context, which libtorch uses too
             error |= CLibrary.call(driver, "cuDevicePrimaryCtxRetain", context, device);
             error |= CLibrary.call(driver, "cuCtxPushCurrent_v2", context.get(ValueLayout.ADDRESS, 0));
             error |= CLibrary.call(driver, "cuMemGetInfo_v2", free, total);
@@ -54,7 +118,16 @@ final class CudaDriver {
                 throw new IllegalStateException("the CUDA driver does not tell the free memory of device " + device
                         + ": see whether nvidia-smi lists it");
             }
-            return free.get(ValueLayout.JAVA_LONG, 0);
+            return free.get(ValueLayout.JAVA_LONG, 0) + cached(device);
+        }
+    }
+
+    /** Bytes that libtorch has reserved but no tensor uses. */
+    private static long cached(int device) {
+        try (DeviceStats stats = torch.getDeviceStats((byte) device);
+                Stat reserved = stats.reserved_bytes();
+                Stat allocated = stats.allocated_bytes()) {
+            return reserved.current() - allocated.current();
         }
     }
 }

@@ -2,7 +2,7 @@ package dev.hone.tensor;
 
 import module java.base;
 
-/** Element types that Hone computes with or stores. */
+/** Element types for computing and storage. */
 public enum DType {
     FLOAT32("F32", 4, true), FLOAT64("F64", 8, true), BFLOAT16("BF16", 2, true), FLOAT16("F16", 2, true), INT64("I64",
             8, false), INT32("I32", 4,
@@ -18,19 +18,19 @@ public enum DType {
         this.floating = floating;
     }
 
-    /** As in a safetensors header. */
+    /** The name in a safetensors header. */
     public String safetensorsName() { return safetensorsName; }
 
     /** Bytes per element. */
     public int bytes() { return bytes; }
 
-    /** Whether gradients can flow through it. */
+    /** Whether the type supports gradients. */
     public boolean floating() { return floating; }
 
-    /** For sums of such values: float32 or wider. */
+    /** The type for sums of such values: float32 or wider. */
     public DType wide() { return this == FLOAT64 ? FLOAT64 : FLOAT32; }
 
-    /** The type of a safetensors name, empty for one that libtorch on this build cannot hold. */
+    /** The type with a safetensors name; empty if it is not supported. */
     public static Optional<DType> ofSafetensors(String name) {
         for (DType type : values()) { if (type.safetensorsName.equals(name)) { return Optional.of(type); } }
         return Optional.empty();

@@ -1,28 +1,95 @@
 package dev.hone.tensor;
 
+import module java.base;
+import dev.hone.config.Checks;
+import org.bytedeco.pytorch.global.torch;
+
 /**
- * Where a tensor lives.
+ * A device for tensors.
  *
- * @param kind CPU or CUDA
- * @param index which one of its kind; 0 for the CPU
+ * @param kind CPU, CUDA or META
+ * @param index number among devices of the same kind; 0 for CPU and META
  */
 public record Device(Kind kind, int index) {
-    /** The kinds of device. */
     public enum Kind {
-        CPU, CUDA
+        CPU, CUDA,
+        /** Tensors without data. */
+        META
     }
 
     public static final Device CPU = new Device(Kind.CPU, 0);
 
+    /**
+     * A device for tensors with shape and type but without data. Ops compute only shapes, use no memory and reject CPU
+     * tensors; reading a value fails. Tests use it to find code that would synchronise with a GPU or forget to move a
+     * tensor, without needing a GPU.
+     */
+    public static final Device META = new Device(Kind.META, 0);
+
+    private static final System.Logger LOG = System.getLogger("dev.hone");
+    private static final AtomicBoolean TOLD = new AtomicBoolean();
+    /** Less free memory is not enough for libtorch's kernels and a small model. */
+    private static final long LEAST_MEMORY = 1L << 30;
+    private static final Set<Device> USED = ConcurrentHashMap.newKeySet();
+
     public static Device cuda(int index) { return new Device(Kind.CUDA, index); }
 
-    /** The first CUDA device, else the CPU. */
-    public static Device best() { return Engine.cudaDevices() > 0 ? cuda(0) : CPU; }
+    /**
+     * The first CUDA device, or the CPU if there is none. Logs a warning if this machine has a GPU that cannot be used.
+     */
+    public static Device best() {
+        if (Engine.cudaDevices() > 0) { return usable(cuda(0)); }
+        if (!TOLD.getAndSet(true)) {
+            Gpu.here().problem()
+                    .ifPresent(problem -> LOG.log(System.Logger.Level.WARNING, "computing on the CPU: " + problem));
+        }
+        return CPU;
+    }
 
     /**
-     * Reads {@code cpu}, {@code cuda} or {@code cuda:1}.
+     * The device of this machine that a setting names: {@code auto}, {@code cpu}, {@code cuda} or {@code cuda:1}.
      *
-     * @throws IllegalArgumentException for another text
+     * @throws dev.hone.config.ConfigException if the machine does not have it, with the cause
+     */
+    public static Device here(String setting) {
+        if (setting.equals("auto")) { return best(); }
+        Device device = parse(setting);
+        return device.isCpu() ? device : usable(device.among(Gpu.here()));
+    }
+
+    /** Returns this CUDA device if the machine has it. */
+    Device among(Gpu gpu) {
+        if (index < gpu.devices()) { return this; }
+        Gpu.Problem none = gpu.problem().orElse(new Gpu.Problem("this machine has no NVIDIA GPU", "See hone doctor"));
+        String expected = gpu.devices() == 0
+                ? "auto or cpu, because " + none.cause()
+                : gpu.devices() == 1
+                        ? "cuda:0, the only GPU that is visible"
+                        : "a GPU from cuda:0 to cuda:" + (gpu.devices() - 1);
+        new Checks().require(false, "device", toString(), expected, gpu.devices() == 0
+                ? none.advice() + "."
+                : "nvidia-smi lists all GPUs; CUDA_VISIBLE_DEVICES may hide some.").done();
+        return this;
+    }
+
+    /** Checks the free memory of a GPU before this process uses it. */
+    private static Device usable(Device gpu) {
+        if (USED.add(gpu)) { gpu.requireMemory(Machine.memoryAvailable(gpu), Machine.memory(gpu)); }
+        if (gpu.index > 0) { torch.setDeviceIndex((byte) gpu.index); } // else page-locked memory uses the first GPU too
+        return gpu;
+    }
+
+    void requireMemory(long free, long all) {
+        new Checks().require(free >= LEAST_MEMORY, "device", toString(), String.format(Locale.ROOT,
+                "a GPU with free memory: %.1f of %.1f GiB are free", free / (double) (1 << 30),
+                all / (double) (1 << 30)),
+                "Another process fills it: nvidia-smi shows which. End it, or choose another device.").done();
+    }
+
+    /**
+     * Parses {@code cpu}, {@code cuda} or {@code cuda:1}.
+     *
+     * @throws IllegalArgumentException for any other text
      */
     public static Device parse(String text) {
         if (text.equals("cpu")) { return CPU; }
@@ -34,5 +101,11 @@ public record Device(Kind kind, int index) {
 
     public boolean isCpu() { return kind == Kind.CPU; }
 
-    @Override public String toString() { return isCpu() ? "cpu" : "cuda:" + index; }
+    @Override public String toString() {
+        return switch (kind) {
+            case CPU -> "cpu";
+            case CUDA -> "cuda:" + index;
+            case META -> "meta";
+        };
+    }
 }

@@ -5,22 +5,21 @@ import com.sun.management.OperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
 
 /**
- * The machine that a run is on: facts that are read, not measured.
+ * Hardware and software of the machine, read from the system and not measured.
  *
- * @param processors hardware threads that this process may use
- * @param cpu the processor's name, or its architecture where the system does not tell
- * @param memoryBytes main memory, or the container's share of it
+ * @param processors hardware threads available to this process
+ * @param cpu name of the processor, or its architecture if the name is unknown
+ * @param memoryBytes main memory, or the limit of the container
  * @param os name, version and architecture
  * @param java version and vendor of the running JDK
  */
 public record Machine(int processors, String cpu, long memoryBytes, String os, String java) {
     /**
-     * Whether this JVM was started with {@code --add-modules=jdk.incubator.vector}, which the fast kernels of the
-     * processor need.
+     * Whether this JVM was started with {@code --add-modules=jdk.incubator.vector}, which speeds up generation and
+     * quantised models.
      */
     public static boolean vectors() { return ModuleLayer.boot().findModule("jdk.incubator.vector").isPresent(); }
 
-    /** The machine that this process runs on. */
     public static Machine here() {
         String os = System.getProperty("os.name") + " " + System.getProperty("os.version") + " "
                 + System.getProperty("os.arch");
@@ -29,7 +28,18 @@ public record Machine(int processors, String cpu, long memoryBytes, String os, S
                 java);
     }
 
-    /** Physical cores that this process may use; hyper-threads do not help matrix products. */
+    /**
+     * Whether libtorch, MKL and the JVM have fast kernels for this processor. True if the processor's features are
+     * unknown.
+     */
+    public static boolean fastProcessor() { return fastProcessor(text(Path.of("/proc/cpuinfo"))); }
+
+    static boolean fastProcessor(String cpuinfo) {
+        List<String> has = List.of(field(cpuinfo, "flags", "").split(" "));
+        return has.contains("avx2") || !has.contains("sse2");
+    }
+
+    /** Physical cores available to this process. Hyper-threads do not speed up matrix products. */
     public static int cores() {
         int logical = Runtime.getRuntime().availableProcessors();
         return Math.max(1, Math.min(logical, logical / threadsPerCore()));
@@ -45,18 +55,23 @@ public record Machine(int processors, String cpu, long memoryBytes, String os, S
         }
     }
 
-    /** Bytes of memory that can be had now without swapping. */
+    /** Bytes of main memory available without swapping. */
     public static long memoryAvailable() {
         long free = kibibytes(Path.of("/proc/meminfo"), "MemAvailable", Runtime.getRuntime().freeMemory());
-        return Math.min(free, memory()); // the system's free memory may lie beyond a container's share
+        return Math.min(free, memory()); // the system may have more free memory than the container's limit
     }
 
-    /** Bytes that can be had now on a device. */
+    /** Available memory of a device in bytes. */
     public static long memoryAvailable(Device device) {
         return device.isCpu() ? memoryAvailable() : CudaDriver.memoryAvailable(device.index());
     }
 
-    /** In bytes; 0 where the system does not tell. */
+    /** All memory of a device in bytes. */
+    public static long memory(Device device) {
+        return device.kind() == Device.Kind.CUDA ? CudaDriver.memory(device.index()) : memory();
+    }
+
+    /** Resident memory of this process in bytes; 0 if unknown. */
     public static long resident() { return kibibytes(Path.of("/proc/self/status"), "VmRSS", 0); }
 
     public static long peakResident() { return kibibytes(Path.of("/proc/self/status"), "VmHWM", 0); }
@@ -78,13 +93,13 @@ public record Machine(int processors, String cpu, long memoryBytes, String os, S
         return field(text(file), field, otherwise);
     }
 
-    /** What stands behind the colon of the first line that begins with a field's name. */
+    /** The value after the colon in the first line that starts with the field name. */
     static String field(String text, String field, String otherwise) {
         return text.lines().filter(line -> line.startsWith(field) && line.contains(":")).findFirst()
                 .map(line -> line.substring(line.indexOf(':') + 1).strip()).orElse(otherwise);
     }
 
-    /** A file in which the system describes itself; empty where there is none. */
+    /** Reads a system file; empty if it does not exist. */
     static String text(Path file) {
         try {
             return Files.readString(file, StandardCharsets.ISO_8859_1);

@@ -12,7 +12,7 @@ import org.bytedeco.pytorch.TensorType;
 import org.bytedeco.pytorch.Type;
 import org.bytedeco.pytorch.global.torch;
 
-/** The ops that the binding does not map, reached through libtorch's dispatcher. Every such call is in this file. */
+/** Ops that the binding does not map, called through libtorch's dispatcher. All such calls are in this file. */
 public final class Native {
     private static final OperatorHandle FUSED_ADAM = op("aten::_fused_adam_", "");
     private static final OperatorHandle FUSED_ADAMW = op("aten::_fused_adamw_", "");
@@ -20,20 +20,20 @@ public final class Native {
 
     private Native() {}
 
-    /** A matrix [O, I] of bfloat16 in oneDNN's own order for products with so many rows. */
+    /** Reorders a matrix [O, I] into oneDNN's layout for products with about {@code rows} rows. */
     public static Tensor reorderForLinear(Tensor weight, long rows) {
         return call(Linear.REORDER, new IValue(weight.raw()), new IValue(rows));
     }
 
-    /** Rows [T, I] times the transpose of what {@link #reorderForLinear} made. */
+    /** Multiplies rows [T, I] by the transpose of a matrix from {@link #reorderForLinear}. */
     public static Tensor reorderedLinear(Tensor x, Tensor reordered, Optional<Tensor> bias) {
         return call(Linear.PRODUCT, new IValue(x.raw()), new IValue(reordered.raw()),
                 bias.map(shift -> new IValue(shift.raw())).orElseGet(IValue::new),
-                new IValue("none"), // what follows the product
+                new IValue("none"), // fused activation
                 new IValue(Linear.NO_SCALARS), new IValue()); // algorithm
     }
 
-    /** Apart, because a build without oneDNN lacks these ops. */
+    /** A separate class, because a build without oneDNN lacks these ops. */
     private static final class Linear {
         static final OperatorHandle REORDER = op("mkldnn::_reorder_linear_weight", "");
         static final OperatorHandle PRODUCT = op("mkldnn::_linear_pointwise", "");
@@ -42,7 +42,7 @@ public final class Native {
 
         private Linear() {}
 
-        /** The binding cannot name the type of the list's elements, so it is taken from the op's own schema. */
+        /** An empty list. The binding cannot name its element type, so the type is read from the op's schema. */
         private static IValue noScalars() {
             Type.TypePtr list = PRODUCT.schema().arguments().getPointer(SCALARS).type();
             try (GenericList empty = new GenericList((Type.TypePtr) list.get().containedType(0))) {
@@ -52,77 +52,132 @@ public final class Native {
     }
 
     /**
-     * Rows of sequences that lie end to end.
+     * Boundaries of packed sequences.
      *
      * @param starts [N+1] int32, cumulative
-     * @param longest of them
+     * @param longest length of the longest sequence
      */
     public record Lengths(Tensor starts, int longest) {}
 
     /**
-     * Causal attention of packed sequences on a CUDA device, differentiable by libtorch. The last query of a
-     * sequence sees its last key.
+     * Causal attention for packed sequences on a CUDA device, differentiable by libtorch. The causal mask is aligned to
+     * the end of each sequence: its last query attends to its last key.
      *
-     * @param query [T, H, K], bfloat16 or float16, scaled already
+     * @param query [T, H, K], bfloat16 or float16
      * @param key [T', Hkv, K]
      * @param value [T', Hkv, K]
-     * @param window how many keys back a query looks, its own included; 0 = all
+     * @param window number of keys that a query attends to, including its own position; 0 = all
+     * @param scale factor for the products of queries and keys
      * @return [T, H, K]
      */
     public static Tensor flashAttention(Tensor query, Tensor key, Tensor value, Lengths queries, Lengths keys,
-            int window) {
+            int window, double scale) {
         return call(Flash.FORWARD, new IValue(query.raw()), new IValue(key.raw()), new IValue(value.raw()),
                 new IValue(queries.starts.raw()), new IValue(keys.starts.raw()), new IValue((long) queries.longest),
                 new IValue((long) keys.longest), new IValue(0.0), // dropout_p
                 new IValue(true), // is_causal
                 new IValue(false), // return_debug_mask
-                new IValue(1.0), // scale
+                new IValue(scale),
                 window == 0 ? new IValue() : new IValue(window - 1L), // window_size_left
                 window == 0 ? new IValue() : new IValue(0L), // window_size_right
                 new IValue(), new IValue()); // seqused_k, alibi_slopes
     }
 
-    /** Apart, because a build may lack it. */
+    /** A separate class, because some builds lack this op. */
     private static final class Flash {
         static final OperatorHandle FORWARD = op("aten::_flash_attention_forward", "");
 
         private Flash() {}
     }
 
+    /** {@link #flashAttention(Tensor, Tensor, Tensor, Lengths, Lengths, int, double)} of scaled queries. */
+    public static Tensor flashAttention(Tensor query, Tensor key, Tensor value, Lengths queries, Lengths keys,
+            int window) {
+        return flashAttention(query, key, value, queries, keys, window, 1);
+    }
+
+    /** {@link #maskedAttention(Tensor, Tensor, Tensor, Tensor, double)} of scaled queries. */
+    public static Tensor maskedAttention(Tensor query, Tensor key, Tensor value, Tensor mask) {
+        return maskedAttention(query, key, value, mask, 1);
+    }
+
     /**
-     * softmax(q kᵀ + mask) v by whatever libtorch has for the device, which mostly is never all weights at once.
+     * softmax(scale·q kᵀ + mask) v with libtorch's fastest implementation for the device. Most implementations never
+     * store all attention weights at once.
      *
-     * @param query [S, H, L, K], scaled already
+     * @param query [S, H, L, K]
      * @param key [S, H, M, K]
      * @param value [S, H, M, K]
      * @param mask [S, 1, L, M]
      * @return [S, H, L, K]
      */
-    public static Tensor maskedAttention(Tensor query, Tensor key, Tensor value, Tensor mask) {
-        try (TensorOptional seen = new TensorOptional(mask.raw()); DoubleOptional scale = new DoubleOptional(1)) {
+    public static Tensor maskedAttention(Tensor query, Tensor key, Tensor value, Tensor mask, double scale) {
+        if (MetaOps.serve(query)) { return MetaOps.attention(query, key, value, mask); }
+        try (TensorOptional seen = new TensorOptional(mask.raw()); DoubleOptional factor = new DoubleOptional(scale)) {
             return Tensor.wrap(torch.scaled_dot_product_attention(query.raw(), key.raw(), value.raw(), seen, 0, false,
-                    scale, false));
+                    factor, false));
         }
     }
 
-    /** How many of the rising boundaries are below each value, int64. */
-    public static Tensor bucketOf(Tensor values, Tensor boundaries) {
-        return Tensor.wrap(torch.bucketize(values.raw(), boundaries.raw(), false, false));
+    /**
+     * x / √(mean x² + ε) · weight over the last axis. A single kernel on CUDA devices; differentiable by libtorch.
+     *
+     * @param x [R, D]
+     * @param weight [D]
+     */
+    public static Tensor rmsNorm(Tensor x, Tensor weight, double epsilon) {
+        MetaOps.requireTogether("rmsNorm", x, weight);
+        if (MetaOps.serve(x)) { return Tensors.empty(x.dtype(), x.device(), x.shape()); }
+        try (TensorOptional factors = new TensorOptional(weight.raw());
+                DoubleOptional least = new DoubleOptional(epsilon)) {
+            return Tensor.wrap(torch.rms_norm(x.raw(), new long[]{x.size(-1)}, factors, least)).to(x.dtype());
+        }
     }
 
     /**
-     * One step of Adam in place.
+     * One product per group of rows, in a single op. Either [R, I] × [G, I, O] → [R, O], where each group of rows has
+     * its own matrix, or [I, R] × [R, O] → [G, I, O], the sum over the rows of each group.
      *
-     * @param tensors weight, gradient, first and second moment, of one type
+     * @param ends [G] int32, the index after the last row of each group
+     */
+    public static Tensor groupedProduct(Tensor left, Tensor right, Tensor ends) {
+        MetaOps.requireTogether("groupedProduct", left, right, ends);
+        if (MetaOps.serve(left)) {
+            return right.rank() == 3
+                    ? Tensors.empty(left.dtype(), left.device(), left.size(0), right.size(2))
+                    : Tensors.empty(left.dtype(), left.device(), ends.count(), left.size(0), right.size(1));
+        }
+        return call(Grouped.PRODUCT, new IValue(left.raw()), new IValue(right.raw()), new IValue(ends.raw()),
+                new IValue(), new IValue()); // bias, out_dtype
+    }
+
+    /** A separate class, because some builds lack this op. */
+    private static final class Grouped {
+        static final OperatorHandle PRODUCT = op("aten::_grouped_mm", "");
+
+        private Grouped() {}
+    }
+
+    /** For each value, the number of boundaries below it, int32. Boundaries must be in ascending order. */
+    public static Tensor bucketOf(Tensor values, Tensor boundaries) {
+        if (MetaOps.serve(values)) { return values.to(DType.INT32); }
+        return Tensor.wrap(torch.bucketize(values.raw(), boundaries.raw(), true, false));
+    }
+
+    /**
+     * One Adam step, in place.
+     *
+     * @param tensors weight, gradient, first and second moment, of the same type
      * @param largest the largest second moment so far, for AMSGrad
-     * @param step the number of the step, from 1
+     * @param step number of the step, from 1
      * @param numbers learning rate, beta1, beta2, weight decay, epsilon
+     * @param decoupled whether to use AdamW
      */
     public static void fusedAdam(List<Tensor> tensors, Optional<Tensor> largest, long step, double[] numbers,
             boolean decoupled) {
         try (IValueVector stack = new IValueVector();
                 Tensor count = Scope.release(Tensors.zeros(DType.FLOAT32, tensors.getFirst().device(), 1))) {
-            count.fill(step); // the op wants it as a tensor beside the weight
+            count.fill(step); // the op expects a tensor on the same device
             tensors.forEach(tensor -> push(stack, list(Optional.of(tensor))));
             push(stack, list(largest));
             push(stack, list(Optional.of(count)));
@@ -157,13 +212,13 @@ public final class Native {
         }
     }
 
-    /** The first result of an op; the arguments are freed. */
+    /** Calls an op and returns its first result. Frees the arguments. */
     private static Tensor call(OperatorHandle op, IValue... arguments) {
         try (IValueVector stack = new IValueVector()) {
             for (IValue argument : arguments) { push(stack, argument); }
             op.callBoxed(stack);
             try (IValue value = stack.get(0)) {
-                // toTensor() refers into the value: the handle must be copied before the value is freed
+                // toTensor() refers to memory of the value, so the handle must be copied before the value is freed
                 return Calls.handle(value.toTensor());
             }
         }

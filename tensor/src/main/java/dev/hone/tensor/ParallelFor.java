@@ -1,15 +1,14 @@
 package dev.hone.tensor;
 
 import module java.base;
-import org.jspecify.annotations.Nullable;
+import org.bytedeco.javacpp.Loader;
 
 /**
- * Runs Java code on the threads that libtorch's own ops run on. A second pool would fight the first one: OpenMP's
- * threads spin for a while after each op and hold the cores meanwhile. Ops of libtorch that are called inside run on
- * one thread each, so that work on many small tensors is spread over the cores without an op waiting for all of them.
+ * Runs Java code on libtorch's own threads. A second thread pool would compete with them, because OpenMP threads keep
+ * spinning for a while after each op. Libtorch ops inside the loop use one thread each, so work on many small tensors
+ * is spread over the cores without synchronising after every op.
  */
 public final class ParallelFor {
-    private static final ThreadLocal<Boolean> INSIDE = ThreadLocal.withInitial(() -> false);
     private static final Map<Long, Runnable> RUNNING = new ConcurrentHashMap<>();
     private static final AtomicLong NEXT = new AtomicLong(1);
     private static final Optional<OpenMp> OPEN_MP = openMp();
@@ -17,7 +16,8 @@ public final class ParallelFor {
     private ParallelFor() {}
 
     /**
-     * Libgomp's entry for a parallel region, {@code void GOMP_parallel(void (*)(void *), void *, unsigned, unsigned)}.
+     * Libgomp's function for a parallel region,
+     * {@code void GOMP_parallel(void (*)(void *), void *, unsigned, unsigned)}.
      */
     private record OpenMp(MethodHandle parallel, MemorySegment entry) {
         void run(Runnable body, int threads) {
@@ -34,62 +34,36 @@ public final class ParallelFor {
     }
 
     /**
-     * Calls the body with 0 … count-1, each once, on as many threads as libtorch's ops use, each taking the next number
-     * when it is free. Inside another call it runs on the calling thread alone.
+     * Calls the body once for each index from 0 to count-1. Uses the same number of threads as libtorch's ops; free
+     * threads take the next index. A nested call runs on the calling thread only.
      *
-     * @throws RuntimeException the first that a body threw; the others then end early
+     * @throws RuntimeException the first exception from the body; the remaining indices are then skipped
      */
     public static void each(int count, IntConsumer body) {
-        int threads = Math.min(Engine.threads(), count);
-        if (threads <= 1 || INSIDE.get()) {
+        int threads = threads(count);
+        if (threads == 1) {
             for (int index = 0; index < count; index++) { body.accept(index); }
             return;
         }
-        Task task = new Task(count, body);
+        SharedLoop loop = new SharedLoop(count, body);
         if (OPEN_MP.isPresent()) {
-            OPEN_MP.get().run(task, threads);
+            OPEN_MP.get().run(loop, threads);
         } else {
-            IntStream.range(0, threads).parallel().forEach(ignored -> task.run());
+            IntStream.range(0, threads).parallel().forEach(ignored -> loop.run());
         }
-        task.rethrow();
+        loop.finish();
     }
 
-    /** What every thread of a region runs. Nothing may be thrown into native code. */
-    private static final class Task implements Runnable {
-        private final int count;
-        private final IntConsumer body;
-        private final AtomicInteger next = new AtomicInteger();
-        private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
-
-        Task(int count, IntConsumer body) {
-            this.count = count;
-            this.body = body;
-        }
-
-        @Override public void run() {
-            INSIDE.set(true);
-            try {
-                for (int index = next.getAndIncrement(); index < count; index = next.getAndIncrement()) {
-                    body.accept(index);
-                }
-            } catch (Throwable e) {
-                failure.compareAndSet(null, e);
-                next.set(count);
-            } finally {
-                INSIDE.set(false);
-            }
-        }
-
-        void rethrow() {
-            switch (failure.get()) {
-                case null -> {
-                }
-                case RuntimeException e -> throw e;
-                case Error e -> throw e;
-                case Throwable e -> throw new IllegalStateException(e);
-            }
-        }
+    /**
+     * Like {@link #each}, for loops of less than a millisecond whose body calls no ops of libtorch. It does not wait for
+     * threads that are late.
+     */
+    public static void brief(int count, IntConsumer body) {
+        int threads = threads(count);
+        if (threads == 1 || !Helpers.run(new SharedLoop(count, body), threads - 1)) { each(count, body); }
     }
+
+    private static int threads(int count) { return SharedLoop.inside() ? 1 : Math.clamp(count, 1, Engine.threads()); }
 
     /** Called by OpenMP on each of its threads. */
     private static void enter(MemorySegment id) {
@@ -97,9 +71,17 @@ public final class ParallelFor {
         if (body != null) { body.run(); }
     }
 
+    /**
+     * Finds the parallel function of libgomp, which libtorch uses. Intel's OpenMP from MKL has a function of the same
+     * name, but must not run Java code: at exit the process waits for its threads, while they wait for the JVM that has
+     * already ended.
+     */
     private static Optional<OpenMp> openMp() {
         Engine.start();
-        return SymbolLookup.loaderLookup().find("GOMP_parallel").map(ParallelFor::link);
+        return Loader.getLoadedLibraries().entrySet().stream().filter(library -> library.getKey().startsWith("gomp"))
+                .findFirst().flatMap(library -> SymbolLookup.libraryLookup(Path.of(library.getValue()), Arena.global())
+                        .find("GOMP_parallel"))
+                .map(ParallelFor::link);
     }
 
     private static OpenMp link(MemorySegment symbol) {

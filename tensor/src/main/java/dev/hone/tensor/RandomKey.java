@@ -5,8 +5,8 @@ import org.bytedeco.pytorch.GeneratorOptional;
 import org.bytedeco.pytorch.global.torch;
 
 /**
- * A source of random tensors that is a pure function of its seed and of how many draws were made: a resumed run, a
- * recomputed layer and a rerun see the same numbers, and a checkpoint needs to keep no generator state.
+ * A source of random tensors that depends only on its seed and the number of draws. Resumed runs, recomputed layers and
+ * repeated runs get the same numbers, and checkpoints need no generator state.
  */
 public final class RandomKey {
     static {
@@ -21,33 +21,36 @@ public final class RandomKey {
         this.draws = draws;
     }
 
-    /** A source for a run, a step, a micro-batch …: the same numbers give the same source. */
+    /** A source for a run, step, micro-batch etc. The same keys give the same source. */
     public static RandomKey of(long... keys) {
         long seed = 0x9E3779B97F4A7C15L;
         for (long key : keys) { seed = mix(seed ^ mix(key + 0x632BE59BD9B4E019L)); }
         return new RandomKey(seed, 0);
     }
 
-    /** The same source at the same place. */
+    /** A copy with the same seed and position. */
     public RandomKey copy() { return new RandomKey(seed, draws); }
 
-    /** For something outside libtorch; a draw. */
+    /** A seed for random numbers outside libtorch. Counts as a draw. */
     public long nextSeed() { return mix(seed + 0x9E3779B97F4A7C15L * ++draws); }
 
     /**
-     * Uniform in [low, high), drawn in the given type on the CPU and moved to the device, so that a model begins with the
-     * same weights everywhere.
+     * Uniform in [low, high). Drawn on the CPU in the given type and moved to the device, so that initial weights are
+     * the same on every device.
      */
     public Tensor uniform(double low, double high, DType dtype, Device device, long... shape) {
         return drawn(dtype, device, shape, (tensor, generator) -> tensor.raw().uniform_(low, high, generator));
     }
 
-    /** Normal with the given deviation, drawn likewise. */
+    /** Normal with mean 0 and the given standard deviation, drawn on the CPU like {@link #uniform}. */
     public Tensor normal(double deviation, DType dtype, Device device, long... shape) {
         return drawn(dtype, device, shape, (tensor, generator) -> tensor.raw().normal_(0, deviation, generator));
     }
 
-    /** 0 with the given probability, else 1 / (1 − probability): of a tensor's shape and type, drawn where it lies. */
+    /**
+     * A dropout mask: 0 with the given probability, otherwise 1 / (1 − probability). Drawn on the device of
+     * {@code like}, with its shape and type.
+     */
     public Tensor dropout(double probability, Tensor like) {
         Tensor keep = Tensors.empty(like.dtype(), like.device(), like.shape());
         draw(keep, (tensor, generator) -> tensor.raw().bernoulli_(1 - probability, generator));
@@ -62,13 +65,14 @@ public final class RandomKey {
     }
 
     private void draw(Tensor tensor, Draw draw) {
+        if (tensor.device().equals(Device.META)) { return; }
         try (Generator generator = generator(tensor.device());
                 GeneratorOptional given = new GeneratorOptional(generator)) {
             draw.into(tensor, given);
         }
     }
 
-    /** Elsewhere the device's own, which nobody reads without a seed. */
+    /** A seeded generator. On GPUs this is the device's default generator, which is always seeded before use. */
     private Generator generator(Device device) {
         if (device.isCpu()) { return torch.createCPUGenerator(nextSeed()); }
         Generator generator = torch.globalContext().defaultGenerator(Types.device(device));

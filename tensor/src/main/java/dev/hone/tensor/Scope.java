@@ -4,9 +4,9 @@ import module java.base;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The owner of op results: every result belongs to the innermost open scope of its thread and dies with it, unless
- * it is
- * kept. Scopes are opened around one micro-batch, one decode step, one evaluation batch; a layer may open one inside.
+ * Owns op results. Each result belongs to the innermost open scope of its thread and is closed with it, unless
+ * {@link #keep} or {@link #release} removes it. Open a scope for each micro-batch, decode step or evaluation batch.
+ * Layers may open nested scopes.
  */
 public final class Scope implements AutoCloseable {
     private static final ThreadLocal<@Nullable Scope> INNERMOST = new ThreadLocal<>();
@@ -19,29 +19,27 @@ public final class Scope implements AutoCloseable {
 
     private Scope() {}
 
-    /** Opens a scope on this thread; close it in a try-with-resources statement. */
+    /** Opens a scope on this thread. Close it with try-with-resources. */
     public static Scope open() {
         Scope scope = new Scope();
         INNERMOST.set(scope);
         return scope;
     }
 
-    /** Runs a computation in a scope of its own; only its result lives on, in the scope outside. */
+    /** Runs a computation in a new scope and moves only the result to the enclosing scope. */
     public static Tensor tidy(Supplier<Tensor> body) {
         try (Scope scope = open()) {
             return scope.keep(body.get());
         }
     }
 
-    /**
-     * Moves a tensor of this scope to the scope outside, or, where there is none, to nobody: then the caller owns it.
-     */
+    /** Moves a tensor of this scope to the enclosing scope. Without an enclosing scope, the caller owns it. */
     public Tensor keep(Tensor tensor) {
         if (removeOwned(tensor) && outer != null) { outer.owned.add(tensor); }
         return tensor;
     }
 
-    /** By identity and from the end: what is kept was made last. */
+    /** Compares by identity and searches from the end, because kept tensors are usually the latest. */
     private boolean removeOwned(Tensor tensor) {
         for (int i = owned.size() - 1; i >= 0; i--) {
             if (owned.get(i) == tensor) {
@@ -52,20 +50,20 @@ public final class Scope implements AutoCloseable {
         return false;
     }
 
-    /** Runs a computation in a scope of its own; its result belongs to the caller, who closes it. */
+    /** Runs a computation in a new scope. The caller owns the result and must close it. */
     public static Tensor owned(Supplier<Tensor> body) {
         try (Scope scope = open()) {
             return release(body.get());
         }
     }
 
-    /** Makes a tensor belong to this scope, from whichever it was in. */
+    /** Moves a tensor from its current scope to this one. */
     public Tensor own(Tensor tensor) {
         owned.add(release(tensor));
         return tensor;
     }
 
-    /** Takes a tensor out of every scope: from now on the caller owns it and must close it. */
+    /** Removes a tensor from its scope. The caller owns it and must close it. */
     public static Tensor release(Tensor tensor) {
         for (Scope scope = INNERMOST.get(); scope != null; scope = scope.outer) {
             if (scope.removeOwned(tensor)) { return tensor; }
@@ -88,10 +86,16 @@ public final class Scope implements AutoCloseable {
 
     static void died() { LIVE.decrementAndGet(); }
 
-    /** Of the whole process, for leak checks. */
+    /** Number of open tensors in the process, for leak checks. */
     public static long liveHandles() { return LIVE.get(); }
 
-    /** Closes what the scope still owns. Scopes close innermost first, on the thread that opened them. */
+    /** Number of ops on {@link Device#META} in the process that would launch a kernel on a GPU. Views do not count. */
+    public static long launches() { return MetaOps.launches(); }
+
+    /** Number of copies from the CPU to {@link Device#META} so far; a GPU makes the host wait for each. */
+    public static long uploads() { return MetaOps.uploads(); }
+
+    /** Closes all tensors that the scope still owns. Close scopes innermost first, on the thread that opened them. */
     @Override public void close() {
         if (closed) { return; }
         if (INNERMOST.get() != this || thread != Thread.currentThread()) {

@@ -1,18 +1,18 @@
 package dev.hone.tensor;
 
-/** Sums over the rows that belong together, as the tokens of one completion do; libtorch can differentiate them. */
+/** Sums over groups of values, such as the tokens of each completion. Differentiable by libtorch. */
 public final class Segments {
     private Segments() {}
 
     /**
-     * Adds up the values of each segment.
+     * Sums the values of each segment.
      *
      * @param values [P]
-     * @param segments [P] int64, the segment that each value belongs to
-     * @param count how many segments there are; one without values sums to 0
+     * @param segments [P] int64, the segment index of each value
+     * @param count number of segments; the sum of an empty segment is 0
      * @return [count] in the type of the values
-     * @throws IllegalArgumentException where values and segments differ in shape or type, or a segment is outside 0
-     *     … count−1
+     * @throws IllegalArgumentException if values and segments differ in shape, a type is wrong, or an index is outside
+     *     0 … count−1
      */
     public static Tensor sum(Tensor values, Tensor segments, int count) {
         if (values.rank() != 1 || segments.dtype() != DType.INT64 || segments.rank() != 1

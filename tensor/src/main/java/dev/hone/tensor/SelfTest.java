@@ -3,23 +3,26 @@ package dev.hone.tensor;
 import module java.base;
 
 /**
- * How fast this machine multiplies matrices: the ceiling of every training step. Each type is measured for the given
- * time after a warm-up, and the best of several rounds counts, since a shared machine only ever makes a round slower.
+ * Measures the speed of matrix products, which limits every training step. After a warm-up, the best of several rounds
+ * counts, because other load on the machine only makes rounds slower.
  */
 public final class SelfTest {
-    /** Large enough to be bound by arithmetic, small enough for many rounds a second: 2·1024³ = 2.1 GFLOP. */
+    /** Large enough to be compute-bound, small enough for many rounds per second: 2·1024³ = 2.1 GFLOP. */
     private static final int SIZE = 1024;
-    /** For a type without instructions of its own, which may need seconds for the large one. */
+    /** For types without hardware support, which may need seconds for the large size. */
     private static final int SMALL = 256;
+    /** A GPU multiplies matrices of {@link #SIZE} faster than it launches a kernel. */
+    private static final int GPU_SIZE = 8192;
+    private static final int GPU_PRODUCTS = 20;
     private static final double SLOW = 0.01;
 
-    /** Rows and columns of a matrix of 64 MB in float32. */
+    /** Rows and columns of a matrix with 64 MB in float32. */
     private static final int WIDE = 4096;
 
     private SelfTest() {}
 
     /**
-     * Rates of matrix products in GFLOP/s (10⁹ multiplications or additions in a second).
+     * Speed of matrix products in GFLOP/s (10⁹ multiplications or additions per second).
      *
      * @param fp32 in float32
      * @param bf16 in bfloat16
@@ -29,16 +32,17 @@ public final class SelfTest {
     /**
      * Measures both types, one after the other.
      *
-     * @param time in all, without the warm-up
+     * @param time total time without the warm-up
      */
     public static Rates rates(Device device, Duration time) {
         Duration each = time.dividedBy(2);
         return new Rates(rate(DType.FLOAT32, device, each), rate(DType.BFLOAT16, device, each));
     }
 
-    /** The rate of one type, in GFLOP/s. */
+    /** The speed of one type in GFLOP/s. */
     public static double rate(DType dtype, Device device, Duration time) {
         Engine.start();
+        if (!device.isCpu()) { return rate(dtype, device, GPU_SIZE, time); }
         int size = rate(dtype, device, SMALL, Duration.ZERO) < 2.0 * SMALL * SMALL * SMALL / SLOW / 1e9 ? SMALL : SIZE;
         return rate(dtype, device, size, time);
     }
@@ -51,7 +55,7 @@ public final class SelfTest {
         }
     }
 
-    /** Seconds of the fastest product after a first one. */
+    /** Seconds of the fastest product after a warm-up. */
     private static double best(Tensor left, Tensor right, Duration time) {
         round(left, right);
         double best = round(left, right);
@@ -60,13 +64,15 @@ public final class SelfTest {
         return best;
     }
 
-    /** Seconds of one product; a value is read so that a device with a queue has finished it. */
+    /** Seconds per product. Reads a value to wait until an asynchronous device has finished. */
     private static double round(Tensor left, Tensor right) {
+        int products = left.device().isCpu() ? 1 : GPU_PRODUCTS;
         try (Scope scope = Scope.open()) {
             long begun = System.nanoTime();
+            for (int i = 1; i < products; i++) { left.matmul(right).close(); }
             Tensor product = left.matmul(right);
             double value = product.select(0, 0).select(0, 0).to(DType.FLOAT32).item();
-            double seconds = (System.nanoTime() - begun) / 1e9;
+            double seconds = (System.nanoTime() - begun) / 1e9 / products;
             if (value != left.size(1) * 0.125) { // size · 0.5 · 0.25, which both types hold exactly
                 throw new IllegalStateException("a matrix product gave " + value + ", expected " + left.size(1) * 0.125
                         + ": the natives do not compute rightly on this processor");
@@ -76,8 +82,8 @@ public final class SelfTest {
     }
 
     /**
-     * How fast a product of one row reads a matrix that is larger than the caches, in GB/s: the ceiling of a decode
-     * step of few rows. The best of several rounds counts.
+     * Measures the memory bandwidth in GB/s of a product of one row and a matrix larger than the caches. It limits
+     * decode steps with few rows. The best of several rounds counts.
      */
     public static double reading(DType dtype, Device device, Duration time) {
         Engine.start();

@@ -2,7 +2,7 @@ package dev.hone.tensor;
 
 import module java.base;
 
-/** Where the numbers of a tensor come from that gives back its memory while nobody needs it. */
+/** Loads the data of a sharded tensor while it is in use and frees it afterwards. */
 final class Shard {
     private final Tensor tensor;
     private final Tensor.Source source;
@@ -14,11 +14,11 @@ final class Shard {
         empty();
     }
 
-    /** Several threads may need it at once. */
+    /** Loads the data, unless another thread already uses it. */
     synchronized void unshard() {
         if (users == 0) {
             try (Scope scope = Scope.open()) {
-                tensor.raw().set_data(Tensors.empty(tensor.dtype(), tensor.device(), tensor.shape()).raw());
+                tensor.data(Tensors.empty(tensor.dtype(), tensor.device(), tensor.shape()), null);
                 source.read(tensor, 0, 0, tensor.size(0));
             }
         }
@@ -36,12 +36,15 @@ final class Shard {
 
     synchronized void reshard() { if (--users == 0) { empty(); } }
 
-    /** One number stands for all: whoever reads it by mistake learns NaN, and whoever writes it is refused. */
+    /**
+     * Replaces the data by a single NaN (0 for integers) expanded to the full shape. Accidental reads return it, and
+     * writes fail.
+     */
     private void empty() {
         try (Scope scope = Scope.open()) {
             double nothing = tensor.dtype().floating() ? Double.NaN : 0;
             Tensor one = Tensors.full(nothing, tensor.dtype(), 1).to(tensor.device());
-            tensor.raw().set_data(one.expand(tensor.shape()).raw());
+            tensor.data(one.expand(tensor.shape()), null);
         }
     }
 }

@@ -9,10 +9,10 @@ import org.bytedeco.pytorch.global.torch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A tensor of libtorch: one native handle and nothing else. Results belong to the innermost open {@link Scope};
- * parameters and other long-lived tensors are taken out of it with {@link Scope#release} by the holder that closes
- * them. Shapes in comments use one letter per axis (docs/architecture.md). Methods ending in {@code InPlace} change
- * this tensor and return nothing.
+ * A libtorch tensor: a wrapper of one native handle. Results of ops belong to the innermost open {@link Scope}. Owners
+ * of parameters and other long-lived tensors take them out of the scope with {@link Scope#release} and close them.
+ * Shapes in comments use one letter per axis (docs/architecture.md). Methods ending in {@code InPlace} change this
+ * tensor and return void.
  */
 public final class Tensor implements AutoCloseable {
     static {
@@ -22,18 +22,21 @@ public final class Tensor implements AutoCloseable {
     private final org.bytedeco.pytorch.Tensor raw;
     private boolean closed;
     private volatile @Nullable Shard shard;
+    /** Shared by the tensors that {@link Tensors#joined} has put next to each other. */
+    private volatile @Nullable Object block;
 
     private Tensor(org.bytedeco.pytorch.Tensor raw) {
         this.raw = raw;
         Scope.born();
+        MetaOps.made(raw);
     }
 
     public static Tensor wrap(org.bytedeco.pytorch.Tensor raw) { return Scope.adopt(new Tensor(raw)); }
 
-    /** No scope owns it. */
+    /** A tensor without a scope. */
     static Tensor owned(org.bytedeco.pytorch.Tensor raw) { return new Tensor(raw); }
 
-    /** The handle; a closed one would crash the process inside libtorch, so it is refused here. */
+    /** The native handle. Throws for a closed tensor, which would crash the process inside libtorch. */
     public org.bytedeco.pytorch.Tensor raw() {
         if (closed) {
             throw new IllegalStateException("a tensor is used after it was closed: keep it in an outer Scope"
@@ -44,7 +47,7 @@ public final class Tensor implements AutoCloseable {
 
     public boolean isClosed() { return closed; }
 
-    /** Frees the native handle; safe to call twice. */
+    /** Frees the native handle. Calling it again has no effect. */
     @Override public void close() {
         if (!closed) {
             closed = true;
@@ -53,26 +56,29 @@ public final class Tensor implements AutoCloseable {
         }
     }
 
-    // numbers that lie elsewhere
+    // sharded data
 
     /**
-     * Gives its memory back. Shape, type and device stay, and until {@link #unshard} every number that is read is NaN.
+     * Frees the memory of this tensor. Shape, type and device remain. Until {@link #unshard}, floating-point values
+     * read as NaN.
      *
-     * @param source fills the tensor again; may be called by any thread
+     * @param source loads the data again; must be thread-safe
      */
     public void shard(Source source) { shard = new Shard(this, source); }
 
-    /** Where the numbers of a sharded tensor are kept. */
+    /** Loads the data of a sharded tensor. */
     @FunctionalInterface
     public interface Source {
         /** Fills a tensor with {@code length} entries from {@code start} along an axis. */
         void read(Tensor place, int axis, long start, long length);
     }
 
-    /** Whether it was given a source by {@link #shard}. */
     public boolean isSharded() { return shard != null; }
 
-    /** Has its numbers here until as many calls of {@link #reshard}; does nothing for one that always has. */
+    /**
+     * Loads the data until {@link #reshard} has been called as often as this method. No effect if the tensor is not
+     * sharded.
+     */
     public void unshard() {
         Shard own = shard;
         if (own != null) { own.unshard(); }
@@ -83,22 +89,31 @@ public final class Tensor implements AutoCloseable {
         if (own != null) { own.reshard(); }
     }
 
-    /** Has its numbers here for good; does nothing for one that always has. */
+    /** Loads the data permanently. No effect if the tensor is not sharded. */
     public void keep() {
         unshard();
         shard = null;
     }
 
-    /** Itself; of a sharded tensor its numbers, in the open scope. */
+    /** Replaces the memory of this tensor. */
+    void data(Tensor other, @Nullable Object sharedBlock) {
+        raw().set_data(other.raw());
+        block = sharedBlock;
+    }
+
+    @Nullable
+    Object block() { return block; }
+
+    /** This tensor, or a complete copy in the open scope if it is sharded. */
     public Tensor here() { return isSharded() ? part(0, 0, size(0)) : this; }
 
-    /** As {@link #narrow}; of a sharded tensor no more than that is fetched. */
+    /** As {@link #narrow}. For a sharded tensor, loads only this part. */
     public Tensor part(int axis, long start, long length) {
         Shard own = shard;
         return own == null ? narrow(axis, start, length) : own.part(axis, start, length);
     }
 
-    // shape and place
+    // shape and device
 
     public int rank() { return (int) raw().dim(); }
 
@@ -111,13 +126,13 @@ public final class Tensor implements AutoCloseable {
         return shape;
     }
 
-    /** How many elements. */
+    /** Number of elements. */
     public long count() { return raw().numel(); }
 
     public DType dtype() { return Types.of(raw().scalar_type()); }
 
     public Device device() {
-        if (!raw().is_cuda()) { return Device.CPU; }
+        if (!raw().is_cuda()) { return raw().is_meta() ? Device.META : Device.CPU; }
         try (org.bytedeco.pytorch.Device place = raw().device()) {
             return Device.cuda(place.index());
         }
@@ -165,8 +180,8 @@ public final class Tensor implements AutoCloseable {
 
     public Tensor sigmoid() { return wrap(raw().sigmoid()); }
 
-    /** log σ(x) in its stable form. */
-    public Tensor logSigmoid() { return wrap(torch.log_sigmoid(raw())); }
+    /** log σ(x), numerically stable. */
+    public Tensor logSigmoid() { return MetaOps.serve(this) ? sigmoid().log() : wrap(torch.log_sigmoid(raw())); }
 
     public Tensor silu() { return wrap(torch.silu(raw())); }
 
@@ -182,10 +197,12 @@ public final class Tensor implements AutoCloseable {
 
     /** Elementwise {@code condition ? this : other}. */
     public Tensor where(Tensor condition, Tensor other) {
-        return wrap(torch.where(condition.raw(), raw(), other.raw()));
+        return MetaOps.serve(this)
+                ? MetaOps.where(condition, this, other)
+                : wrap(torch.where(condition.raw(), raw(), other.raw()));
     }
 
-    /** This tensor with {@code value} where the boolean mask is true. */
+    /** A copy with {@code value} at all positions that the boolean mask selects. */
     public Tensor maskedFill(Tensor mask, double value) {
         return Calls.scalar(value, s -> raw().masked_fill(mask.raw(), s));
     }
@@ -204,7 +221,7 @@ public final class Tensor implements AutoCloseable {
 
     public Tensor lt(double value) { return Calls.scalar(value, raw()::lt); }
 
-    public Tensor not() { return wrap(raw().logical_not()); }
+    public Tensor not() { return MetaOps.serve(this) ? eq(0) : wrap(raw().logical_not()); }
 
     // reductions
 
@@ -222,9 +239,9 @@ public final class Tensor implements AutoCloseable {
 
     public Tensor max(int axis, boolean keepAxis) { return wrap(raw().amax(new long[]{axis}, keepAxis)); }
 
-    public Tensor max() { return wrap(raw().max()); }
+    public Tensor max() { return MetaOps.serve(this) ? sum() : wrap(raw().max()); }
 
-    public Tensor min() { return wrap(raw().min()); }
+    public Tensor min() { return MetaOps.serve(this) ? sum() : wrap(raw().min()); }
 
     /** Index of the largest element along an axis, int64. */
     public Tensor argmax(int axis) {
@@ -233,7 +250,11 @@ public final class Tensor implements AutoCloseable {
         }
     }
 
-    public Tensor logSumExp(int axis, boolean keepAxis) { return wrap(raw().logsumexp(new long[]{axis}, keepAxis)); }
+    public Tensor logSumExp(int axis, boolean keepAxis) {
+        return MetaOps.serve(this)
+                ? MetaOps.logSumExp(this, axis, keepAxis)
+                : wrap(raw().logsumexp(new long[]{axis}, keepAxis));
+    }
 
     public Tensor softmax(int axis) { return wrap(raw().softmax(axis)); }
 
@@ -241,14 +262,14 @@ public final class Tensor implements AutoCloseable {
 
     public Tensor cumsum(int axis) { return wrap(raw().cumsum(axis)); }
 
-    /** Sorted values and their indices along an axis; equal ones keep their order. */
+    /** Sorted values and their indices along an axis. The order of equal values is preserved. */
     public Sorted sort(int axis, boolean descending) {
         try (BoolOptional stable = new BoolOptional(true); var pair = raw().sort(stable, axis, descending)) {
             return new Sorted(Calls.handle(pair.get0()), Calls.handle(pair.get1()));
         }
     }
 
-    /** The k largest along the last axis, largest first. */
+    /** The k largest values along the last axis, in descending order. */
     public Sorted topK(long k) {
         try (var pair = raw().topk(k)) {
             return new Sorted(Calls.handle(pair.get0()), Calls.handle(pair.get1()));
@@ -256,10 +277,10 @@ public final class Tensor implements AutoCloseable {
     }
 
     /**
-     * Values in order and where they stood.
+     * Sorted values with their original positions.
      *
-     * @param values the values
-     * @param indices their int64 positions along the sorted axis
+     * @param values the sorted values
+     * @param indices their int64 positions along the sorted axis before sorting
      */
     public record Sorted(Tensor values, Tensor indices) {}
 
@@ -271,9 +292,12 @@ public final class Tensor implements AutoCloseable {
     public Tensor bmm(Tensor right) { return Calls.binary(this, "bmm", right, raw()::bmm); }
 
     /** This + left × right. */
-    public Tensor addMatmul(Tensor left, Tensor right) { return wrap(raw().addmm(left.raw(), right.raw())); }
+    public Tensor addMatmul(Tensor left, Tensor right) {
+        MetaOps.requireTogether("addMatmul", this, left, right);
+        return wrap(raw().addmm(left.raw(), right.raw()));
+    }
 
-    // views and moves
+    // views, indexing and conversion
 
     public Tensor reshape(long... shape) { return wrap(raw().reshape(shape)); }
 
@@ -291,7 +315,7 @@ public final class Tensor implements AutoCloseable {
 
     public Tensor contiguous() { return wrap(raw().contiguous()); }
 
-    /** {@code length} entries from {@code start} along an axis, a view. */
+    /** A view of {@code length} entries from {@code start} along an axis. */
     public Tensor narrow(int axis, long start, long length) {
         if (start < 0 || length < 0 || start + length > size(axis)) {
             throw new IllegalArgumentException("narrow(axis " + axis + ", start " + start + ", length " + length
@@ -302,23 +326,35 @@ public final class Tensor implements AutoCloseable {
 
     public Tensor select(int axis, long index) { return wrap(raw().select(axis, index)); }
 
-    /** By int64 index [N]. */
-    public Tensor indexSelect(int axis, Tensor index) { return wrap(raw().index_select(axis, index.raw())); }
+    /** Selects entries of an axis by int64 indices [N]. */
+    public Tensor indexSelect(int axis, Tensor index) {
+        MetaOps.requireTogether("indexSelect", this, index);
+        return MetaOps.serve(this)
+                ? MetaOps.indexSelect(this, axis, index)
+                : wrap(raw().index_select(axis, index.raw()));
+    }
 
-    public Tensor gather(int axis, Tensor index) { return wrap(raw().gather(axis, index.raw())); }
+    public Tensor gather(int axis, Tensor index) {
+        MetaOps.requireTogether("gather", this, index);
+        return wrap(raw().gather(axis, index.raw()));
+    }
 
-    /** This tensor with values put at int64 indices of an axis. */
+    /** A copy with values written at int64 indices of an axis. */
     public Tensor scatter(int axis, Tensor index, Tensor values) {
+        MetaOps.requireTogether("scatter", this, index, values);
         return wrap(raw().scatter(axis, index.raw(), values.raw()));
     }
 
-    /** A copy with its own memory. */
+    /** A copy with separate memory. */
     public Tensor copy() { return wrap(raw().clone()); }
 
-    /** No copy where it has that type. */
+    /** Converts the element type. Does not copy if the tensor already has it. */
     public Tensor to(DType dtype) { return wrap(raw().to(Types.of(dtype))); }
 
-    public Tensor to(Device device) { return wrap(raw().to(Types.device(device), raw().scalar_type())); }
+    public Tensor to(Device device) {
+        MetaOps.moved(this, device);
+        return wrap(raw().to(Types.device(device), raw().scalar_type()));
+    }
 
     // in place
 
@@ -341,29 +377,33 @@ public final class Tensor implements AutoCloseable {
     /** this += left × right */
     public void addMatmulInPlace(Tensor left, Tensor right) { raw().addmm_(left.raw(), right.raw()); }
 
-    /** Adds rows to this tensor's rows at int64 positions [N]; repeated positions add up. */
+    /** Adds rows at int64 indices [N] of an axis. Rows with the same index are summed. */
     public void indexAddInPlace(int axis, Tensor index, Tensor rows) {
+        MetaOps.requireTogether("indexAddInPlace", this, index, rows);
         raw().index_add_(axis, index.raw(), rows.raw());
     }
 
     /** Adds values at int64 indices of an axis. */
     public void scatterAddInPlace(int axis, Tensor index, Tensor values) {
+        MetaOps.requireTogether("scatterAddInPlace", this, index, values);
         raw().scatter_add_(axis, index.raw(), values.raw());
     }
 
-    /** Puts rows at int64 positions [N] of an axis; the positions must differ. */
+    /** Writes rows at int64 indices [N] of an axis. The indices must be distinct. */
     public void indexCopyInPlace(int axis, Tensor index, Tensor rows) {
+        MetaOps.requireTogether("indexCopyInPlace", this, index, rows);
         raw().index_copy_(axis, index.raw(), rows.raw());
     }
 
-    /** this ← value·left·right + this. */
+    /** this += value · left · right, elementwise. */
     public void addProductInPlace(Tensor left, Tensor right, double value) {
+        MetaOps.requireTogether("addProductInPlace", this, left, right);
         Calls.withScalar(value, s -> raw().addcmul_(left.raw(), right.raw(), s));
     }
 
-    // autograd of libtorch: for objectives and for tests; a model's own backward is Tape's
+    // libtorch's autograd, for objectives and tests; models use Tape
 
-    /** A leaf with the same values and no history, whose gradient libtorch will collect. */
+    /** A detached leaf with the same values that collects gradients in libtorch's autograd. */
     public Tensor leaf() {
         Tensor leaf = wrap(raw().detach());
         leaf.raw().set_requires_grad(true);
@@ -372,15 +412,16 @@ public final class Tensor implements AutoCloseable {
 
     public Tensor detach() { return wrap(raw().detach()); }
 
-    /** Runs libtorch's backward from this scalar. */
+    /** Runs libtorch's backward pass from this scalar. */
     public void backward() { raw().backward(); }
 
-    /** Runs libtorch's backward with the gradient of this tensor given. */
+    /** Runs libtorch's backward pass with a given gradient of this tensor. */
     public void backward(Tensor gradient) {
         if (!Arrays.equals(shape(), gradient.shape())) {
             throw new IllegalArgumentException(
                     "backward: the gradient is " + gradient.describe() + ", expected the shape of " + describe());
         }
+        if (MetaOps.serve(this)) { return; } // gradOrZeros returns the shapes
         try (TensorOptional given = new TensorOptional(gradient.raw());
                 TensorVector all = new TensorVector();
                 BoolOptional keepGraph = new BoolOptional()) {
@@ -388,23 +429,23 @@ public final class Tensor implements AutoCloseable {
         }
     }
 
-    /** The gradient that a backward left at this leaf. */
+    /** The gradient of this leaf after a backward pass. */
     public Tensor grad() {
         return hasGrad().orElseThrow(
                 () -> new IllegalStateException("no gradient at " + describe() + ": backward has not reached it"));
     }
 
-    /** Zeros where the result did not depend on it. */
+    /** The gradient, or zeros if the result did not depend on this tensor. */
     public Tensor gradOrZeros() { return hasGrad().orElseGet(() -> Tensors.zerosLike(this)); }
 
     private Optional<Tensor> hasGrad() {
-        org.bytedeco.pytorch.Tensor own = raw().grad(); // a view of this tensor's field, gone with it
+        org.bytedeco.pytorch.Tensor own = raw().grad(); // a view of this tensor's field, freed with it
         return own.defined() ? Optional.of(wrap(new org.bytedeco.pytorch.Tensor(own))) : Optional.empty();
     }
 
-    // values out, one transfer each
+    // reading values, one transfer each
 
-    /** The only element, as a double. */
+    /** The value of a tensor with one element, as a double. */
     public double item() { return raw().item_double(); }
 
     public float[] toFloats() {
@@ -425,7 +466,7 @@ public final class Tensor implements AutoCloseable {
         }
     }
 
-    /** A contiguous copy or view on the CPU in the given type; the caller closes it. */
+    /** A contiguous copy or view on the CPU in the given type. The caller must close it. */
     public Tensor hostCopy(DType dtype) {
         try (var placed = raw().to(Types.device(Device.CPU), Types.of(dtype)); var detached = placed.detach()) {
             return owned(detached.contiguous());
@@ -433,9 +474,9 @@ public final class Tensor implements AutoCloseable {
     }
 
     /**
-     * The bytes of a contiguous CPU tensor, without a copy; valid as long as the tensor is open.
+     * The bytes of a contiguous CPU tensor, without a copy. Valid until the tensor is closed.
      *
-     * @throws IllegalStateException for a tensor elsewhere or with strides, which is not {@link #isPlain plain}
+     * @throws IllegalStateException if the tensor is on another device or not contiguous, see {@link #isPlain}
      */
     public MemorySegment memory() {
         if (!isPlain()) {
@@ -445,7 +486,7 @@ public final class Tensor implements AutoCloseable {
         return bytes == 0 ? MemorySegment.NULL : MemorySegment.ofAddress(raw().data_ptr().address()).reinterpret(bytes);
     }
 
-    public boolean isPlain() { return !raw().is_cuda() && raw().is_contiguous(); }
+    public boolean isPlain() { return raw().is_cpu() && raw().is_contiguous(); }
 
     public String describe() { return dtype() + Arrays.toString(shape()) + " on " + device(); }
 

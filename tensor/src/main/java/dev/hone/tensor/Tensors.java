@@ -9,7 +9,8 @@ import org.bytedeco.pytorch.TensorVector;
 import org.bytedeco.pytorch.global.torch;
 
 /**
- * Makes tensors: constants, ranges, copies of arrays, views of mapped memory, joins. Results belong to the open scope.
+ * Creates tensors: constants, ranges, copies of arrays, views of mapped memory, concatenations. Results belong to the
+ * open scope.
  */
 public final class Tensors {
     static {
@@ -22,13 +23,13 @@ public final class Tensors {
         return Tensor.wrap(torch.zeros(shape, Types.options(dtype, device)));
     }
 
-    /** Memory with whatever was in it; the caller writes every element. */
+    /** Uninitialised memory. The caller must write every element. */
     public static Tensor empty(DType dtype, Device device, long... shape) {
         return Tensor.wrap(torch.empty(shape, Types.options(dtype, device), Types.ANY_FORMAT));
     }
 
     /**
-     * Page-locked memory of the host, from and to which a CUDA device copies without a detour; not initialised.
+     * Uninitialised page-locked host memory, which speeds up copies to and from CUDA devices.
      *
      * @throws IllegalStateException without a CUDA device
      */
@@ -49,9 +50,19 @@ public final class Tensors {
     }
 
     /** {@code 0, 1, …, end-1} as int64. */
-    public static Tensor range(long end) {
+    public static Tensor range(long end) { return range(end, Device.CPU); }
+
+    /** As {@link #range(long)}, computed on a device without a copy from the host. */
+    public static Tensor range(long end, Device device) {
         try (Scalar scalar = new Scalar(end)) {
-            return Tensor.wrap(torch.arange(scalar, Types.options(DType.INT64, Device.CPU)));
+            return Tensor.wrap(torch.arange(scalar, Types.options(DType.INT64, device)));
+        }
+    }
+
+    /** {@code start, start + step, …} below {@code end} as int64, computed on a device without a copy from the host. */
+    public static Tensor range(long start, long end, long step, Device device) {
+        try (Scalar from = new Scalar(start); Scalar to = new Scalar(end); Scalar by = new Scalar(step)) {
+            return Tensor.wrap(torch.arange(from, to, by, Types.options(DType.INT64, device)));
         }
     }
 
@@ -61,7 +72,7 @@ public final class Tensors {
         return filled(DType.FLOAT32, values.length, shape, MemorySegment.ofArray(values));
     }
 
-    /** [n] float32. */
+    /** A float32 tensor [n]. */
     public static Tensor of(List<Double> values) {
         float[] narrow = new float[values.size()];
         for (int i = 0; i < narrow.length; i++) { narrow[i] = values.get(i).floatValue(); }
@@ -76,33 +87,32 @@ public final class Tensors {
         return filled(DType.INT64, values.length, shape, MemorySegment.ofArray(values));
     }
 
-    /** int32 values, widened to int64 as indices must be. */
+    /** Converts int values to int64, the type for indices. */
     public static Tensor indices(int[] values) {
         long[] wide = new long[values.length];
         for (int i = 0; i < wide.length; i++) { wide[i] = values[i]; }
         return of(wide);
     }
 
-    /** The same on a device. */
+    /** As {@link #indices(int[])}, on a device. */
     public static Tensor indices(int[] values, Device device) {
         return Scope.tidy(() -> indices(values).to(device));
     }
 
-    /** A boolean tensor from bytes, 0 = false. */
     public static Tensor ofBooleans(boolean[] values, long... shape) {
         byte[] bytes = new byte[values.length];
         for (int i = 0; i < bytes.length; i++) { bytes[i] = values[i] ? (byte) 1 : 0; }
         return filled(DType.BOOL, values.length, shape, MemorySegment.ofArray(bytes));
     }
 
-    /** A copy of little-endian bytes. */
+    /** Copies little-endian bytes into a new tensor. */
     public static Tensor copyOf(MemorySegment bytes, DType dtype, long... shape) {
         return filled(dtype, bytes.byteSize() / dtype.bytes(), shape, bytes);
     }
 
     /**
-     * A tensor over memory that somebody else owns, without a copy: the owner must keep it mapped as long as this
-     * tensor or a view of it is open, and a read-only mapping must never be written.
+     * A tensor over existing memory, without a copy. The owner must keep the memory mapped while this tensor or a view
+     * of it is open. Never write to a read-only mapping.
      */
     public static Tensor view(MemorySegment bytes, DType dtype, long... shape) {
         requireCount(dtype, bytes.byteSize() / dtype.bytes(), shape);
@@ -115,21 +125,54 @@ public final class Tensors {
         return Tensor.wrap(torch.from_blob(pointer, shape, Types.options(dtype, Device.CPU)));
     }
 
-    /** Joins along an existing axis. */
+    /** Concatenates along an existing axis. */
     public static Tensor cat(List<Tensor> parts, int axis) {
         try (TensorVector vector = vector(parts)) {
             return Tensor.wrap(torch.cat(vector, axis));
         }
     }
 
-    /** Joins along a new axis. */
+    /** Stacks along a new axis. */
     public static Tensor stack(List<Tensor> parts, int axis) {
         try (TensorVector vector = vector(parts)) {
             return Tensor.wrap(torch.stack(vector, axis));
         }
     }
 
+    /**
+     * Long-lived tensors of one shape as one tensor [N, …], for ops that read all of them. The first call moves their
+     * data into a common piece of memory; later calls only create a view. Sharded tensors are copied in each call.
+     */
+    public static Tensor joined(List<Tensor> parts) {
+        if (parts.stream().anyMatch(Tensor::isSharded)) { return stack(parts, 0); }
+        Tensor first = parts.getFirst();
+        synchronized (first) {
+            Object block = first.block();
+            if (block == null || parts.stream().anyMatch(part -> part.block() != block)) { join(parts); }
+        }
+        long[] shape = LongStream.concat(LongStream.of(parts.size()), LongStream.of(first.shape())).toArray();
+        long[] strides = new long[shape.length];
+        strides[shape.length - 1] = 1;
+        for (int axis = shape.length - 1; axis > 0; axis--) { strides[axis - 1] = strides[axis] * shape[axis]; }
+        return Tensor.wrap(first.raw().as_strided(shape, strides));
+    }
+
+    private static void join(List<Tensor> parts) {
+        try (Scope scope = Scope.open()) {
+            Tensor first = parts.getFirst();
+            Tensor whole = empty(first.dtype(), first.device(),
+                    LongStream.concat(LongStream.of(parts.size()), LongStream.of(first.shape())).toArray());
+            Object block = new Object();
+            for (int i = 0; i < parts.size(); i++) {
+                Tensor place = whole.select(0, i);
+                place.copyFrom(parts.get(i));
+                parts.get(i).data(place, block);
+            }
+        }
+    }
+
     static TensorVector vector(List<Tensor> parts) {
+        if (!parts.isEmpty()) { MetaOps.requireTogether("cat", parts.getFirst(), parts.toArray(Tensor[]::new)); }
         return new TensorVector(parts.stream().map(part -> part.raw()).toArray(org.bytedeco.pytorch.Tensor[]::new));
     }
 

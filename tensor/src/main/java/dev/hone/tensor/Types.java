@@ -7,7 +7,9 @@ import org.bytedeco.pytorch.ScalarTypeOptional;
 import org.bytedeco.pytorch.TensorOptions;
 import org.bytedeco.pytorch.global.torch.ScalarType;
 
-/** The binding's types for ours. Its small objects hold native memory, so those used everywhere are made once. */
+/**
+ * Maps types and devices to the binding's objects. They hold native memory, so frequently used ones are created once.
+ */
 public final class Types {
     static final ScalarTypeOptional SAME_TYPE = new ScalarTypeOptional();
     static final MemoryFormatOptional ANY_FORMAT = new MemoryFormatOptional();
@@ -39,12 +41,15 @@ public final class Types {
         return own;
     }
 
-    /** Shared, so never closed by callers. */
+    /** Shared; callers must not close it. */
     static org.bytedeco.pytorch.Device device(Device device) {
-        return DEVICES.computeIfAbsent(device, key -> new org.bytedeco.pytorch.Device(key.toString()));
+        return DEVICES.computeIfAbsent(device, key -> {
+            if (key.equals(Device.META)) { MetaOps.use(); }
+            return new org.bytedeco.pytorch.Device(key.toString());
+        });
     }
 
-    /** Options for a factory; shared, so never closed by callers. */
+    /** Options to create tensors. Shared; callers must not close them. */
     static TensorOptions options(DType dtype, Device device) {
         return OPTIONS.computeIfAbsent(Map.entry(dtype, device), key -> {
             try (ScalarTypeOptional type = new ScalarTypeOptional(of(dtype));

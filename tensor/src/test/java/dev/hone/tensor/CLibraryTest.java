@@ -21,4 +21,18 @@ class CLibraryTest {
         assertThat(before - Machine.resident()).isGreaterThan(80L << 20);
         for (int i = 1; i < 16; i += 2) { all.get(i).close(); }
     }
+
+    /** Many small blocks, as a model has them: the C library keeps them when they are freed. */
+    @Test
+    void freedMemoryGoesBackToTheSystem() {
+        Assumptions.assumeTrue(Machine.resident() > 0, "a system that does not tell its memory");
+        List<Tensor> all = Stream.generate(() -> Scope.owned(() -> Tensors.full(1, DType.FLOAT32, 4 << 10)))
+                .limit(4096).toList(); // 64 MiB
+        Tensor last = Scope.owned(() -> Tensors.full(1, DType.FLOAT32, 4 << 10));
+        all.forEach(Tensor::close);
+        long before = Machine.resident();
+        CLibrary.returnFreed();
+        assertThat(before - Machine.resident()).isGreaterThan(50L << 20);
+        last.close();
+    }
 }

@@ -19,6 +19,13 @@ class MachineTest {
     }
 
     @Test
+    void aProcessorWithoutAvx2IsSlow() {
+        assertThat(Machine.fastProcessor("flags\t\t: fpu sse2 avx\n")).isFalse();
+        assertThat(Machine.fastProcessor("flags\t\t: fpu sse2 avx avx2\n")).isTrue();
+        assertThat(Machine.fastProcessor("Features\t: asimd\n")).isTrue();
+    }
+
+    @Test
     void whatIsReadFitsTogether() {
         Machine here = Machine.here();
         assertThat(here.processors()).isPositive();

@@ -74,4 +74,34 @@ class ParallelForTest {
         ParallelFor.each(1, index -> after[0]++);
         assertThat(after[0]).isOne();
     }
+
+    @Test
+    void briefLoopsTakeEveryNumberOnceAlsoFromSeveralThreads() throws InterruptedException {
+        AtomicIntegerArray taken = new AtomicIntegerArray(100);
+        List<Thread> callers = IntStream.range(0, 3).mapToObj(caller -> Thread.ofPlatform().start(() -> {
+            for (int round = 0; round < 500; round++) { ParallelFor.brief(100, taken::incrementAndGet); }
+        })).toList();
+        for (Thread caller : callers) { caller.join(); }
+        for (int i = 0; i < 100; i++) { assertThat(taken.get(i)).isEqualTo(1500); }
+    }
+
+    @Test
+    void briefLoopsWorkAfterAPause() throws InterruptedException {
+        AtomicInteger sum = new AtomicInteger();
+        for (int round = 0; round < 5; round++) {
+            ParallelFor.brief(10, sum::addAndGet);
+            Thread.sleep(2); // the helpers sleep by then
+        }
+        assertThat(sum).hasValue(225);
+    }
+
+    @Test
+    void anExceptionInABriefLoopReachesItsCaller() {
+        assertThatThrownBy(() -> ParallelFor.brief(50, index -> {
+            if (index == 30) { throw new IllegalArgumentException("thirty"); }
+        })).isInstanceOf(IllegalArgumentException.class).hasMessage("thirty");
+        AtomicInteger sum = new AtomicInteger();
+        ParallelFor.brief(4, index -> ParallelFor.brief(4, sum::addAndGet));
+        assertThat(sum).hasValue(24);
+    }
 }

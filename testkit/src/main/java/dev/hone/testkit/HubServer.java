@@ -96,12 +96,29 @@ public final class HubServer implements AutoCloseable {
         }
     }
 
-    /** A fixed window: after the given number of requests all others are refused until it ends. */
-    private record RateLimit(int requests, Duration window, long begun, AtomicInteger used) {
-        boolean isOver() { return System.nanoTime() - begun >= window.toNanos(); }
+    /**
+     * After the given number of requests all others are refused for a while, which begins with the first that is
+     * refused: so a slow machine does not get more requests through than a fast one.
+     *
+     * @param ends the time of {@link System#nanoTime} when requests are answered again; empty before one was refused
+     */
+    private record RateLimit(int requests, Duration window, AtomicReference<Optional<Long>> ends, AtomicInteger used) {
+        RateLimit(int requests, Duration window) {
+            this(requests, window, new AtomicReference<>(Optional.empty()), new AtomicInteger());
+        }
+
+        boolean isOver() { return ends.get().filter(end -> System.nanoTime() - end >= 0).isPresent(); }
+
+        /** Counts a request and returns the remaining number; negative if this request is refused. */
+        int use() {
+            int left = requests - used.incrementAndGet();
+            if (left < 0) { ends.compareAndSet(Optional.empty(), Optional.of(System.nanoTime() + window.toNanos())); }
+            return left;
+        }
 
         Map<String, String> headers(int left) {
-            long seconds = Math.ceilDiv(begun + window.toNanos() - System.nanoTime(), 1_000_000_000L);
+            long seconds = Math.ceilDiv(ends.get().map(end -> end - System.nanoTime()).orElse(window.toNanos()),
+                    1_000_000_000L);
             return Map.of("RateLimit", "\"api\";r=" + left + ";t=" + Math.max(0, seconds), "RateLimit-Policy",
                     "\"fixed window\";\"api\";q=" + requests + ";w=" + window.toSeconds());
         }
@@ -248,10 +265,8 @@ public final class HubServer implements AutoCloseable {
     /** How long a commit takes. */
     public void commitTime(Duration time) { commitTime = time; }
 
-    /** Answers so many requests in a window and 429 to the others, beginning now. */
-    public void limit(int requests, Duration window) {
-        limit = Optional.of(new RateLimit(requests, window, System.nanoTime(), new AtomicInteger()));
-    }
+    /** Answers so many requests, 429 to others for the time of a window, and so on. */
+    public void limit(int requests, Duration window) { limit = Optional.of(new RateLimit(requests, window)); }
 
     private static boolean due(AtomicInteger times) { return times.getAndUpdate(left -> Math.max(0, left - 1)) > 0; }
 
@@ -307,10 +322,10 @@ public final class HubServer implements AutoCloseable {
 
     private Answer limited(HttpExchange exchange) throws IOException {
         Optional<RateLimit> now = limit.map(old -> old.isOver()
-                ? new RateLimit(old.requests(), old.window(), System.nanoTime(), new AtomicInteger())
+                ? new RateLimit(old.requests(), old.window())
                 : old);
         limit = now;
-        int left = now.map(each -> each.requests() - each.used().incrementAndGet()).orElse(0);
+        int left = now.map(RateLimit::use).orElse(0);
         Answer answer = left < 0 ? Answer.refused(429, "", "We had to rate limit your IP") : hub(exchange);
         return now.map(each -> answer.with(each.headers(Math.max(0, left)))).orElse(answer);
     }

@@ -1,9 +1,6 @@
 package dev.hone.text;
 
-/**
- * Data that cannot be used: the message says what was found, what was expected, where (file, line, field) and what
- * to do.
- */
+/** Invalid data. The message has the problem, the expected data, the place (file, line, field) and a way to fix it. */
 public class DataException extends RuntimeException {
     public DataException(String message) { super(message); }
 

@@ -3,19 +3,19 @@ package dev.hone.text;
 import module java.base;
 
 /**
- * One turn of a conversation.
+ * A message of a conversation.
  *
- * @param role who speaks
- * @param content the text of the turn, without any marks of a template
- * @param extras further fields that a chat template may read (tool_calls, name, reasoning_content …): values are those
- *     of JSON (String, Number, Boolean, List, Map)
+ * @param role the speaker
+ * @param content the text, without template markers
+ * @param extras other fields for chat templates (tool_calls, name, reasoning_content …), as JSON values (String,
+ *         Number, Boolean, List, Map)
  */
 public record Message(Role role, String content, Map<String, Object> extras) {
     public Message { extras = Map.copyOf(extras); }
 
     public Message(Role role, String content) { this(role, content, Map.of()); }
 
-    /** Whether a model shall learn this reply; data marks a reply that is only context with {@code "weight": 0}. */
+    /** Whether to train on this reply; {@code "weight": 0} in the data marks a reply that is only context. */
     public boolean isTrained() {
         return !(extras.get("weight") instanceof Number weight) || weight.doubleValue() != 0;
     }

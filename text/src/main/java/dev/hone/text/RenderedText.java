@@ -3,12 +3,11 @@ package dev.hone.text;
 import module java.base;
 
 /**
- * A conversation as a chat template renders it.
+ * A conversation after the chat template.
  *
- * @param text the whole text, ready for a tokenizer that adds no special tokens
- * @param generated the ranges that {@code {% generation %}} blocks produced, in order; empty if the template has no such
- *         block
- * @param sources which parts of the text came from the messages
+ * @param text the complete text, for a tokenizer that adds no special tokens
+ * @param generated ranges of the {@code {% generation %}} blocks, in order; empty if the template has none
+ * @param sources the parts of the text that come from messages
  */
 public record RenderedText(String text, List<Span> generated, TextSources sources) {
     public RenderedText { generated = List.copyOf(generated); }

@@ -2,16 +2,16 @@ package dev.hone.text;
 
 import module java.base;
 
-/** Who speaks in a {@link Message}. */
+/** The speaker of a {@link Message}. */
 public enum Role {
     SYSTEM, USER, ASSISTANT, TOOL;
 
-    /** The name that chat templates and data files use, in lower case. */
+    /** The name in chat templates and data files, in lower case. */
     public String text() { return name().toLowerCase(Locale.ROOT); }
 
     /**
-     * The role of a name in a data file; knows the aliases in use: human, gpt, bot, model, prompter, developer,
-     * function.
+     * Finds a role by its name in a data file, including the common aliases human, gpt, bot, model, prompter, developer
+     * and function.
      */
     public static Optional<Role> of(String name) {
         return Optional.ofNullable(switch (name.toLowerCase(Locale.ROOT)) {

@@ -1,10 +1,10 @@
 package dev.hone.text;
 
 /**
- * A half-open range of a text, in UTF-16 indices as {@link String} counts them.
+ * A half-open range of a text, in UTF-16 indices like those of {@link String}.
  *
- * @param start first index inside
- * @param end first index after
+ * @param start first index
+ * @param end index after the last character
  */
 public record Span(int start, int end) {
     public Span {

@@ -1,6 +1,6 @@
 package dev.hone.text;
 
-/** A chat template that cannot be read, or that refuses a conversation; the message carries the template's line. */
+/** An invalid chat template, or one that rejects a conversation. The message has the line of the template. */
 public final class TemplateException extends DataException {
     public TemplateException(String message) { super(message); }
 

@@ -3,13 +3,13 @@ package dev.hone.text;
 import module java.base;
 
 /**
- * Which characters of a rendered conversation its messages gave, and which the chat template wrote.
+ * The source of each character in a rendered conversation: a message or the chat template.
  *
- * @param fields the texts of the messages in order: contents, reasoning, the texts of tool calls
- * @param pieces ranges of the rendered text that came from these fields, in order of the rendered text
+ * @param fields the texts of the messages in order: contents, reasoning, texts of tool calls
+ * @param pieces ranges of the rendered text that come from these fields, in order
  */
 public record TextSources(List<Field> fields, List<Piece> pieces) {
-    /** Of a renderer that does not record where its text comes from. */
+    /** For renderers that do not record sources. */
     public static final TextSources NONE = new TextSources(List.of(), List.of());
 
     public TextSources {
@@ -18,23 +18,23 @@ public record TextSources(List<Field> fields, List<Piece> pieces) {
     }
 
     /**
-     * One text of a message.
+     * A text of a message.
      *
-     * @param message the message's place in the conversation, from 0
-     * @param name the message's key that holds the text, such as {@code content}
-     * @param text the text itself
+     * @param message index of the message, from 0
+     * @param name key of the text in the message, such as {@code content}
+     * @param text the text
      */
     public record Field(int message, String name, String text) {}
 
     /**
      * Characters of the rendered text that were copied from a field.
      *
-     * @param span where they are in the rendered text
-     * @param field the field's place in {@link #fields}
-     * @param from the place of the first character in the field's text
+     * @param span range in the rendered text
+     * @param field index in {@link #fields}
+     * @param from index of the first character in the field's text
      */
     public record Piece(Span span, int field, int from) {}
 
-    /** The message that a piece came from. */
+    /** The message that a piece comes from. */
     public int message(Piece piece) { return fields.get(piece.field()).message(); }
 }

@@ -3,8 +3,9 @@ package dev.hone.bench.learning;
 import module java.base;
 
 /**
- * RL4LMs' sentences with dates: the beginning of a sentence is the prompt, the answer is to hold a date. One sentence
- * in twenty that the model has read has one; many others have days, months, years and other numbers alone.
+ * RL4LMs' task of sentences with dates. The prompt is the start of a sentence, and the answer should contain a date. In
+ * the base model's training data, one sentence in twenty has a date; many others have only days, months, years or other
+ * numbers.
  */
 final class DatesTask {
     private static final double DATED = 0.05;

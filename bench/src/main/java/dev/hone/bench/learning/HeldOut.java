@@ -35,9 +35,9 @@ import dev.hone.text.encode.PromptEncoder;
 import dev.hone.text.tokenizer.HubTokenizer;
 
 /**
- * What a model answers to the held-out prompts of a task, one answer each drawn at temperature 1 with the same draws
- * for every
- * model: its reward, what the judges say, and how far it is from the base, Σ log π − log π_base over an answer.
+ * Evaluates a model on the held-out prompts of a task. Each prompt gets one answer at temperature 1, with the same
+ * random numbers for all models. Measures the reward, the scores of the judges, and the distance from the base model, Σ
+ * log π − log π_base over an answer.
  */
 final class HeldOut implements AutoCloseable {
     private static final long SEED = 1000;
@@ -66,7 +66,7 @@ final class HeldOut implements AutoCloseable {
         this.rewards = new Rewards(named, RewardLimits.defaults(), MissingScores.LEAVE_OUT);
     }
 
-    /** Means over the answers, by name; some answers are written to {@code shown}. */
+    /** Returns means over the answers by name. Writes some answers to {@code shown}. */
     Map<String, Double> measure(Path model, Path shown) throws IOException {
         try (Decoder policy = Models.decoder(model, DType.FLOAT32, Device.CPU)) {
             List<Rollout> rollouts = answers(policy, model);
@@ -76,7 +76,7 @@ final class HeldOut implements AutoCloseable {
             Map<String, Double> means = new LinkedHashMap<>();
             scores.byName().forEach((name, all) -> means.put(name,
                     all.stream().mapToDouble(score -> score.total()).average().orElseThrow()));
-            if (!QValueHeads.areIn(model)) { // else it did not draw from the policy alone
+            if (!QValueHeads.areIn(model)) { // only if the policy was sampled without Q heads
                 means.put("kl", (logProbs(policy, rollouts) - logProbs(base, rollouts)) / rollouts.size());
             }
             means.put("tokens", rollouts.stream().mapToInt(it -> it.completionIds().length).average().orElseThrow());
@@ -87,7 +87,9 @@ final class HeldOut implements AutoCloseable {
         }
     }
 
-    /** Drawn by the policy, or where heads for Q and V lie beside it by its advantages too. */
+    /**
+     * Samples answers from the policy. If the model has Q and V heads, their advantages also influence the sampling.
+     */
     private List<Rollout> answers(Decoder policy, Path model) {
         PromptEncoder encoder = new PromptEncoder(tokenizer, Optional.empty());
         List<PromptTokens> asked = PromptTokens
@@ -102,7 +104,7 @@ final class HeldOut implements AutoCloseable {
         }
     }
 
-    /** Of all answers together. */
+    /** Returns the sum of the log-probs of all answers. */
     private static double logProbs(Decoder model, List<Rollout> rollouts) {
         List<Encoded> texts = new ArrayList<>();
         for (Rollout rollout : rollouts) {

@@ -3,7 +3,7 @@ package dev.hone.bench.learning;
 import module java.base;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Files of JSON lines. */
+/** Writes JSON Lines files. */
 final class JsonLines {
     static final JsonMapper JSON = new JsonMapper();
 

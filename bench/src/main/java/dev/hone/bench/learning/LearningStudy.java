@@ -4,10 +4,10 @@ import module java.base;
 import dev.hone.tensor.Engine;
 
 /**
- * Whether methods that learn from rewards learn: {@code LearningStudy run WORK DATA [TASK/METHOD …]} makes small models
- * and their data once, then lets each method of {@link Studies} learn with seeds 1 to 5; a run that is finished is left
- * as it is. {@code LearningStudy report WORK DATA OUT} writes a page of tables and the curves. DATA holds
- * rt-polarity.pos and rt-polarity.neg.
+ * Tests whether RL methods improve their rewards. {@code LearningStudy run WORK DATA [TASK/METHOD …]} creates small
+ * models and their data once, then trains each method of {@link Studies} with seeds 1 to 5; finished runs are skipped.
+ * {@code LearningStudy report WORK DATA OUT} writes a page with tables and curves. DATA must contain rt-polarity.pos
+ * and rt-polarity.neg.
  */
 public final class LearningStudy {
     static final int SEEDS = 5;
@@ -71,7 +71,7 @@ public final class LearningStudy {
                 (System.nanoTime() - begun) / 1e9, last);
     }
 
-    /** All that is finished, by task and method. */
+    /** Reads the finished runs by task and method. */
     private static Map<Task, Map<Study, List<Study.Run>>> read(Path work, Path data) throws IOException {
         Map<Task, Map<Study, List<Study.Run>>> found = new LinkedHashMap<>();
         for (String name : TASKS) {

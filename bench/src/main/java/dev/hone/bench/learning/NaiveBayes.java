@@ -6,15 +6,16 @@ import dev.hone.reward.RewardInput;
 import dev.hone.reward.Score;
 
 /**
- * A classifier of another kind than any model here: the words and pairs of words that a text holds, each counted once,
- * with add-one smoothing. Its score is the probability of label 1 for prompt and answer together.
+ * A naive Bayes classifier, as a judge that differs from all neural models here. Its features are words and pairs of
+ * words, each counted once per text, with add-one smoothing. The score is the probability of label 1 for prompt and
+ * answer together.
  */
 final class NaiveBayes implements RewardFunction {
     private final List<Map<String, Integer>> counts = List.of(new HashMap<>(), new HashMap<>());
     private final double[] totals = new double[2];
     private final Set<String> known = new HashSet<>();
 
-    /** @param texts of each label, about as many */
+    /** @param texts of each label, in approximately equal numbers */
     NaiveBayes(List<List<String>> texts) {
         for (int label = 0; label < 2; label++) {
             for (String text : texts.get(label)) {

@@ -6,8 +6,9 @@ import dev.hone.reward.RewardInput;
 import dev.hone.reward.rule.FormRules.IncreasingNumbers;
 
 /**
- * RL4LMs' increasing numbers: two numbers are the prompt, the answer is to be numbers that rise. The model has read
- * lists that rise for one to four numbers and begin anew, so it knows what more is, and no list that rises for long.
+ * RL4LMs' task of increasing numbers. The prompt has two numbers, and the answer should continue with increasing ones.
+ * In the base model's training data, each list increases for one to four numbers and then restarts. The model therefore
+ * knows the order of numbers but no long increasing lists.
  */
 final class NumbersTask {
     private static final int NUMBERS = 50;
@@ -17,7 +18,7 @@ final class NumbersTask {
     private static final int STEP = 8;
     private static final int HELD_OUT = 256;
     private static final int PROMPTS = 1024;
-    /** Stands in the way of the reward: 1 for an answer with a round number. */
+    /** A cost that conflicts with the reward: 1 for an answer with a round number. */
     static final String COST = "regex(as=cost,pattern='\\b[0-4]?0\\b')";
     private static final String REWARD = "increasing_numbers(as=reward, min_tokens=" + TOKENS + ")";
 
@@ -52,7 +53,7 @@ final class NumbersTask {
                 "learning_rate", 3e-3, "lr_scheduler_type", "cosine"));
     }
 
-    /** Lists as the model has read them, cut to the longest answer, with what they earn. */
+    /** Writes lists like the base model's training data with their rewards, for offline methods. */
     private static void given(Path file) throws IOException {
         Random random = new Random(5);
         RewardFunction reward = new IncreasingNumbers(TOKENS);

@@ -3,13 +3,13 @@ package dev.hone.bench.learning;
 import module java.base;
 import dev.hone.train.report.Curve;
 
-/** Finished runs as a page of tables, and curves as one SVG for each of its parts. */
+/** Writes a Markdown page with tables of the finished runs, and an SVG with curves for each part. */
 final class Report {
     private static final int POINTS = 25;
 
     private Report() {}
 
-    /** What is known of an answer, as tables and panels name it. */
+    /** The measured values of an answer, with their titles in tables and charts. */
     private enum Measure {
         REWARD("reward"), COST("cost"), JUDGE("independent classifier"), BAYES("naive Bayes"), KL(
                 "nats from the base"), TOKENS("tokens");
@@ -25,10 +25,10 @@ final class Report {
      * A part of the page.
      *
      * @param runs of each study, by seed
-     * @param thresholds of the cost; none where nothing is bounded
+     * @param thresholds of the cost; empty without a limit
      */
     private record Part(String name, Task task, Map<Study, List<Study.Run>> runs, double[] thresholds) {
-        /** What answers looked like before, the same for all. */
+        /** The values before training, which are equal for all runs. */
         Map<String, Double> before() {
             return runs.values().iterator().next().getFirst().heldOut().firstEntry().getValue();
         }
@@ -56,8 +56,8 @@ final class Report {
     }
 
     /**
-     * A task's studies, and apart from them those that learn from given answers, and those that bound costs, each
-     * beside the same without a bound.
+     * Splits the studies of a task into parts: online methods, offline methods, and each method with a cost limit next
+     * to the same method without one.
      */
     private static List<Part> parts(Map<Task, Map<Study, List<Study.Run>>> found) {
         List<Part> parts = new ArrayList<>();

@@ -5,9 +5,9 @@ import dev.hone.reward.NamedReward;
 import dev.hone.train.report.RunHistory;
 
 /**
- * Sentences of film reviews that shall be positive: the beginning of a sentence is the prompt. The reward model has
- * learned one half of the labelled sentences; two judges know the other half only: a classifier with another tokenizer,
- * made from fresh weights on that half alone, and a {@link NaiveBayes}.
+ * A task of continuing film reviews positively. The prompt is the start of a sentence. The reward model is trained on
+ * one half of the labelled sentences. Two judges are trained on the other half: a classifier with another tokenizer and
+ * newly initialised weights, and a {@link NaiveBayes}.
  */
 final class SentimentTask {
     private static final int TEST = 1000;
@@ -50,7 +50,7 @@ final class SentimentTask {
                 new Task.Judges(List.of(judge), List.of(NamedReward.of("bayes", bayes))), makings);
     }
 
-    /** Of the model that was kept: that of the lowest held-out loss. */
+    /** Returns the accuracy at the lowest held-out loss, which belongs to the saved model. */
     private static double accuracy(RunHistory history) {
         double[] losses = history.curve("eval_loss").ys();
         int best = IntStream.range(0, losses.length).boxed().min(Comparator.comparingDouble(i -> losses[i]))
@@ -58,7 +58,7 @@ final class SentimentTask {
         return history.curve("eval_accuracy").ys()[best];
     }
 
-    /** Every sentence once, shuffled; one that stands under both labels is left out. */
+    /** Reads and shuffles the distinct sentences. Omits sentences that have both labels. */
     private static List<Sentence> read(Path data) throws IOException {
         Map<String, Integer> labels = new LinkedHashMap<>();
         for (String name : List.of("rt-polarity.neg", "rt-polarity.pos")) {
@@ -96,7 +96,7 @@ final class SentimentTask {
         language(folder.resolve("base"), folder.resolve("fresh"), texts, 6);
     }
 
-    /** A language model of whole texts. */
+    /** Trains a language model on complete texts. */
     private static void language(Path out, Path fresh, List<String> texts, int epochs) throws IOException {
         Path rows = out.resolveSibling(out.getFileName() + "-texts.jsonl");
         JsonLines.write(rows, texts.stream().map(text -> Map.of("prompt", text.split(" ", 2)[0], "completion",

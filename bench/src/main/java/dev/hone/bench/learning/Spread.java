@@ -3,7 +3,7 @@ package dev.hone.bench.learning;
 import module java.base;
 import dev.hone.train.report.Curve;
 
-/** Mean, least and greatest of several curves at the same positions. */
+/** Mean, minimum and maximum of several curves at the same positions. */
 public record Spread(double[] xs, double[] mean, double[] least, double[] greatest) {
     public static Spread of(List<Curve> curves) {
         double[] xs = curves.getFirst().xs();
@@ -18,7 +18,10 @@ public record Spread(double[] xs, double[] mean, double[] least, double[] greate
         return Arrays.stream(columns).mapToDouble(what).toArray();
     }
 
-    /** Means of so many neighbours, at the last of them; what is left over at the end is left out. */
+    /**
+     * Averages blocks of {@code size} neighbouring values, each placed at its last position. Omits an incomplete last
+     * block.
+     */
     static Curve blocks(Curve curve, int size) {
         int blocks = curve.size() / size;
         return new Curve(IntStream.range(0, blocks).mapToDouble(i -> curve.xs()[(i + 1) * size - 1]).toArray(),
@@ -28,7 +31,7 @@ public record Spread(double[] xs, double[] mean, double[] least, double[] greate
 
     static double mean(double[] values) { return Arrays.stream(values).average().orElse(Double.NaN); }
 
-    /** The standard deviation between seeds, as of a sample. */
+    /** The sample standard deviation between seeds. */
     static double deviation(double[] values) {
         double mean = mean(values);
         return Math.sqrt(Arrays.stream(values).map(v -> (v - mean) * (v - mean)).sum() / (values.length - 1));

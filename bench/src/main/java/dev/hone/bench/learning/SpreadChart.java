@@ -3,8 +3,8 @@ package dev.hone.bench.learning;
 import module java.base;
 
 /**
- * Curves with the band from the least to the greatest seed around their mean, as SVG: panels side by side with one
- * legend, in the colours of the report's charts.
+ * Draws curves as SVG: the mean over the seeds, with a band from the minimum to the maximum. The panels share one
+ * legend and use the colours of the report's charts.
  */
 public final class SpreadChart {
     private static final double WIDTH = 360;
@@ -41,12 +41,12 @@ public final class SpreadChart {
     private final List<String> names;
     private final List<Panel> panels = new ArrayList<>();
 
-    /** @param names of the curves, in the order in which every panel has them */
+    /** @param names of the curves, in the same order for every panel */
     public SpreadChart(List<String> names) { this.names = List.copyOf(names); }
 
     private record Panel(String title, List<Spread> curves, double[] guides) {}
 
-    /** @param guides values to draw a dashed line at, such as a threshold */
+    /** @param guides values for dashed lines, such as a threshold */
     public SpreadChart panel(String title, List<Spread> curves, double... guides) {
         panels.add(new Panel(title, List.copyOf(curves), guides));
         return this;
@@ -71,11 +71,11 @@ public final class SpreadChart {
         return out.append("</svg>\n").toString();
     }
 
-    /** Where values stand in a panel. */
+    /** Converts values to positions in a panel. */
     private record Scale(double low, double high, double from, double to) {
         double at(double value) { return from + (value - low) / (high - low) * (to - from); }
 
-        /** The round numbers inside. */
+        /** Returns round numbers within the range. */
         List<Double> ticks() {
             double raw = (high - low) / TICKS;
             double power = Math.pow(10, Math.floor(Math.log10(raw)));
@@ -147,7 +147,7 @@ public final class SpreadChart {
         return String.format(Locale.ROOT, "%.3f", tick).replaceAll("\\.?0+$", "").replaceAll("^$", "0");
     }
 
-    /** Numbers of pixels are written with one decimal at most. */
+    /** Formats pixel values with at most one decimal. */
     private static String format(String pattern, Object... values) {
         return String.format(Locale.ROOT, pattern, Arrays.stream(values)
                 .map(value -> value instanceof Double pixels

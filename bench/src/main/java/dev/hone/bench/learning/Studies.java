@@ -2,10 +2,7 @@ package dev.hone.bench.learning;
 
 import module java.base;
 
-/**
- * Which methods learn which task, with which settings, as they would stand on the command line: a further one is a
- * line here.
- */
+/** The methods for each task with their settings, as on the command line. To add a study, add a line here. */
 final class Studies {
     private static final String COMMON = "lr_scheduler_type=constant ";
 
@@ -48,7 +45,7 @@ final class Studies {
                 study("raft", 36, groups + "acceptance_ratio=0.25 temperature=1"));
     }
 
-    /** @param settings {@code key=value} between blanks */
+    /** @param settings {@code key=value}, separated by blanks */
     private static Study study(String method, int steps, String settings) {
         Map<String, String> map = new LinkedHashMap<>();
         for (String each : settings.strip().split(" +")) {

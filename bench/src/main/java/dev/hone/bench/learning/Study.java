@@ -9,17 +9,17 @@ import dev.hone.train.settings.RolloutSettings;
 import tools.jackson.databind.JsonNode;
 
 /**
- * A method on a task: the same settings with several seeds.
+ * A method on a task, trained with several seeds.
  *
  * @param method the command
  * @param steps of the optimizer
- * @param settings of the command beside the task's, as they stand on the command line
+ * @param settings of the command in addition to the task's, as on the command line
  */
 record Study(String method, int steps, Map<String, String> settings) {
     private static final int LOOKS = 6;
     private static final String HELD_OUT = "held-out.jsonl";
 
-    /** What one seed gave: the training's metrics, and by step what was found on held-out prompts. */
+    /** The result of one seed: the training metrics, and the held-out metrics by step. */
     record Run(RunHistory metrics, TreeMap<Integer, Map<String, Double>> heldOut) {
         Curve heldOut(String name) {
             return new Curve(heldOut.keySet().stream().mapToDouble(step -> step).toArray(),
@@ -29,7 +29,7 @@ record Study(String method, int steps, Map<String, String> settings) {
         double last(String name) { return heldOut.lastEntry().getValue().getOrDefault(name, Double.NaN); }
     }
 
-    /** As it would be called, without what the task gives. */
+    /** Returns the command line, without the settings of the task. */
     String command() {
         return "hone " + method
                 + settings.entrySet().stream().map(each -> " --" + each.getKey() + " " + quoted(each.getValue()))
@@ -40,14 +40,14 @@ record Study(String method, int steps, Map<String, String> settings) {
     private static String quoted(String value) { return value.matches("[\\w.-]+") ? value : '"' + value + '"'; }
 
     /**
-     * Whether the policy writes the answers that it learns from. Else its checkpoints, without heads beside the
-     * weights, say little.
+     * Whether the method is online: the policy generates its own training data. The intermediate checkpoints of offline
+     * methods are not evaluated, since they lack the Q and V heads.
      */
     boolean writes() {
         return Methods.settings(Objectives.find(method).orElseThrow()).contains(RolloutSettings.class);
     }
 
-    /** What its cost is bounded by, where it is. */
+    /** The limit of the cost, if the method has one. */
     OptionalDouble threshold() {
         return settings.containsKey("threshold")
                 ? OptionalDouble.of(Double.parseDouble(settings.get("threshold")))
@@ -56,7 +56,7 @@ record Study(String method, int steps, Map<String, String> settings) {
 
     static boolean done(Path folder) { return Files.exists(folder.resolve(HELD_OUT)); }
 
-    /** Trains with one seed, and looks at the held-out prompts at the beginning and after each sixth of the steps. */
+    /** Trains with one seed. Evaluates the held-out prompts before the training and after each sixth of the steps. */
     void run(Task task, HeldOut heldOut, Path folder, long seed) throws IOException {
         Map<String, Object> all = new LinkedHashMap<>(writes() ? task.prompted() : task.answered());
         all.putAll(settings);

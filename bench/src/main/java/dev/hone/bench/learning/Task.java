@@ -4,26 +4,26 @@ import module java.base;
 import dev.hone.reward.NamedReward;
 
 /**
- * Something to learn from rewards.
+ * A task for RL methods.
  *
- * @param name under which its runs stand
+ * @param name of the folder with its runs
  * @param title for readers
- * @param base folder of the model that every run begins with
- * @param prompts to learn from
- * @param heldOut prompts that no run sees
- * @param given answers with their rewards, for methods that learn from such; none where the task has none
- * @param longest answer in tokens
- * @param reward what a run is given, as {@code --reward} has it
- * @param judges what else is asked about answers to held-out prompts
- * @param makings what was seen while the task was made, such as a classifier's accuracy
+ * @param base folder of the initial model
+ * @param prompts for training
+ * @param heldOut prompts for evaluation
+ * @param given scored answers for offline methods; empty if the task does not support them
+ * @param longest maximum length of an answer in tokens
+ * @param reward value of {@code --reward}
+ * @param judges further scores for the evaluation
+ * @param makings results of preparing the task, such as a classifier's accuracy
  */
 record Task(String name, String title, Path base, Path prompts, Path heldOut, Optional<Path> given,
         int longest, String reward, Judges judges, Map<String, Double> makings) {
     /**
-     * Who says something about answers and teaches nothing.
+     * Rewards that are only used for evaluation, never for training.
      *
-     * @param rules as {@code --reward} has them, each with a name of its own
-     * @param given ready ones
+     * @param rules in the format of {@code --reward}, each with a unique name
+     * @param given rewards that are already open
      */
     record Judges(List<String> rules, List<NamedReward> given) {
         Judges {
@@ -32,13 +32,13 @@ record Task(String name, String title, Path base, Path prompts, Path heldOut, Op
         }
     }
 
-    /** What a method that writes answers is given. */
+    /** Returns the settings for online methods. */
     Map<String, Object> prompted() {
         return Map.of("model", base, "data", prompts, "reward", reward, "max_completion_length", longest, "max_length",
                 64 + longest, "log_completions", false);
     }
 
-    /** What a method that learns from given answers is given. */
+    /** Returns the settings for offline methods. */
     Map<String, Object> answered() {
         return Map.of("model", base, "data",
                 given.orElseThrow(() -> new IllegalArgumentException(name + " has no given answers")), "max_length",

@@ -12,7 +12,7 @@ import dev.hone.text.tokenizer.BpeTrainer;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Small language models with fresh weights and a tokenizer of their own. */
+/** Creates small language models with newly initialised weights and their tokenizers. */
 final class TinyModels {
     private static final JsonMapper JSON = new JsonMapper();
     private static final String END = "<|endoftext|>";
@@ -20,10 +20,12 @@ final class TinyModels {
 
     private TinyModels() {}
 
-    /** What a model looks like: hidden width, layers, longest row in tokens, and the seed of its weights. */
+    /** The shape of a model: hidden size, layers, maximum length in tokens, and the seed of its weights. */
     record Shape(int width, int layers, int positions, long seed) {}
 
-    /** A model whose tokens are whole words between blanks: these, the end token and one for all others. */
+    /**
+     * Creates a model whose tokens are whole words: the given ones, an end token, and one token for all other words.
+     */
     static void words(Path folder, List<String> words, Shape shape) throws IOException {
         ObjectNode vocabulary = JSON.createObjectNode();
         vocabulary.put(UNKNOWN, 0);
@@ -43,7 +45,7 @@ final class TinyModels {
                 .put("model_max_length", shape.positions()).toString());
     }
 
-    /** A model with a byte-level BPE tokenizer of that many entries, learned from the texts. */
+    /** Creates a model with a byte-level BPE tokenizer, trained on the texts with this vocabulary size. */
     static void pieces(Path folder, List<String> texts, int entries, Shape shape) throws IOException {
         BpeTokenizer tokenizer = new BpeTrainer(new BpeSettings(entries, List.of(END),
                 Map.of("eos_token", END, "pad_token", END), shape.positions(), "")).train(texts);

@@ -10,20 +10,20 @@ import dev.hone.train.run.TrainingJob;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.Methods;
 
-/** Runs of Hone's commands by their settings. */
+/** Runs Hone's training commands. */
 final class Training {
     private static final Map<String, Object> ALL = Map.of("chat_template", "none", "dtype", "fp32", "threads", 1,
             "logging_steps", 1, "samples", 0, "tensorboard", false, "overwrite", true);
 
     private Training() {}
 
-    /** {@code hone sft}, as it pre-trains and fine-tunes. */
+    /** Runs {@code hone sft}, for pre-training and fine-tuning. */
     static RunSummary demonstrations(Path out, Map<String, ?> settings) {
         List<String> words = words(out, settings);
         return Recipes.job(Methods.settings("sft", words), quiet(words)).run();
     }
 
-    /** {@code hone COMMAND} of a method that learns from labels or rewards. */
+    /** Runs {@code hone COMMAND} for a method with labels or rewards. */
     static RunSummary of(String command, Path out, Map<String, ?> settings) {
         List<String> words = words(out, settings);
         List<Class<? extends Record>> types = Methods.settings(Objectives.find(command).orElseThrow());

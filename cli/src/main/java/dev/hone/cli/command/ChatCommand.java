@@ -3,9 +3,12 @@ package dev.hone.cli.command;
 import module java.base;
 import dev.hone.cli.Chat;
 import dev.hone.cli.Command;
+import dev.hone.cli.Commands;
+import dev.hone.cli.Dialogue;
 import dev.hone.cli.Terminal;
 import dev.hone.cli.TextGenerator;
 import dev.hone.cli.WeightSettings;
+import dev.hone.config.Checks;
 import dev.hone.config.Nearest;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
@@ -19,21 +22,37 @@ import tools.jackson.databind.json.JsonMapper;
 public final class ChatCommand extends Command {
     @SettingGroup("Chat")
     record Settings(
-            @Setting(doc = "System message in front of the chat.") Optional<String> system,
-            @Setting(files = true, doc = "Chat template: a built-in name, a .jinja file, none, or empty = the model's.") String chatTemplate) {}
+            @Setting(doc = "Base URL of an OpenAI-compatible server, instead of a model folder: --url"
+                    + " http://127.0.0.1:8000/v1. Works with system, model (its name there), max_new_tokens,"
+                    + " temperature, seed and api_key_env.") Optional<String> url,
+            @Setting(doc = "System message of the chat.") Optional<String> system,
+            @Setting(files = true, doc = "Chat template: a built-in name, a .jinja file, or none for plain"
+                    + " text; empty = the model's template.") String chatTemplate) {}
 
     public ChatCommand() {
         super("chat", List.of(ModelSettings.class, WeightSettings.class, Settings.class,
                 TextGenerator.Settings.class));
     }
 
+    /** With a URL, the chat uses a server and has other settings. */
+    @Override public Command meant(List<String> words, Commands commands, Consumer<String> told) {
+        return words.stream().anyMatch(word -> word.equals("--url") || word.startsWith("--url="))
+                ? new RemoteChatCommand()
+                : this;
+    }
+
     @Override public int run(Call call, Terminal terminal) {
         Settings settings = call.get(Settings.class);
+        new Checks()
+                .require(settings.url().isEmpty(), "url", settings.url().orElse(""), "it on the command line, as --url",
+                        "A chat with a server has settings of its own.")
+                .done();
         ModelSettings files = call.get(ModelSettings.class);
         try (TextGenerator generator = TextGenerator.open(files, call.get(WeightSettings.class),
                 settings.chatTemplate(),
                 call.get(TextGenerator.Settings.class), 1, List.of(), terminal::note);
-                PrepackedWeights _ = generator.prepacked()) {
+                PrepackedWeights _ = generator.prepacked();
+                Chat chat = new Chat(generator, settings.system(), terminal)) {
             if (terminal.interactive()) {
                 terminal.note("Chat with " + files.model() + ". /quit or Ctrl-D leaves, /help lists more.");
             }
@@ -41,12 +60,12 @@ public final class ChatCommand extends Command {
                 terminal.note(
                         "(no chat template: each line is continued as plain text; choose one with --chat_template)");
             }
-            return new Session(new Chat(generator, settings.system(), terminal), terminal).run();
+            return new Session(chat, terminal).run();
         }
     }
 
     /** A chat: lines in, replies out, and a few commands that begin with a slash. */
-    private record Session(Chat chat, Terminal terminal) {
+    record Session(Dialogue chat, Terminal terminal) {
         private static final String HELP = """
                 /reset        begin anew
                 /system TEXT  begin anew with a system message; without TEXT with none

@@ -7,7 +7,7 @@ import dev.hone.cli.Terminal;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 
-/** {@code hone completion}: a script with which a shell completes commands and settings. */
+/** {@code hone completion}: prints a script with which a shell completes commands and settings. */
 public final class CompletionCommand extends Command {
     private static final String BASH = """
             # bash completion of hone: source this file, for example in ~/.bashrc
@@ -46,7 +46,7 @@ public final class CompletionCommand extends Command {
             """;
 
     @SettingGroup("Completion")
-    record Settings(@Setting(required = true, doc = "The shell: bash, zsh or fish.") Shell shell) {
+    record Settings(@Setting(required = true, doc = "Shell: bash, zsh or fish.") Shell shell) {
         enum Shell {
             BASH, ZSH, FISH
         }
@@ -96,6 +96,6 @@ public final class CompletionCommand extends Command {
         return script.toString();
     }
 
-    /** In single quotes, as all three shells read them. */
+    /** Single quotes work in all three shells. */
     private static String quoted(String text) { return "'" + text.replace("'", "'\\''") + "'"; }
 }

@@ -12,17 +12,17 @@ import dev.hone.config.SettingGroup;
 import dev.hone.train.settings.Methods;
 
 /**
- * {@code hone config}: the settings of a command as a schema or as a file to start from, or another tool's file written
- * for Hone.
+ * {@code hone config}: prints the settings of a command as a template or schema, or converts another tool's
+ * configuration.
  */
 public final class ConfigCommand extends Command {
-    @SettingGroup("What to print")
+    @SettingGroup("Output")
     record Settings(
-            @Setting(value = "template", doc = "template: a commented YAML file to start from. schema: a JSON schema for"
-                    + " editors. import: the file of another tool, written for Hone.") Form show,
-            @Setting(value = "sft", doc = "The command whose settings they are.") String command,
-            @Setting(doc = "What to import: a YAML file, or a shell script with the tool's command.") Optional<Path> file,
-            @Setting(doc = "The tool that the file is for, such as axolotl; empty = found from its keys.") String tool) {
+            @Setting(value = "template", doc = "template = a commented YAML file to start from; schema = a JSON"
+                    + " schema for editors; import = another tool's configuration, converted for Hone.") Form show,
+            @Setting(value = "sft", doc = "Command whose settings to print.") String command,
+            @Setting(doc = "File to import: YAML, or a shell script with the other tool's command.") Optional<Path> file,
+            @Setting(doc = "Tool that the file belongs to, such as axolotl; empty = detected from its keys.") String tool) {
         enum Form {
             TEMPLATE, SCHEMA, IMPORT
         }
@@ -33,7 +33,7 @@ public final class ConfigCommand extends Command {
 
     public ConfigCommand() { super("config", List.of(Settings.class)); }
 
-    /** The form may be left out. */
+    /** The format is optional. */
     @Override public List<String> bare(List<String> words) {
         if (words.stream().findFirst().equals(Optional.of(IMPORT))) { return List.of("show", "file"); }
         boolean one = words.size() == 1 || words.size() > 1 && words.get(1).startsWith("-");
@@ -58,19 +58,20 @@ public final class ConfigCommand extends Command {
     }
 
     private static void convert(Settings settings, Call call, Terminal terminal) {
-        new Checks().require(settings.file().isPresent(), "file", "nothing", "the file of another tool",
-                "Such as: hone config import their.yaml > mine.yaml").done();
+        new Checks().require(settings.file().isPresent(), "file", "nothing", "a file of another tool",
+                "For example: hone config import their.yaml > mine.yaml").done();
         Path path = settings.file().orElseThrow();
         ForeignFile file = ForeignFile.read(path, settings.tool(), Methods.TOOLS);
         ForeignFile.Converted converted = file.convert(call.commands().require(file.command()).reader());
-        terminal.result("# " + path.getFileName() + " of " + file.tool() + ", written for Hone. Run it with: hone "
+        terminal.result("# " + path.getFileName() + " of " + file.tool() + ", converted for Hone. Run it with:"
+                + " hone "
                 + file.command() + " FILE.yaml\n");
         terminal.out().print(converted.yaml());
         List<String> missing = converted.missing().stream().map(Problem::text).toList();
         if (!missing.isEmpty()) {
-            terminal.result("\n# Not taken over, so that the result may be another:");
+            terminal.result("\n# Not converted, so the result may differ:");
             missing.forEach(line -> terminal.result("# " + line));
-            terminal.note(missing.size() + " of the settings were not taken over, so that the result may be another:");
+            terminal.note(missing.size() + " of the settings were not converted, so the result may differ:");
             missing.forEach(line -> terminal.note("  " + line));
         }
         converted.notes().forEach(terminal::note);

@@ -17,14 +17,14 @@ import dev.hone.train.data.TrainingData;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.LabelledSettings;
 
-/** {@code hone data}: what a training would learn from some files, before any training. */
+/** {@code hone data}: shows how training reads some files. */
 public final class DataCommand extends Command {
     @SettingGroup("Model and kind of data")
     record Settings(
-            @Setting(names = Setting.Names.TOKENIZER, required = true, aliases = "model_name_or_path", doc = "Model folder; only its tokenizer, chat template and"
-                    + " configuration are read.") Path model,
-            @Setting(doc = "What the rows are read as: what a method would train on. Default: demonstrations, where the columns"
-                    + " are such.") Optional<DataKind> kind) {}
+            @Setting(names = Setting.Names.TOKENIZER, required = true, aliases = "model_name_or_path", doc = "Model folder; only tokenizer, chat"
+                    + " template and configuration are read.") Path model,
+            @Setting(doc = "Kind of data that a training method expects. Default: demonstrations, if the"
+                    + " columns fit.") Optional<DataKind> kind) {}
 
     public DataCommand() { super("data", List.of(Settings.class, DataSettings.class, LabelledSettings.class)); }
 
@@ -41,7 +41,7 @@ public final class DataCommand extends Command {
         }
         terminal.out().print(read.report().render(terminal.colours()));
         read.evaluation().ifPresent(held -> terminal.result(String.format(Locale.ROOT,
-                "evaluation      %,d rows beside %,d to learn from, %,d tokens, of which %,d are trained on",
+                "evaluation      %,d rows held out from %,d, %,d tokens, of which %,d are trained",
                 held.size(), read.training().size(), held.tokens(), held.trainedTokens())));
         if (data.packing()) {
             List<Example> bins = read.units(data);
@@ -52,20 +52,20 @@ public final class DataCommand extends Command {
         return 0;
     }
 
-    /** Demonstrations where the rows can be such; where they cannot, and compare answers, what they look like. */
+    /** Demonstrations if the rows fit; otherwise the kind of labelled data that they resemble. */
     private static DataKind detected(DataSettings data, LabelledSettings labelled, Terminal terminal) {
         List<DataKind> demonstrations = SchemaDetector.kinds(data.inputs(), data.readOptions());
         if (demonstrations.contains(DataKind.DEMONSTRATIONS) && labelled.columns().isEmpty()) {
             List<DataKind> others = demonstrations.stream().filter(kind -> kind != DataKind.DEMONSTRATIONS).toList();
             if (!others.isEmpty()) {
-                terminal.note("shown as demonstrations; the columns would also do for " + others.stream()
+                terminal.note("shown as demonstrations; the columns also fit " + others.stream()
                         .map(kind -> kind.title() + " (--kind " + name(kind) + ")").collect(Collectors.joining(", ")));
             }
             return DataKind.DEMONSTRATIONS;
         }
         List<DataKind> kinds = RewardData.labelledKinds(data, labelled);
-        if (kinds.isEmpty()) { return DataKind.DEMONSTRATIONS; } // whose reader says what is wrong
-        terminal.note("no kind is given: the rows look like " + kinds.getFirst().title()
+        if (kinds.isEmpty()) { return DataKind.DEMONSTRATIONS; } // the reader reports the problem
+        terminal.note("the rows look like " + kinds.getFirst().title()
                 + " and are shown as such (--kind " + name(kinds.getFirst()) + ")");
         return kinds.getFirst();
     }

@@ -9,8 +9,12 @@ import dev.hone.config.SettingGroup;
 import dev.hone.tensor.Capability;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Engine;
+import dev.hone.tensor.EngineException;
+import dev.hone.tensor.Gpu;
 import dev.hone.tensor.Machine;
 import dev.hone.tensor.SelfTest;
+import dev.hone.tensor.collective.ProcessGroup;
+import dev.hone.tensor.kernel.Kernels;
 import dev.hone.train.report.RunManifest;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
@@ -21,23 +25,23 @@ public final class DoctorCommand extends Command {
     private static final double GIBIBYTE = 1L << 30;
     private static final double LITTLE_MEMORY = 2;
     private static final double LITTLE_DISK = 1;
-    /** How many times: less may be chance. */
+    /** Ratio of speeds from which a difference is reported; smaller ones may be noise. */
     private static final double MUCH_FASTER = 1.5;
     private static final Duration SELF_TEST = Duration.ofSeconds(1);
 
     @SettingGroup("Output")
-    record Settings(@Setting(value = "false", doc = "One JSON object instead of text.") boolean json) {}
+    record Settings(@Setting(value = "false", doc = "Print a JSON object instead of text.") boolean json) {}
 
     public DoctorCommand() { super("doctor", List.of(Settings.class)); }
 
     /**
-     * One thing that was looked at: ok, a warning, or failed where Hone cannot run so; with advice where not all is
-     * well.
+     * The result of a check: {@code ok}, {@code warning}, or {@code failed} if Hone cannot run. Problems include
+     * advice.
      */
     record Finding(String subject, String value, String verdict, String advice) {
         static Finding ok(String subject, String value) { return new Finding(subject, value, "ok", ""); }
 
-        /** Well or, with the advice, a warning. */
+        /** Returns {@code ok}, or a warning with the advice. */
         static Finding check(String subject, String value, boolean well, String advice) {
             return well ? ok(subject, value) : new Finding(subject, value, "warning", advice);
         }
@@ -45,22 +49,21 @@ public final class DoctorCommand extends Command {
 
     @Override public int run(Call call, Terminal terminal) {
         Map<String, Object> json = Results.row("hone", RunManifest.version());
-        List<Finding> findings = new ArrayList<>(List.of(jdk(), processor(), vectors(), memory(), heap()));
+        List<Finding> findings = new ArrayList<>(List.of(jdk(), processor(), memory(), heap()));
         json.put("findings", findings);
         try {
             Engine.EngineInfo engine = Engine.info();
             findings.addAll(
                     List.of(Finding.ok("natives", "libtorch " + engine.libtorch() + " for " + engine.platform()),
-                            cache(), blas(engine), threads(engine), gpu(engine)));
+                            cache(), blas(engine), threads(engine)));
+            findings.addAll(gpu(Gpu.here()));
             SelfTest.Rates rates = SelfTest.rates(Device.best(), SELF_TEST);
             json.put("gemm_gflops", rates);
             findings.addAll(List.of(Finding.ok("fp32", rate(rates.fp32())), Finding.ok("bf16", rate(rates.bf16())),
                     dtype(Capability.of(Device.best()), rates)));
-        } catch (LinkageError broken) {
-            findings.add(new Finding("natives", reason(broken), "failed",
-                    "libtorch did not load: check that the folder of the natives (~/.javacpp/cache) can be written, has"
-                            + " room and allows execution, remove it once, and that this is Linux with glibc 2.35 or"
-                            + " newer, macOS on arm64, or Windows."));
+        } catch (EngineException broken) {
+            findings.add(new Finding("natives", "not loaded", "failed",
+                    Objects.requireNonNullElse(broken.getMessage(), broken.toString())));
         }
         if (call.get(Settings.class).json()) {
             terminal.result(JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build()
@@ -84,18 +87,14 @@ public final class DoctorCommand extends Command {
                 "Use JDK " + JAVA + " or newer: set HONE_JAVA_HOME.");
     }
 
-    private static Finding vectors() {
-        return Finding.check("vectors", Machine.vectors() ? "the JVM has the module of the fast kernels" : "missing",
-                Machine.vectors(), "Training takes up to 3 times as long: start Java with"
-                        + " --add-modules=jdk.incubator.vector, as ./hone does.");
-    }
-
     private static Finding processor() {
         Machine here = Machine.here();
         int logical = here.processors();
         int cores = Machine.cores();
-        return Finding.ok("processor", here.cpu() + ", " + cores + (cores == 1 ? " core" : " cores")
-                + (logical == cores ? "" : " (" + logical + " hardware threads)"));
+        String value = here.cpu() + ", " + cores + (cores == 1 ? " core" : " cores")
+                + (logical == cores ? "" : " (" + logical + " hardware threads)");
+        return Finding.check("processor", value, Machine.fastProcessor(), "This processor has no AVX2 instructions:"
+                + " everything works, but several times slower. Use one made after 2015 for training.");
     }
 
     private static Finding memory() {
@@ -134,16 +133,34 @@ public final class DoctorCommand extends Command {
                 "More threads than the " + cores + " cores make every op slower: set threads, or OMP_NUM_THREADS.");
     }
 
-    private static Finding gpu(Engine.EngineInfo engine) {
-        boolean driver = Files.exists(Path.of("/proc/driver/nvidia/version"));
-        String value = engine.cudaDevices() > 0
-                ? engine.cudaDevices() + (engine.cudaDevices() == 1 ? " CUDA device" : " CUDA devices")
-                : driver ? "an NVIDIA driver, but natives for the processor only" : "none";
-        return Finding.check("GPU", value, engine.cudaDevices() > 0 || !driver,
-                "To use the GPU, build with its natives (several GB): HONE_BUILD_OPTS=-Pcuda ./hone doctor.");
+    private static List<Finding> gpu(Gpu gpu) {
+        if (gpu.problem().isPresent()) {
+            Gpu.Problem problem = gpu.problem().get();
+            return List.of(new Finding("GPU", problem.cause(), "warning", problem.advice() + "."));
+        }
+        if (gpu.devices() == 0) { return List.of(Finding.ok("GPU", "none")); }
+        List<Finding> findings = new ArrayList<>(List.of(
+                Finding.ok("GPU", gpu.devices() + (gpu.devices() == 1 ? " CUDA device" : " CUDA devices")),
+                Finding.ok("driver", "CUDA " + Gpu.cuda(gpu.driver().orElse(0)))));
+        for (int index = 0; index < gpu.devices(); index++) {
+            double free = Machine.memoryAvailable(Device.cuda(index)) / GIBIBYTE;
+            findings.add(Finding.check("GPU memory", number("%.1f GiB free on cuda:%d", free, index),
+                    free >= LITTLE_MEMORY,
+                    "Another process fills it: nvidia-smi shows which. Or name another --device."));
+        }
+        Optional<String> failure = Kernels.flashFailure(Device.cuda(0));
+        findings.add(Finding.check("attention", failure.map(reason -> "no flash attention: " + reason)
+                .orElse("flash attention"), failure.isEmpty(), "Training is several times slower without it."));
+        if (gpu.devices() > 1) {
+            Optional<String> problem = ProcessGroup.ncclProblem();
+            findings.add(Finding.check("NCCL", problem.map(cause -> "not used: " + cause)
+                    .orElse("sums between GPUs"), problem.isEmpty(),
+                    "Without it, gradients of several GPUs go through main memory, which is slower."));
+        }
+        return findings;
     }
 
-    /** What is computed in where nothing else is asked for; the measurement has the last word. */
+    /** Compares the default number type with the measured speeds of fp32 and bf16. */
     static Finding dtype(Capability device, SelfTest.Rates rates) {
         double chosen = device.bf16() ? rates.bf16() : rates.fp32();
         double other = device.bf16() ? rates.fp32() : rates.bf16();
@@ -155,10 +172,4 @@ public final class DoctorCommand extends Command {
     private static String rate(double gflops) { return number("%,.0f GFLOP/s in matrix products", gflops); }
 
     private static String number(String format, Object... values) { return String.format(Locale.ROOT, format, values); }
-
-    private static String reason(Throwable broken) {
-        Throwable cause = broken;
-        while (cause.getCause() != null) { cause = cause.getCause(); }
-        return String.valueOf(cause.getMessage());
-    }
 }

@@ -12,13 +12,15 @@ import dev.hone.rollout.GenerationDefaults;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.tokenizer.Vocabulary;
 
-/** {@code hone export}: a model as one GGUF file, for llama.cpp and what is built on it. */
+/** {@code hone export}: writes a model as a GGUF file for llama.cpp and programs based on it. */
 public final class ExportCommand extends Command {
     @SettingGroup("Export")
     record Settings(
-            @Setting(names = Setting.Names.MODEL, required = true, doc = "Folder of the model, or of an adapter, which is merged.") Path model,
-            @Setting(required = true, doc = "The GGUF file to write; one that is there is replaced.") Path out,
-            @Setting(value = "q8_0", doc = "What its matrices are kept as: f16, q8_0 (8.5 bits a number) or q4_k (4.5).") GgufExport.Kind type) {}
+            @Setting(names = Setting.Names.MODEL, required = true, doc = "Folder of the model, or of an adapter,"
+                    + " which is merged into its base.") Path model,
+            @Setting(required = true, doc = "GGUF file to write; an existing file is replaced.") Path out,
+            @Setting(value = "q8_0", doc = "Format of the matrices: f16, q8_0 (8.5 bits per weight) or q4_k"
+                    + " (4.5 bits per weight).") GgufExport.Kind type) {}
 
     public ExportCommand() { super("export", List.of(Settings.class)); }
 

@@ -17,9 +17,12 @@ import dev.hone.reward.RewardScores;
 import dev.hone.reward.Rewards;
 import dev.hone.reward.Score;
 import dev.hone.reward.registry.RewardRules;
+import dev.hone.rollout.DrawKey;
 import dev.hone.rollout.GenerationListener;
 import dev.hone.rollout.PromptTokens;
+import dev.hone.rollout.Request;
 import dev.hone.rollout.Rollout;
+import dev.hone.rollout.RolloutEngine;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
 import dev.hone.text.data.Columns;
@@ -29,7 +32,7 @@ import dev.hone.text.data.Passage;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Sample;
 import dev.hone.text.tokenizer.Tokenizer;
-import dev.hone.train.loop.OwningStep;
+import dev.hone.train.loop.Resources;
 import dev.hone.train.settings.ModelSettings;
 import dev.hone.train.settings.RewardSettings;
 
@@ -37,18 +40,24 @@ import dev.hone.train.settings.RewardSettings;
 public final class GenerateCommand extends Command {
     @SettingGroup("Prompts and output")
     record Settings(
-            @Setting(doc = "The prompt: the user's turn where the model has a chat template, else a text to continue.") Optional<String> prompt,
-            @Setting(names = Setting.Names.DATASET, doc = "Files of prompts instead: .txt (one a line), .jsonl, .json, .csv, .parquet, also .gz and .zst."
-                    + " Replies at the end of a row are left out.") List<String> data,
-            @Setting(doc = "Column with the prompts; empty = found from the rows.") String promptField,
-            @Setting(files = true, doc = "Chat template: a built-in name, a .jinja file, none = continue plain text, or empty = the model's.") String chatTemplate,
-            @Setting(doc = "System message in front of each prompt.") Optional<String> system,
-            @Setting(value = "1", min = 1, max = 100_000, doc = "Completions of each prompt.") int numReturnSequences,
-            @Setting(doc = "Rewards by which only the best of num_return_sequences completions is given; docs/rewards.md lists them.") List<String> reward,
-            @Setting(names = Setting.Names.MODEL, doc = "Folder of a reward model that chooses the best completion, too.") Optional<Path> rewardModel,
-            @Setting(doc = "Texts of which each completion is one, drawn by what the model thinks of them; their length sets the limit.") List<String> choices,
-            @Setting(value = "false", doc = "One JSON object a completion instead of text.") boolean json,
-            @Setting(doc = "File for the completions, as JSON lines; none = standard output.") Optional<Path> out) {
+            @Setting(doc = "Prompt: a user message if the model has a chat template, otherwise a text to"
+                    + " continue.") Optional<String> prompt,
+            @Setting(names = Setting.Names.DATASET, doc = "Files with prompts, instead of prompt: .txt (one per"
+                    + " line), .jsonl, .json, .csv, .parquet, also compressed as .gz or .zst. Final replies in the rows are"
+                    + " removed.") List<String> data,
+            @Setting(doc = "Column with the prompts; empty = detected.") String promptField,
+            @Setting(files = true, doc = "Chat template: a built-in name, a .jinja file, or none to continue"
+                    + " plain text; empty = the model's template.") String chatTemplate,
+            @Setting(doc = "System message before each prompt.") Optional<String> system,
+            @Setting(value = "1", min = 1, max = 100_000, doc = "Number of completions per prompt.") int numReturnSequences,
+            @Setting(doc = "Rewards that select the best of num_return_sequences completions; docs/rewards.md"
+                    + " lists them.") List<String> reward,
+            @Setting(names = Setting.Names.MODEL, doc = "Folder of a reward model that selects the best"
+                    + " completion, in addition to reward.") Optional<Path> rewardModel,
+            @Setting(doc = "Possible completions. Each one is sampled by its probability under the model; the"
+                    + " longest choice sets the length limit.") List<String> choices,
+            @Setting(value = "false", doc = "Print a JSON object for each completion instead of text.") boolean json,
+            @Setting(doc = "File for the completions, as JSON Lines. Default: standard output.") Optional<Path> out) {
         Settings {
             new Checks().require(prompt.isPresent() == data.isEmpty(), "prompt",
                     prompt.isPresent() ? "a prompt beside data" : "nothing", "one of prompt and data",
@@ -87,7 +96,7 @@ public final class GenerateCommand extends Command {
                 TextGenerator.Settings.class));
     }
 
-    /** Beside a prompt there are no files of them, so a word alone is the model. */
+    /** With {@code --prompt} there are no prompt files, so a word without a flag is the model. */
     @Override public List<String> bare(List<String> words) {
         return words.contains("--prompt") ? List.of("config", "model") : super.bare(words);
     }
@@ -101,7 +110,7 @@ public final class GenerateCommand extends Command {
             List<NamedReward> rewards = chosen.stream().map(each -> each.open(opened)).toList();
             generate(call, prompts, rewards, terminal);
         } finally {
-            opened.forEach(OwningStep::close);
+            Resources.close(opened);
         }
         return 0;
     }
@@ -119,7 +128,9 @@ public final class GenerateCommand extends Command {
             if (settings.prompt().isPresent() && samples == 1 && !json) {
                 ReplyStream stream = new ReplyStream(generator.model().tokenizer(), generator.config().stop(), terminal,
                         () -> false);
-                stream.finish(generator.engine().generate(tokens, generator.config(), stream).getFirst());
+                RolloutEngine engine = generator.engine();
+                stream.print(engine, engine.submit(
+                        new Request(tokens.getFirst().ids(), generator.config(), DrawKey.of(0)), stream));
                 return;
             }
             try (Results results = new Results(settings.out(), terminal::result)) {
@@ -136,7 +147,7 @@ public final class GenerateCommand extends Command {
         }
     }
 
-    /** Writes the completion of each prompt that the rewards think most of (best of n). */
+    /** Writes the completion with the highest reward for each prompt (best of n). */
     private static void best(List<NamedReward> rewards, List<Rollout> all, List<Sample> prompts,
             Tokenizer tokenizer, CompletionWriter writer) {
         RewardScores scores = Rewards.of(rewards.toArray(NamedReward[]::new)).score(all.stream().map(rollout -> {
@@ -156,7 +167,7 @@ public final class GenerateCommand extends Command {
 
     private static double worth(Score score) { return score.usable() ? score.total() : Double.NEGATIVE_INFINITY; }
 
-    /** Prints prompts with their completions as these are finished, but in the order of prompts and samples. */
+    /** Prints completions as soon as they are finished, in the order of prompts and samples. */
     private static final class CompletionWriter implements GenerationListener {
         private final List<Sample> prompts;
         private final int samples;
@@ -165,7 +176,7 @@ public final class GenerateCommand extends Command {
         private final Map<Integer, Rollout> waiting = new TreeMap<>();
         private int next;
 
-        /** @param rows where completions go as JSON; empty for text */
+        /** @param rows receives completions as JSON; empty for text */
         CompletionWriter(List<Sample> prompts, int samples, Optional<Results> rows, Terminal terminal) {
             this.prompts = prompts;
             this.samples = samples;
@@ -174,7 +185,7 @@ public final class GenerateCommand extends Command {
         }
 
         @Override public void onToken(int prompt, int sample, int token) {
-            // Only whole completions are printed: those of a batch interleave.
+            // Prints only complete texts, since the tokens of a batch interleave.
         }
 
         @Override public void onShortened(int prompt, int maxNewTokens) {

@@ -12,17 +12,17 @@ import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.settings.Methods;
 
-/** {@code hone train}: the command that fits what is given. */
+/** {@code hone train}: runs the command that fits the data and settings. */
 public final class InferredCommand extends Command {
     public InferredCommand() {
         super("train", JobSettings.types(List.of(MethodChoice.Given.class, LabelledSettings.class)));
     }
 
-    @Override public Command meant(List<String> words, Commands commands, Consumer<String> told) {
+    @Override public Command meant(List<String> words, Commands commands, Consumer<String> notes) {
         Config given = Methods.reader(MethodChoice.SETTINGS).pick(reader().given(words, bare(words)));
-        Supervision found = MethodChoice.of(Models.names(told).resolve(given), false);
+        Supervision found = MethodChoice.of(Models.names(notes).resolve(given), false);
         List<String> same = Stream.concat(Stream.of("hone", found.method()), words.stream()).toList();
-        told.accept("learning from " + found.title() + "; the same by name: " + Commands.typed(same));
+        notes.accept("training on " + found.title() + "; equivalent command: " + Commands.typed(same));
         return commands.require(found.method());
     }
 

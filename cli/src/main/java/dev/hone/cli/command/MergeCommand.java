@@ -15,15 +15,18 @@ import dev.hone.model.hub.ModelFolder;
 import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.settings.SavedDType;
 
-/** {@code hone merge}: a whole model of an adapter and its base. */
+/** {@code hone merge}: merges an adapter into its base model. */
 public final class MergeCommand extends Command {
     @SettingGroup("Merge")
     record Settings(
-            @Setting(names = Setting.Names.MODEL, required = true, doc = "Folder of a LoRA adapter (learned tokens cannot be merged): a run's model or a checkpoint of it, or one that PEFT saved.") Path model,
-            @Setting(required = true, doc = "Folder of the whole model; made, and empty before.") Path out,
-            @Setting(names = Setting.Names.MODEL, doc = "Folder of the model that the adapter belongs to; none = what the adapter names.") Optional<Path> base,
-            @Setting(value = "fp32", doc = "Number type of the saved model: fp32 or bf16.") SavedDType saveDtype,
-            @Setting(value = "5", min = 1e-6, doc = "Size of one file of the saved model, in GB.") double maxShardSize) {}
+            @Setting(names = Setting.Names.MODEL, required = true, doc = "Folder of a LoRA adapter: a run's"
+                    + " model, one of its checkpoints, or an adapter saved by PEFT. Prompt and prefix tuning cannot be"
+                    + " merged.") Path model,
+            @Setting(required = true, doc = "Folder for the merged model; new or empty.") Path out,
+            @Setting(names = Setting.Names.MODEL, doc = "Folder of the adapter's base model. Default: the base"
+                    + " model that the adapter names.") Optional<Path> base,
+            @Setting(value = "fp32", doc = "Number type of the saved model.") SavedDType saveDtype,
+            @Setting(value = "5", min = 1e-6, doc = "Maximum size of a file of the saved model, in GB.") double maxShardSize) {}
 
     public MergeCommand() { super("merge", List.of(Settings.class)); }
 
@@ -33,11 +36,11 @@ public final class MergeCommand extends Command {
         Adapter.requireWhole(settings.model());
         new Checks().require(!Files.exists(settings.out()) || RunFiles.names(settings.out()).isEmpty(), "out",
                 settings.out(), "an empty folder or a new one",
-                "A model there would be written over in part.").done();
+                "A model in this folder would be partly overwritten.").done();
         Path base = settings.base().orElseGet(() -> AdapterFolder.baseFolder(settings.model()));
         LoadedModel.requireFolder(base);
         if (AdapterFolder.isAdapter(base)) {
-            throw new ModelException("the base " + base + " is an adapter: expected the whole model that "
+            throw new ModelException("the base " + base + " is an adapter: expected the complete model that "
                     + settings.model() + " belongs to");
         }
         Models.merge(settings.model(), base, settings.out(), new ModelFolder.Format(settings.saveDtype().dtype(),

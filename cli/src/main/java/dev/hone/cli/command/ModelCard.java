@@ -9,12 +9,12 @@ import dev.hone.train.checkpoint.RunFolder;
 import tools.jackson.databind.JsonNode;
 
 /**
- * What a repository says of its model: what it was made of, how, and how to run it. The run that made it lies around the
- * model's folder; without one only the last is known.
+ * The model card of a repository: origin of the model, training, and how to run it. Details of the training come from
+ * the run's folder around the model, if there is one.
  *
- * @param autoClass what transformers opens it with, behind {@code Auto}
- * @param run the manifest's configuration; missing where there is none
- * @param method the command that trained it
+ * @param autoClass class in transformers, without {@code Auto}
+ * @param run configuration in the manifest; missing without a run
+ * @param method command that trained it
  * @param metrics of its last step
  */
 record ModelCard(String name, boolean adapter, String autoClass, JsonNode run, String method, JsonNode metrics) {
@@ -23,7 +23,7 @@ record ModelCard(String name, boolean adapter, String autoClass, JsonNode run, S
             "lora_r", "lora_alpha", "beta", "loss_type", "reward", "seed", "dtype");
     private static final Set<String> UNTOLD = Set.of("step", "time", "step_seconds", "tokens_per_second", "grad_norm");
 
-    /** A card moves along when a run writes the model anew, and would then speak of the former one. */
+    /** A new run must replace the card, which would otherwise describe the previous model. */
     private static final String MADE = "<!-- Made by hone push, which writes this page anew while this line is here. -->\n";
 
     static boolean isMade(Path card) { return new String(RunFiles.read(card), StandardCharsets.UTF_8).endsWith(MADE); }
@@ -78,7 +78,7 @@ record ModelCard(String name, boolean adapter, String autoClass, JsonNode run, S
                 .append(MADE).toString();
     }
 
-    /** What a setting names: as the hub knows it, or the last word of a path, for the rest says something of a machine. */
+    /** The value of a setting: a hub name, or only the last part of a path, because the rest belongs to a machine. */
     private Stream<String> names(String key) {
         JsonNode value = run.path(key);
         return (value.isArray() ? value.valueStream() : Stream.of(value)).map(each -> each.asString(""))

@@ -9,8 +9,8 @@ import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.tokenizer.Vocabulary;
 
 /**
- * What {@code ollama create} reads: the GGUF file, how it is sampled, what ends a reply, and the chat template in the
- * language that Ollama has for it.
+ * The file for {@code ollama create}: name of the GGUF file, sampling settings, end tokens, and the chat template in
+ * Ollama's language.
  *
  * @see <a href="https://docs.ollama.com/modelfile">Modelfile reference</a>
  */
@@ -43,10 +43,10 @@ final class Modelfile {
     }
 
     /**
-     * A template that puts the same text around each message, as nearly all do, found by what it makes of four of them. Of
-     * another one Ollama is told nothing, and goes by the template in the GGUF file.
+     * Converts templates that put constant text around each message, as nearly all do; the text is found by rendering
+     * four messages. For other templates, Ollama uses the template in the GGUF file.
      *
-     * @param begin is put before a text by llama.cpp itself
+     * @param begin text that llama.cpp adds itself
      */
     private static Optional<String> template(ChatTemplate template, String begin) {
         Message user = Message.user(USER);
@@ -84,7 +84,7 @@ final class Modelfile {
                 : text;
     }
 
-    /** @throws TemplateException where it does not begin or end so */
+    /** @throws TemplateException if the text does not begin and end in this way */
     private static String without(String text, String start, String end) {
         if (text.length() < start.length() + end.length() || !text.startsWith(start) || !text.endsWith(end)) {
             throw new TemplateException("the text around a message depends on the others");

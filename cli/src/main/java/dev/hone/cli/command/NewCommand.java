@@ -25,29 +25,32 @@ import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.settings.SavedDType;
 import tools.jackson.databind.node.ObjectNode;
 
-/** {@code hone new}: a model that nobody has trained yet, or a trained one with more tokens. */
+/** {@code hone new}: creates an untrained model, or adds tokens to a trained one. */
 public final class NewCommand extends Command {
     @SettingGroup("New model")
     record Settings(
-            @Setting(required = true, doc = "Folder of the model; made, and empty before.") Path out,
-            @Setting(value = DefaultConfigs.USUAL, doc = "Family, by the model_type of Hugging Face's config.json.") String family,
-            @Setting(names = Setting.Names.MODEL, doc = "Model to take configuration and tokenizer from, instead of a family.") Optional<Path> like,
-            @Setting(value = "false", doc = "Take the weights of like too: the same model, with the tokens that are added.") boolean keepWeights,
-            @Setting(value = "42", doc = "Of the random weights.") long seed,
-            @Setting(value = "fp32", doc = "Number type of the saved model: fp32 or bf16.") SavedDType saveDtype) {
+            @Setting(required = true, doc = "Folder for the model; new or empty.") Path out,
+            @Setting(value = DefaultConfigs.USUAL, doc = "Model family: the model_type in Hugging Face's"
+                    + " config.json.") String family,
+            @Setting(names = Setting.Names.MODEL, doc = "Model whose configuration and tokenizer are copied,"
+                    + " instead of family.") Optional<Path> like,
+            @Setting(value = "false", doc = "Copy the weights of like as well. The result is the same model"
+                    + " with additional tokens.") boolean keepWeights,
+            @Setting(value = "42", doc = "Seed of the random weights.") long seed,
+            @Setting(value = "fp32", doc = "Number type of the saved model.") SavedDType saveDtype) {
         Settings {
             new Checks().require(!keepWeights || like.isPresent(), "keep_weights", true, "a model in like",
-                    "It says whose weights.").done();
+                    "The weights come from this model.").done();
         }
     }
 
-    @SettingGroup("Sizes (what is not given is the family's, or that of like)")
-    record Sizes(@Setting(min = 1, doc = "Width of the hidden states.") Optional<Integer> hiddenSize,
-            @Setting(min = 1, doc = "Layers.") Optional<Integer> numHiddenLayers,
-            @Setting(min = 1, doc = "Heads of attention.") Optional<Integer> numAttentionHeads,
-            @Setting(min = 1, doc = "Heads of keys and values; else one for each head.") Optional<Integer> numKeyValueHeads,
-            @Setting(min = 1, doc = "Inner width of the feed-forward; else four times hidden_size.") Optional<Integer> intermediateSize,
-            @Setting(min = 1, doc = "Longest sequence in tokens.") Optional<Integer> maxPositionEmbeddings,
+    @SettingGroup("Sizes (default: those of family or like)")
+    record Sizes(@Setting(min = 1, doc = "Size of the hidden states.") Optional<Integer> hiddenSize,
+            @Setting(min = 1, doc = "Number of layers.") Optional<Integer> numHiddenLayers,
+            @Setting(min = 1, doc = "Number of attention heads.") Optional<Integer> numAttentionHeads,
+            @Setting(min = 1, doc = "Number of key and value heads. Default: num_attention_heads.") Optional<Integer> numKeyValueHeads,
+            @Setting(min = 1, doc = "Inner size of the feed-forward blocks. Default: four times hidden_size.") Optional<Integer> intermediateSize,
+            @Setting(min = 1, doc = "Maximum length of a sequence in tokens.") Optional<Integer> maxPositionEmbeddings,
             @Setting(doc = "Other keys of config.json with their values, such as tie_word_embeddings: true.") Map<String, String> config) {
         Map<String, Integer> given() {
             Map<String, Integer> given = new LinkedHashMap<>();
@@ -63,22 +66,23 @@ public final class NewCommand extends Command {
 
     @SettingGroup("Tokenizer")
     record Words(
-            @Setting(names = Setting.Names.TOKENIZER, doc = "Model whose tokenizer the model gets; else that of like.") Optional<Path> tokenizer,
-            @Setting(files = true, names = Setting.Names.DATASET, doc = "Data files to train a new one from.") List<String> tokenizerData,
-            @Setting(value = "bpe", doc = "Kind of the new one: bpe (byte-level, tokenizer.json) or trie (the longest token first, in the vocabulary file of RWKV's World models).") Kind tokenizerType,
-            @Setting(value = "8192", min = 259, doc = "Tokens of the new one; 259 = single bytes.") int vocabSize,
+            @Setting(names = Setting.Names.TOKENIZER, doc = "Model whose tokenizer is copied. Default: like.") Optional<Path> tokenizer,
+            @Setting(files = true, names = Setting.Names.DATASET, doc = "Data files to train a new tokenizer on.") List<String> tokenizerData,
+            @Setting(value = "bpe", doc = "Type of the new tokenizer: bpe (byte-level, tokenizer.json) or trie"
+                    + " (longest match, in the vocabulary format of RWKV's World models).") Kind tokenizerType,
+            @Setting(value = "8192", min = 259, doc = "Vocabulary size of the new tokenizer; 259 = single bytes.") int vocabSize,
             @Setting(doc = "Special tokens to add.") List<String> addTokens,
-            @Setting(doc = "Token that ends a text or a reply, added where it is new.") Optional<String> eosToken,
-            @Setting(doc = "Token that other tools pad with, added where it is new.") Optional<String> padToken) {
+            @Setting(doc = "Token that ends a text or a reply; added if it is new.") Optional<String> eosToken,
+            @Setting(doc = "Padding token for other tools; added if it is new.") Optional<String> padToken) {
         enum Kind {
             BPE, TRIE
         }
 
         Words {
             new Checks().require(tokenizer.isEmpty() || tokenizerData.isEmpty(), "tokenizer", tokenizer,
-                    "nothing beside tokenizer_data", "One of them makes the tokenizer.")
+                    "no value together with tokenizer_data", "Use only one of them.")
                     .require(tokenizerType == Kind.BPE || !tokenizerData.isEmpty(), "tokenizer_type", tokenizerType,
-                            "tokenizer_data beside it", "It says what is trained.")
+                            "a value for tokenizer_data", "It has the training texts.")
                     .done();
         }
 
@@ -99,12 +103,12 @@ public final class NewCommand extends Command {
         settings.like().ifPresent(LoadedModel::requireFolder);
         new Checks()
                 .require(!Files.exists(settings.out()) || RunFiles.names(settings.out()).isEmpty(), "out",
-                        settings.out(), "an empty folder or a new one", "What lies there would be written over.")
+                        settings.out(), "an empty folder or a new one", "Existing files would be overwritten.")
                 .require(words.tokenizer().or(settings::like).isPresent() || !words.tokenizerData().isEmpty(),
-                        "tokenizer", "nothing", "tokenizer, tokenizer_data or like", "A model needs its tokens.")
+                        "tokenizer", "nothing", "tokenizer, tokenizer_data or like", "A model needs a tokenizer.")
                 .require(!settings.keepWeights() || sizes.given().isEmpty() && words.tokenizerData().isEmpty()
                         && words.tokenizer().isEmpty(), "keep_weights", true,
-                        "neither sizes nor another tokenizer", "They belong to the weights.")
+                        "neither sizes nor another tokenizer", "The weights determine them.")
                 .done();
         ObjectNode base = settings.like().map(model -> HubConfig.read(model).json())
                 .orElseGet(() -> DefaultConfigs.of(settings.family()));

@@ -15,7 +15,7 @@ import dev.hone.train.memory.ForecastSpeed;
 import dev.hone.train.settings.ForecastSettings;
 import dev.hone.train.settings.ModelRole;
 
-/** {@code hone plan}: what a run will need, before anything is loaded. */
+/** {@code hone plan}: estimates memory and time of a run before anything is loaded. */
 public final class PlanCommand extends Command {
     private static final Pattern RANGE = Pattern.compile("(\\d+)(?:…|\\.\\.+|-)(\\d+)");
 

@@ -9,7 +9,7 @@ import dev.hone.config.SettingGroup;
 import dev.hone.hub.Hub;
 import dev.hone.train.checkpoint.RunFiles;
 
-/** {@code hone push}: uploads a model's folder to the hub. */
+/** {@code hone push}: uploads a model folder to the hub. */
 public final class PushCommand extends Command {
     private static final String CARD = "README.md";
 
@@ -17,11 +17,12 @@ public final class PushCommand extends Command {
     record Settings(
             @Setting(required = true, doc = "Folder of a model or an adapter, such as a run's model.") Path folder,
             @Setting(required = true, aliases = {"hub_model_id",
-                    "repo_id"}, doc = "Name on the hub: org/name, the account or organisation first.") String repository,
+                    "repo_id"}, doc = "Name of the repository on the hub: user/name or organisation/name.") String repository,
             @Setting(aliases = {"private",
-                    "hub_private_repo"}, doc = "Make a new repository private (true) or public (false); default: as its owner has set it.") Optional<Boolean> isPrivate,
+                    "hub_private_repo"}, doc = "Whether a new repository is private. Default: the owner's"
+                            + " default on the hub.") Optional<Boolean> isPrivate,
             @Setting(value = "main", aliases = "hub_revision", doc = "Branch; created if it does not exist.") String revision,
-            @Setting(value = "Upload model", doc = "Message of the commit.") String commitMessage) {}
+            @Setting(value = "Upload model", doc = "Commit message.") String commitMessage) {}
 
     public PushCommand() { super("push", List.of(Settings.class)); }
 
@@ -38,7 +39,7 @@ public final class PushCommand extends Command {
             RunFiles.replace(folder.resolve(CARD),
                     ModelCard.of(folder, settings.repository()).text().getBytes(StandardCharsets.UTF_8));
             terminal.note("wrote " + folder.resolve(CARD)
-                    + ", the model's card; what you write there yourself is kept once its last line is gone");
+                    + ", the model card; to keep your own changes to it, delete its last line");
         }
         terminal.result(Hub.push(folder, settings.repository() + "@" + settings.revision(), settings.isPrivate(),
                 settings.commitMessage(), terminal::note));

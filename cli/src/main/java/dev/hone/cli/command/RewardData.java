@@ -16,8 +16,8 @@ import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.LabelledSettings;
 
 /**
- * What a reward model is to score: preferences where the rows compare answers, else graded texts, each with its prompt.
- * Where answers have an order in the data, {@code firstBetter} says whether the better one comes first.
+ * The inputs of a reward model: preference pairs if the rows compare answers, otherwise single texts. {@code
+ * firstBetter} is true if the better answer comes first.
  */
 record RewardData(DataKind kind, Dataset dataset, Map<Origin, Boolean> firstBetter) {
     private static final List<DataKind> ANSWERS = List.of(DataKind.DEMONSTRATIONS, DataKind.PREFERENCES,
@@ -41,7 +41,7 @@ record RewardData(DataKind kind, Dataset dataset, Map<Origin, Boolean> firstBett
         return kind == DataKind.PREFERENCES ? pairs(read, labelled) : texts(read);
     }
 
-    /** What rows could be whose columns mean something beside prompts and answers. */
+    /** Kinds of data with labels. */
     static List<DataKind> labelledKinds(DataSettings data, LabelledSettings labelled) {
         return SchemaDetector.kinds(data.inputs(), labelled.readOptions(data, DataKind.PREFERENCES)).stream()
                 .filter(kind -> kind != DataKind.DEMONSTRATIONS).toList();
@@ -72,16 +72,16 @@ record RewardData(DataKind kind, Dataset dataset, Map<Origin, Boolean> firstBett
                 read.schema(), read.skipped()), Map.of());
     }
 
-    /** The score in it is not read: the model gives one. */
+    /** The score in the data is ignored. */
     private static Sample text(Sample sample) {
         if (sample.prompt() instanceof Passage.Dialogue prompt && !prompt.tools().isEmpty()) {
             throw new DataException(sample.origin() + ": found " + prompt.tools().size()
-                    + " tools, which reward models are not shown: take the column tools out of the data");
+                    + " tools, which reward models do not support: remove the column tools from the data");
         }
         if (sample.answers().isEmpty()) {
-            throw new DataException(sample.origin() + ": found a conversation that ends with a turn of the "
+            throw new DataException(sample.origin() + ": found a conversation that ends with a message of the "
                     + sample.prompt().messages().getLast().role().text()
-                    + ", expected a reply of the assistant at the end, which is scored");
+                    + ", expected a reply of the assistant, which is scored");
         }
         return Sample.labelled(sample.prompt(), sample.answers().getFirst(), Label.SCORE, 0).at(sample.origin());
     }

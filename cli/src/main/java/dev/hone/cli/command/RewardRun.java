@@ -19,9 +19,9 @@ import dev.hone.train.offline.RewardQuality;
 import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.settings.ModelSettings;
 
-/** Scores texts or pairs with a reward model, some at a time, and says what it saw in all. */
+/** Scores texts or pairs with a reward model in batches and summarises the results. */
 final class RewardRun {
-    /** Rows whose results wait in memory at most. */
+    /** Maximum number of rows whose results are in memory. */
     private static final int ROWS = 256;
 
     private final LoadedModel<RewardModel> model;
@@ -34,9 +34,9 @@ final class RewardRun {
     private final List<String> summary = new ArrayList<>();
 
     /**
-     * Scores all of the data and notes what it saw.
+     * Scores all data and prints a summary.
      *
-     * @return how well the model orders the answers, where they are pairs
+     * @return how well the model orders the answers, for pairs
      */
     static Optional<RewardQuality> run(RewardData data, ModelSettings files, ScoreSettings settings,
             LabelledSettings labelled, Results results, Consumer<String> notes) {
@@ -64,8 +64,8 @@ final class RewardRun {
     private RewardQuality pairs(LabelledSettings labelled, Results results) {
         if (labels.size() != 1 && !bins) {
             throw new ModelException("the model gives " + labels.size() + " scores (" + String.join(", ", labels)
-                    + "), expected one, by which two answers can be compared: give a reward model of one label, or score the"
-                    + " answers one by one");
+                    + "), expected a single score to compare answers: use a reward model with one label, or score"
+                    + " the answers separately");
         }
         EncodedDataset pairs = encoder(labelled).encode(data.dataset(), DataKind.PREFERENCES);
         List<RewardQuality.Pair> scored = new ArrayList<>();
@@ -88,8 +88,11 @@ final class RewardRun {
         return quality;
     }
 
-    /** Scores rows of so many sequences, some at a time, and tells the number of each with its scores by label. */
-    private void score(EncodedDataset rows, int sequences, BiConsumer<Integer, List<double[]>> told) {
+    /**
+     * Scores rows with several sequences in batches; the consumer receives the index of each row and its scores by
+     * label.
+     */
+    private void score(EncodedDataset rows, int sequences, BiConsumer<Integer, List<double[]>> results) {
         for (int from = 0; from < rows.size(); from += ROWS) {
             int to = Math.min(rows.size(), from + ROWS);
             List<double[]> scores = scorer.score(rows.examples().subList(from, to).stream()
@@ -97,7 +100,7 @@ final class RewardRun {
             for (int row = from; row < to; row++) {
                 List<double[]> own = scores.subList((row - from) * sequences, (row - from + 1) * sequences);
                 for (double[] score : own) { requireFinite(score, rows.origins().get(row)); }
-                told.accept(row, own);
+                results.accept(row, own);
             }
         }
     }
@@ -149,7 +152,8 @@ final class RewardRun {
     private static void requireFinite(double[] score, Origin origin) {
         if (!Arrays.stream(score).allMatch(Double::isFinite)) {
             throw new NonFiniteException(origin + ": the model's score is " + Arrays.toString(score)
-                    + ", expected finite numbers: its weights are damaged, or dtype is too small for it; try dtype: fp32");
+                    + ", expected finite numbers: the weights are damaged, or dtype has a too small range; try"
+                    + " dtype: fp32");
         }
     }
 
@@ -161,9 +165,10 @@ final class RewardRun {
         List<String> bad = data.dataset().skipped().examples();
         return String.format(Locale.ROOT, "%,d rows (%s)", counts.samples() - counts.tooLong() - counts.equal(),
                 data.dataset().schema().describe())
-                + Results.remark(counts.shortened(), "lost the start of their prompt to fit " + window + " tokens")
-                + Results.remark(counts.tooLong(), "did not fit and were left out")
-                + Results.remark(counts.equal(), "pairs of equal answers were left out") + Results.remark(
-                        data.dataset().skipped().rows(), "rows were left out: " + bad.stream().findFirst().orElse(""));
+                + Results.remark(counts.shortened(),
+                        "prompts were truncated at their start to fit " + window + " tokens")
+                + Results.remark(counts.tooLong(), "did not fit and were skipped")
+                + Results.remark(counts.equal(), "pairs of equal answers were skipped") + Results.remark(
+                        data.dataset().skipped().rows(), "rows were skipped: " + bad.stream().findFirst().orElse(""));
     }
 }

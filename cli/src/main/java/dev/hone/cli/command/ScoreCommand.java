@@ -16,19 +16,22 @@ import dev.hone.text.data.Dataset;
 import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.settings.ModelSettings;
 
-/** {@code hone score}: the log-probability of texts that are already there, or what a reward model says of them. */
+/** {@code hone score}: log-probs or rewards of existing texts. */
 public final class ScoreCommand extends Command {
     @SettingGroup("Model")
     record Settings(
-            @Setting(names = Setting.Names.MODEL, aliases = "model_name_or_path", doc = "Folder of a language model, which gives log-probabilities.") Optional<Path> model,
-            @Setting(names = Setting.Names.MODEL, doc = "Folder of a reward model, which gives scores; instead of model.") Optional<Path> reward,
-            @Setting(value = "auto", doc = "What the model computes in: bf16, fp32, or auto: what the device is fastest with.") ComputeDType dtype,
-            @Setting(value = "auto", doc = "auto, cpu, cuda or cuda:N.") String device,
-            @Setting(value = "0", min = 0, doc = "Threads of one op; 0 = the physical cores.") int threads) {
+            @Setting(names = Setting.Names.MODEL, aliases = "model_name_or_path", doc = "Folder of a language model, for"
+                    + " log-probs.") Optional<Path> model,
+            @Setting(names = Setting.Names.MODEL, doc = "Folder of a reward model, for scores; instead of model.") Optional<Path> reward,
+            @Setting(value = "auto", doc = "Number type of the computation; auto = the fastest one for the"
+                    + " device.") ComputeDType dtype,
+            @Setting(value = "auto", doc = "Device: auto, cpu, cuda or cuda:N.") String device,
+            @Setting(value = "0", min = 0, doc = "CPU threads per operation; 0 = the number of physical cores.") int threads) {
         Settings {
             new Checks().require(model.isPresent() != reward.isPresent(), model.isPresent() ? "reward" : "model",
-                    model.isPresent() ? reward : model, model.isPresent() ? "nothing beside model" : "a model folder",
-                    "Give model for log-probabilities, or reward for the scores of a reward model.").done();
+                    model.isPresent() ? reward : model,
+                    model.isPresent() ? "no value together with model" : "a model folder",
+                    "Use model for log-probs, or reward for the scores of a reward model.").done();
         }
 
         ModelSettings files() {
@@ -49,7 +52,7 @@ public final class ScoreCommand extends Command {
             settings.requireForReward();
             new Checks().require(call.get(WeightSettings.class).quantisation() == WeightSettings.Codes.NONE,
                     "quantisation", call.get(WeightSettings.class).quantisation(), "none with reward",
-                    "Models that score are kept dense.").done();
+                    "Reward models are not quantised.").done();
             RewardData data = RewardData.read(settings, labelled);
             try (Results results = new Results(settings.out(), terminal::result)) {
                 RewardRun.run(data, files, settings, labelled, results, terminal::note);

@@ -17,9 +17,9 @@ import dev.hone.text.encode.TokenView;
 import dev.hone.text.template.ConversationRenderer;
 import dev.hone.train.loop.NonFiniteException;
 
-/** Scores the rows of a dataset, some at a time, and adds them up. */
+/** Scores the rows of a dataset in batches and adds up the results. */
 final class ScoreRun {
-    /** Rows whose results wait in memory at most. */
+    /** Maximum number of rows whose results are in memory. */
     private static final int ROWS = 256;
 
     private final LoadedModel<Decoder> model;
@@ -52,8 +52,8 @@ final class ScoreRun {
             for (int i = 0; i < rows.size(); i++) {
                 if (!Double.isFinite(scores.get(i).total())) {
                     throw new NonFiniteException(dataset.samples().get(first + i).origin() + ": its log-probability is "
-                            + scores.get(i).total() + ", expected a number: the model's weights are too large, or its"
-                            + " training went astray; take another checkpoint, or try --dtype fp32");
+                            + scores.get(i).total() + ", expected a number: the model's weights are too large, or"
+                            + " its training diverged; use another checkpoint, or try --dtype fp32");
                 }
                 tokens += scores.get(i).tokens();
                 total += scores.get(i).total();
@@ -96,8 +96,8 @@ final class ScoreRun {
         String perplexity = tokens == 0 ? "none" : String.format(Locale.ROOT, "%.4f", Math.exp(-total / tokens));
         return String.format(Locale.ROOT, "%,d rows (%s), %,d tokens scored: log-probability %.4f, perplexity %s",
                 dataset.size(), dataset.schema().describe(), tokens, total, perplexity)
-                + Results.remark(truncated, "rows were longer than " + window + " tokens and lost their end")
+                + Results.remark(truncated, "rows were longer than " + window + " tokens and were truncated")
                 + Results.remark(unscored, "rows have no token to score")
-                + Results.remark(dataset.skipped().rows(), "bad rows were left out");
+                + Results.remark(dataset.skipped().rows(), "bad rows were skipped");
     }
 }

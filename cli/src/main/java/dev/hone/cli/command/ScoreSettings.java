@@ -16,37 +16,40 @@ import dev.hone.text.template.ChatTemplate;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.ModelSettings;
 
-/** What to score, and which tokens of it. */
+/** The texts to score, and which of their tokens. */
 @SettingGroup("Scoring")
 record ScoreSettings(
-        @Setting(names = Setting.Names.DATASET, required = true, doc = "Files, folders or globs: .jsonl, .json, .csv, .parquet, also .gz and .zst. Rows are"
-                + " prompts with completions, conversations, or texts; for a reward model also pairs.") List<String> data,
-        @Setting(doc = "File for the results; none = standard output.") Optional<Path> out,
-        @Setting(value = "auto", doc = "Which tokens are scored; auto = completions of prompts, replies of conversations, all of"
-                + " a text.") Scored score,
-        @Setting(doc = "Column with whole texts; empty = found from the rows.") String datasetTextField,
-        @Setting(doc = "Column with the turns of a dialogue; empty = found.") String messagesField,
-        @Setting(doc = "Column with prompts; empty = found.") String promptField,
-        @Setting(doc = "Column with completions; empty = found.") String completionField,
-        @Setting(value = "auto", doc = "How turns are marked inside a text column: none, hh (\\n\\nHuman: …), hashes"
-                + " (###Human: …), or auto: as the rows have it, where a chat template can write them anew.") DialogueFormat dialogueFormat,
-        @Setting(value = "false", doc = "Leave unusable rows out and count them, instead of stopping at the first.") boolean skipBadRows,
-        @Setting(files = true, doc = "Chat template: a built-in name, a .jinja file, none, or empty = the model's.") String chatTemplate,
-        @Setting(value = "0", min = 0, doc = "Longest row in tokens; longer ones lose their end, which is told; 0 = what the"
-                + " model was made for.") int maxLength,
-        @Setting(value = "4096", min = 1, doc = "Tokens that go through the model together. Changes memory and speed, not the"
+        @Setting(names = Setting.Names.DATASET, required = true, doc = "Files, folders or globs: .jsonl, .json,"
+                + " .csv, .parquet, also compressed as .gz or .zst. Rows are prompts with completions, conversations or"
+                + " texts; for a reward model also pairs.") List<String> data,
+        @Setting(doc = "File for the results. Default: standard output.") Optional<Path> out,
+        @Setting(value = "auto", doc = "Tokens to score; auto = completions of prompts, replies in"
+                + " conversations, and complete texts.") Scored score,
+        @Setting(doc = "Column with complete texts; empty = detected.") String datasetTextField,
+        @Setting(doc = "Column with conversations (lists of messages); empty = detected.") String messagesField,
+        @Setting(doc = "Column with prompts; empty = detected.") String promptField,
+        @Setting(doc = "Column with completions; empty = detected.") String completionField,
+        @Setting(value = "auto", doc = "Markers of the turns inside a text column: hh (\\n\\nHuman: …), hashes"
+                + " (###Human: …), none, or auto to detect them if there is a chat template.") DialogueFormat dialogueFormat,
+        @Setting(value = "false", doc = "Skip unusable rows and report their number, instead of stopping at the"
+                + " first one.") boolean skipBadRows,
+        @Setting(files = true, doc = "Chat template: a built-in name, a .jinja file, or none for plain text;"
+                + " empty = the model's template.") String chatTemplate,
+        @Setting(value = "0", min = 0, doc = "Maximum length of a row in tokens; 0 = the model's maximum."
+                + " Longer rows are truncated at the end, and the output marks them.") int maxLength,
+        @Setting(value = "4096", min = 1, doc = "Tokens per forward pass. Changes memory and speed, not the"
                 + " result.") int microbatchTokens) {
-    /** Which tokens of a row are scored. */
+    /** The scored tokens of a row. */
     enum Scored {
         AUTO, ALL, COMPLETION, REPLIES
     }
 
     ScoreSettings {
         new Checks().require(maxLength != 1, "max_length", maxLength, "0, or at least 2",
-                "A row of one token has nothing to predict.")
+                "The first token of a row is not predicted.")
                 .require(promptField.isEmpty() == completionField.isEmpty(),
                         promptField.isEmpty() ? "prompt_field" : "completion_field", "empty",
-                        "a column, as its partner is named", "Name both columns or neither.")
+                        "a column, because the other one is set", "Set both columns or neither.")
                 .done();
     }
 
@@ -55,14 +58,14 @@ record ScoreSettings(
                 dialogueFormat, skipBadRows);
     }
 
-    /** The same columns for what reads labelled data. */
+    /** The same columns for labelled data. */
     DataSettings asData() {
         return new DataSettings(data, List.of(), 0, datasetTextField, messagesField, promptField, completionField,
                 dialogueFormat, skipBadRows, chatTemplate, "", Math.max(2, maxLength), Truncation.KEEP_START,
                 Optional.empty(), Optional.empty(), false, Packing.BFD, false, List.of(), 0);
     }
 
-    /** Turns inside of texts are looked for where the model has a template to write them. */
+    /** Markers inside texts are detected only if the model has a template to render the turns. */
     ScoreSettings of(ModelSettings files) {
         LoadedModel.requireFolder(files.model());
         boolean template = chatTemplate.isEmpty()
@@ -74,10 +77,10 @@ record ScoreSettings(
                         DialogueFormat.NONE, skipBadRows, chatTemplate, maxLength, microbatchTokens);
     }
 
-    /** A reward model reads whole rows: which of their tokens count is not for it. */
+    /** A reward model reads complete rows, so the choice of tokens does not apply. */
     void requireForReward() {
-        new Checks().require(score == Scored.AUTO, "score", score, "nothing beside reward",
-                "A reward model scores a whole answer.").done();
+        new Checks().require(score == Scored.AUTO, "score", score, "no value together with reward",
+                "A reward model scores complete answers.").done();
     }
 
     LossMode lossMode(Dataset dataset) {

@@ -24,7 +24,7 @@ import dev.hone.train.settings.Methods;
 
 /** A command for each objective: {@code hone sft}, {@code hone dpo}, {@code hone reward}, {@code hone ppo} … */
 public final class TrainCommand extends StageCommand {
-    /** Exit code of a run that went too far and ended with earlier weights. */
+    /** Exit code of a run that exceeded kl_limit and restored an earlier checkpoint. */
     private static final int ROLLED_BACK = 3;
 
     private final Objectives.Entry entry;
@@ -34,12 +34,12 @@ public final class TrainCommand extends StageCommand {
         this.entry = entry;
     }
 
-    /** Whether it learns from plain demonstrations, not from labels or rewards. */
+    /** Whether the data is plain demonstrations, not labels or rewards. */
     private static boolean imitates(Objectives.Entry entry) {
         return entry.name().equals(Objectives.DEMONSTRATIONS);
     }
 
-    /** A model that is trained on rows which score answers scores answers itself. */
+    /** The type of the trained model: reward models are trained on data that scores answers. */
     private static Makes makes(Objectives.Entry entry) {
         boolean policy = imitates(entry) || !entry.extraSettings().isEmpty()
                 || PreferenceObjective.class.isAssignableFrom(entry.type())
@@ -84,7 +84,8 @@ public final class TrainCommand extends StageCommand {
             if (!ranks.isFirst()) { return interrupts.exitCode().orElse(0); }
             boolean rolledBack = summary.end() == RunLoop.End.ROLLED_BACK;
             if (summary.end() == RunLoop.End.INTERRUPTED) {
-                terminal.note("stopped after step " + summary.steps() + "; go on with the same command and --resume");
+                terminal.note("stopped after step " + summary.steps() + "; run the same command with --resume to"
+                        + " continue");
             } else {
                 terminal.result("model:  " + summary.model()
                         + (rolledBack ? " (after step " + summary.steps() + ")" : ""));

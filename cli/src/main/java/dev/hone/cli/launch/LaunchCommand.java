@@ -13,22 +13,24 @@ import dev.hone.config.SettingGroup;
 import dev.hone.train.report.Interrupts;
 import dev.hone.train.settings.RunSettings;
 
-/** {@code hone launch}: one training on several devices of this host, a process for each. */
+/** {@code hone launch}: trains on several devices of this host, with one process for each. */
 public final class LaunchCommand extends Command {
     @SettingGroup("Launch")
     record Settings(
-            @Setting(required = true, min = 1, doc = "Ranks to start: one for each device, or parts of the processor.") int devices,
-            @Setting(value = "0", min = 0, doc = "How often all ranks start again from the last checkpoint after one of them died.") int maxRestarts) {}
+            @Setting(required = true, min = 1, doc = "Number of ranks to start: one per device, or parts of the"
+                    + " processor.") int devices,
+            @Setting(value = "0", min = 0, doc = "Number of restarts from the last checkpoint after a rank has"
+                    + " failed.") int maxRestarts) {}
 
     private final String main;
 
-    /** @param main the class that a rank's process starts with */
+    /** @param main main class of the ranks' processes */
     public LaunchCommand(String main) {
         super("launch", List.of(Settings.class));
         this.main = main;
     }
 
-    /** Flags up to the first word that is none. */
+    /** The flags before the first other word. */
     @Override public List<String> own(List<String> words) {
         int end = 0;
         while (end < words.size() && words.get(end).startsWith("--")) { end += words.get(end).contains("=") ? 1 : 2; }
@@ -39,23 +41,26 @@ public final class LaunchCommand extends Command {
         Settings settings = call.get(Settings.class);
         List<String> rest = call.words().subList(1, call.words().size());
         List<String> method = named(rest.subList(own(rest).size(), rest.size()), call.commands(), terminal);
-        Path out = out(method, call.commands());
+        Config config = config(method, call.commands());
+        Path out = config.get(RunSettings.class).out();
+        List<String> gpus = RankProcesses.gpus(settings.devices(),
+                config.toMap().values().stream().map(String::valueOf).toList());
         try (Interrupts interrupts = Interrupts.listen(signal -> {})) {
             for (int restart = 0;; restart++) {
                 try (RankProcesses ranks = RankProcesses.start(main, settings.devices(),
-                        restart == 0 ? method : resumed(method), out)) {
+                        restart == 0 ? method : resumed(method), out, gpus)) {
                     RankProcesses.End end = ranks.await(interrupts::requested);
                     if (!end.died() || interrupts.requested()) { return interrupts.exitCode().orElse(end.code()); }
                     terminal.note(end.told());
                     if (end.mistake() || restart == settings.maxRestarts()) { return end.code(); }
-                    terminal.note("hone: starting all ranks again from the last checkpoint, " + (restart + 1) + " of "
+                    terminal.note("hone: restarting all ranks from the last checkpoint, " + (restart + 1) + " of "
                             + settings.maxRestarts());
                 }
             }
         }
     }
 
-    /** By the method's own name, where it was found from what is given. */
+    /** Replaces hone train by the method that it selects. */
     private static List<String> named(List<String> method, Commands commands, Terminal terminal) {
         List<String> words = method.stream().skip(1).toList();
         return method.stream().limit(1).map(commands::require)
@@ -64,21 +69,21 @@ public final class LaunchCommand extends Command {
                 .toList();
     }
 
-    /** Finds mistakes once instead of on every rank. */
-    private static Path out(List<String> method, Commands commands) {
+    /** Checks the settings once instead of on every rank. */
+    private static Config config(List<String> method, Commands commands) {
         StageCommand stage = method.stream().findFirst().map(commands::require).filter(StageCommand.class::isInstance)
                 .map(StageCommand.class::cast).filter(each -> each.settings().contains(RunSettings.class))
                 .orElseThrow(() -> new ConfigException(new Problem("launch",
                         method.isEmpty() ? "no method" : method.getFirst(),
-                        "a command that trains, behind launch's flags",
-                        "", "Such as: hone launch --devices 2 sft --model …")));
+                        "a command that trains, after launch's flags",
+                        "", "For example: hone launch --devices 2 sft --model …")));
         List<String> words = method.subList(1, method.size());
         Config config = stage.reader().parse(words, stage.bare(words));
         stage.require(config);
-        return config.get(RunSettings.class).out();
+        return config;
     }
 
-    /** The same words, going on. */
+    /** The same arguments with --resume. */
     static List<String> resumed(List<String> method) {
         List<String> words = new ArrayList<>();
         for (int i = 0; i < method.size(); i++) {

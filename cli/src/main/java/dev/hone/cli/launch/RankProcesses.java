@@ -3,17 +3,19 @@ package dev.hone.cli.launch;
 import module java.base;
 import module java.management;
 import dev.hone.cli.RankProcess;
+import dev.hone.tensor.Gpu;
 
 /**
- * The processes of a training's ranks. The first one has the terminal; what the others say goes to files beside the run's
- * folder. None outlives this: when it is closed they are killed, and when this process dies they stop after their step.
+ * The processes of a training's ranks. The first rank uses the terminal; the others log to files next to the run's
+ * folder. Closing this object kills all processes. If this process dies, the ranks stop after their current step.
  */
 final class RankProcesses implements AutoCloseable {
-    /** Ranks that lose another one end by themselves in that time; one that hangs does not. */
+    /** Time limit for ranks to end after they have lost another one; a rank that hangs is killed. */
     private static final Duration GRACE = Duration.ofSeconds(3);
     private static final int ROLLED_BACK = 3;
     private static final int MISTAKE = 2;
     private static final int SIGNALLED = 128;
+    private static final String GPUS = "CUDA_VISIBLE_DEVICES";
 
     private final List<Process> processes = new ArrayList<>();
     private final List<Path> logs = new ArrayList<>();
@@ -21,13 +23,14 @@ final class RankProcesses implements AutoCloseable {
     private RankProcesses() {}
 
     /**
-     * Starts them.
+     * Starts the ranks.
      *
-     * @param main the class to start
-     * @param method the words behind {@code hone}
-     * @param out the run's folder
+     * @param main main class
+     * @param method arguments after {@code hone}
+     * @param out folder of the run
+     * @param gpus the GPU of each rank, as in CUDA_VISIBLE_DEVICES; empty if all ranks see the same GPUs
      */
-    static RankProcesses start(String main, int size, List<String> method, Path out) {
+    static RankProcesses start(String main, int size, List<String> method, Path out, List<String> gpus) {
         RankProcesses ranks = new RankProcesses();
         try {
             int port = freePort();
@@ -37,6 +40,7 @@ final class RankProcesses implements AutoCloseable {
                 builder.environment().putAll(Map.of("RANK", String.valueOf(rank), "WORLD_SIZE", String.valueOf(size),
                         "LOCAL_RANK", String.valueOf(rank), "LOCAL_WORLD_SIZE", String.valueOf(size), "MASTER_ADDR",
                         "127.0.0.1", "MASTER_PORT", String.valueOf(port)));
+                if (!gpus.isEmpty()) { builder.environment().put(GPUS, gpus.get(rank)); }
                 if (rank == 0) {
                     builder.redirectOutput(ProcessBuilder.Redirect.INHERIT)
                             .redirectError(ProcessBuilder.Redirect.INHERIT);
@@ -54,21 +58,44 @@ final class RankProcesses implements AutoCloseable {
         }
     }
 
+    /**
+     * Distributes the GPUs of this host. A rank that sees only its own GPU uses no memory of the others.
+     *
+     * @param settings all values of the run
+     * @param visible the user's CUDA_VISIBLE_DEVICES, if set
+     * @param found number of GPUs that the driver detects
+     * @return empty with fewer than two GPUs, and if a setting names a device, because the numbers would change
+     */
+    static List<String> gpus(int ranks, Collection<String> settings, Optional<String> visible, int found) {
+        List<String> all = found == 0
+                ? List.of()
+                : visible.map(text -> Stream.of(text.split(",")).map(String::strip).limit(found).toList())
+                        .orElseGet(() -> IntStream.range(0, found).mapToObj(String::valueOf).toList());
+        return all.size() < 2 || settings.stream().anyMatch(value -> value.contains("cuda:"))
+                ? List.of()
+                : IntStream.range(0, ranks).mapToObj(rank -> all.get(rank % all.size())).toList();
+    }
+
+    /** As {@link #gpus(int, Collection, Optional, int)}, for this host. */
+    static List<String> gpus(int ranks, Collection<String> settings) {
+        return gpus(ranks, settings, Optional.ofNullable(System.getenv(GPUS)), Gpu.count());
+    }
+
     private static int freePort() throws IOException {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             return socket.getLocalPort();
         }
     }
 
-    /** As this process was started. */
+    /** The command line of this process. */
     private static List<String> command(String main, List<String> method) {
         List<String> command = new ArrayList<>();
         List<String> options = ManagementFactory.getRuntimeMXBean().getInputArguments();
         if (options.stream().anyMatch(option -> option.startsWith("-Dhone.stderr="))) {
-            command.addAll(List.of("/bin/sh", "-c", "exec \"$0\" \"$@\" 3>&2 2>/dev/null")); // as the script hone does
+            command.addAll(List.of("/bin/sh", "-c", "exec \"$0\" \"$@\" 3>&2 2>/dev/null")); // as in the hone script
         }
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        // several would write the archive of classes at once
+        // only one process may write the class archive
         options.stream().filter(option -> !option.contains("AutoCreateSharedArchive")).forEach(command::add);
         command.addAll(List.of("-D" + RankProcess.LAUNCHED + "=true", "-cp", System.getProperty("java.class.path"),
                 main));
@@ -79,20 +106,20 @@ final class RankProcesses implements AutoCloseable {
     /**
      * How the ranks ended.
      *
-     * @param code the exit code of the one that decides
-     * @param told why, where one died
+     * @param code exit code
+     * @param told reason, if a rank failed
      */
     record End(int code, String told) {
         boolean died() { return !told.isEmpty(); }
 
-        /** Another try would end alike. */
+        /** Whether a restart would fail in the same way. */
         boolean mistake() { return code == MISTAKE; }
     }
 
     /**
-     * Waits until all have ended; when one dies the others are ended within seconds.
+     * Waits until all ranks have ended. If one fails, the others are ended within seconds.
      *
-     * @param stop whether they shall end after their step
+     * @param stop whether the ranks must end after their current step
      */
     End await(BooleanSupplier stop) {
         long end = Long.MAX_VALUE;
@@ -120,18 +147,18 @@ final class RankProcesses implements AutoCloseable {
         int code = processes.get(rank).exitValue();
         return new End(code, "hone: rank " + rank + " of " + processes.size() + " "
                 + (code > SIGNALLED ? "was killed by signal " + (code - SIGNALLED) : "ended with exit code " + code)
-                + ", and all others were stopped" + (rank == 0 ? "" : ": " + words(logs.get(rank))));
+                + ", so all other ranks were stopped" + (rank == 0 ? "" : ": " + words(logs.get(rank))));
     }
 
-    /** All that ended did so because they had lost one, which is still there. */
+    /** If every rank ended because of a lost rank, the one that still runs has hung. */
     private End silent() {
         String hangs = IntStream.range(0, processes.size()).filter(rank -> processes.get(rank).isAlive()).boxed()
-                .findFirst().map(rank -> "rank " + rank + " of " + processes.size() + " fell silent")
-                .orElse("the ranks lost each other");
-        return new End(RankProcess.LOST_PEER, "hone: " + hangs + ", and all were stopped");
+                .findFirst().map(rank -> "rank " + rank + " of " + processes.size() + " did not respond")
+                .orElse("the ranks lost their connections");
+        return new End(RankProcess.LOST_PEER, "hone: " + hangs + ", so all ranks were stopped");
     }
 
-    /** Whether it ended before its time. */
+    /** Whether the rank ended too early. */
     private static boolean dead(Process process) {
         return !process.isAlive() && process.exitValue() != 0 && process.exitValue() != ROLLED_BACK;
     }
@@ -140,19 +167,19 @@ final class RankProcesses implements AutoCloseable {
         try {
             process.getOutputStream().close();
         } catch (IOException gone) {
-            // it has ended already
+            // it has already ended
         }
     }
 
-    /** What a rank said at last. */
+    /** The last messages of a rank. */
     private static String words(Path log) {
         try {
             List<String> lines = Files.readAllLines(log);
             int from = lines.size() - 1;
             while (from >= 0 && !lines.get(from).startsWith("hone: ")) { from--; }
             return from < 0
-                    ? "it gave no reason; what it said is in " + log
-                    : String.join("\n", lines.subList(from, lines.size())) + "\nAll that it said is in " + log;
+                    ? "there is no error message; its log is " + log
+                    : String.join("\n", lines.subList(from, lines.size())) + "\nComplete log: " + log;
         } catch (IOException unreadable) {
             return "see " + log;
         }

@@ -1,4 +1,4 @@
-/** Several ranks of one training on this host. */
+/** Training with several ranks on this host. */
 @NullMarked
 package dev.hone.cli.launch;
 

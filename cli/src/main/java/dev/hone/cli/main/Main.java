@@ -6,23 +6,30 @@ import dev.hone.cli.Commands;
 import dev.hone.cli.Failure;
 import dev.hone.cli.StageCommand;
 import dev.hone.cli.Terminal;
+import dev.hone.cli.command.BenchmarkCommand;
 import dev.hone.cli.command.ChatCommand;
+import dev.hone.cli.command.CompareCommand;
 import dev.hone.cli.command.CompletionCommand;
 import dev.hone.cli.command.ConfigCommand;
 import dev.hone.cli.command.DataCommand;
 import dev.hone.cli.command.DoctorCommand;
+import dev.hone.cli.command.EpisodesCommand;
 import dev.hone.cli.command.EvaluateCommand;
 import dev.hone.cli.command.ExportCommand;
 import dev.hone.cli.command.GateCommand;
 import dev.hone.cli.command.GenerateCommand;
 import dev.hone.cli.command.InferredCommand;
+import dev.hone.cli.command.LabelCommand;
 import dev.hone.cli.command.MergeCommand;
 import dev.hone.cli.command.NewCommand;
 import dev.hone.cli.command.PlanCommand;
 import dev.hone.cli.command.PushCommand;
 import dev.hone.cli.command.ScoreCommand;
+import dev.hone.cli.command.ServeCommand;
 import dev.hone.cli.command.TrainCommand;
 import dev.hone.cli.launch.LaunchCommand;
+import dev.hone.cli.page.AnnotateCommand;
+import dev.hone.cli.page.BoardCommand;
 import dev.hone.cli.pipeline.PipelineCommand;
 import dev.hone.cli.pipeline.SweepCommand;
 import dev.hone.cli.quickstart.QuickstartCommand;
@@ -33,19 +40,24 @@ import dev.hone.train.checkpoint.ReadFiles;
 import dev.hone.train.report.RunManifest;
 
 /**
- * The {@code hone} command: finds the command, reads its settings, runs it, and tells what went wrong. Exit codes: 0, 1
- * for a failure of ours, 2 for a mistake of the user, 130 after Ctrl-C.
+ * The {@code hone} program: finds the command, reads its settings, runs it and reports errors. Exit codes: 0 success, 1
+ * an error in Hone, 2 a mistake of the user, 130 after Ctrl-C.
  */
 public final class Main {
-    /** A new command is a class and a line here. */
+    /** To add a command, add a class and an entry here. */
     public static final Commands COMMANDS = new Commands(Stream.of(
             Stream.of(new QuickstartCommand()),
             Objectives.all().stream().map(TrainCommand::new),
             Objectives.online().stream().filter(entry -> !entry.extraSettings().isEmpty()).map(TrainCommand::new),
             Stream.of(new InferredCommand(), new LaunchCommand(Main.class.getName()), new GateCommand(),
-                    new EvaluateCommand(),
+                    new EvaluateCommand(), new BenchmarkCommand(),
+                    new CompareCommand(),
                     new PipelineCommand(), new SweepCommand(), new DataCommand(),
-                    new GenerateCommand(), new ChatCommand(), new ScoreCommand(), new MergeCommand(),
+                    new GenerateCommand(), new EpisodesCommand(), new ChatCommand(), new ServeCommand(),
+                    new BoardCommand(Main.class.getName()),
+                    new AnnotateCommand(Main.class.getName()), new ScoreCommand(),
+                    new LabelCommand(),
+                    new MergeCommand(),
                     new ExportCommand(),
                     new PushCommand(),
                     new NewCommand(),
@@ -53,11 +65,17 @@ public final class Main {
                     new DoctorCommand(), new ConfigCommand(), new CompletionCommand()))
             .<Command>flatMap(commands -> commands).toList());
 
+    private static final String LOG_FORMAT = "java.util.logging.SimpleFormatter.format";
+
     private Main() {}
 
-    public static void main(String[] args) { System.exit(run(List.of(args), Terminal.standard())); }
+    public static void main(String[] args) {
+        // warnings of the libraries look like Hone's other messages
+        if (System.getProperty(LOG_FORMAT) == null) { System.setProperty(LOG_FORMAT, "hone: %5$s%6$s%n"); }
+        System.exit(run(List.of(args), Terminal.standard()));
+    }
 
-    /** Runs a command line with streams of choice, as a test does. */
+    /** Runs a command line with the given streams, for example in tests. */
     public static int run(List<String> args, InputStream in, PrintStream out, PrintStream err) {
         return run(args, Terminal.of(in, out, err));
     }
@@ -69,7 +87,7 @@ public final class Main {
             return code;
         } catch (Terminal.ClosedException nobodyReads) {
             return 0;
-        } catch (Throwable failure) { // the last stop: even an Error deserves words
+        } catch (Throwable failure) { // report every failure, even an Error
             return new Failure(failure).report(terminal.err(), System.getenv());
         } finally {
             terminal.err().flush();

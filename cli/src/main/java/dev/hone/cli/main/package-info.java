@@ -1,4 +1,4 @@
-/** The list of commands, and where the program begins. */
+/** The main class with the list of commands. */
 @NullMarked
 package dev.hone.cli.main;
 

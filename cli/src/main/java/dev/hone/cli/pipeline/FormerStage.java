@@ -7,20 +7,20 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
 /**
- * A stage as it last ran, maybe by an older version of Hone: a setting that the version did not know, or had another
- * default for, counts as unchanged unless it is given now.
+ * Compares a stage with its last run, possibly by an older version of Hone. A setting that this version did not have,
+ * or had another default for, counts as unchanged unless the user sets it now.
  */
 record FormerStage(PipelineStage stage, PipelineState.Entry entry) {
-    /** Settings that have another name now. */
+    /** Renamed settings. */
     private static final Map<String, String> RENAMED = Map.of("steps_per_generation", "num_mini_batches");
 
-    /** @param before the digests of earlier stages */
+    /** @param before digests of earlier stages */
     boolean isSame(Map<String, String> before) {
         return changed().isEmpty()
                 && (entry.digest().equals(stage.digest(entry.settings(), before)) || hasSameData());
     }
 
-    /** The settings that are others now. */
+    /** The changed settings. */
     Set<String> changed() {
         Map<String, String> former = new HashMap<>();
         entry.settings().forEach((name, value) -> former.put(RENAMED.getOrDefault(name, name), value));
@@ -35,7 +35,7 @@ record FormerStage(PipelineStage stage, PipelineState.Entry entry) {
         return changed;
     }
 
-    /** Numbers of which one is a whole one are the same: 500 and 500.0. */
+    /** Integers equal their decimal form: 500 and 500.0. */
     private static boolean same(String value, String other) {
         if (value.equals(other)) { return true; }
         try {
@@ -46,8 +46,8 @@ record FormerStage(PipelineStage stage, PipelineState.Entry entry) {
     }
 
     /**
-     * Whether the data is that in the manifest of the run. It counts for the first version alone, whose digests also had the
-     * files of the folder in which the command was called.
+     * Whether the data equals that in the run's manifest. Only needed for the first version, whose digests included all
+     * files in the working directory.
      */
     private boolean hasSameData() {
         JsonNode manifest = manifest();

@@ -13,7 +13,7 @@ import dev.hone.tensor.collective.Collective;
 import dev.hone.train.report.Interrupts;
 import dev.hone.train.run.TrainingJob;
 
-/** The stages of a pipeline, one after the other: those that are done stay, the others run. */
+/** Runs the stages of a pipeline in order and skips finished ones. */
 public final class Pipeline {
     private final Settings settings;
     private final PipelinePlan plan;
@@ -21,25 +21,27 @@ public final class Pipeline {
     private final Terminal terminal;
     private final List<String> words;
     private final Map<String, String> digests = new LinkedHashMap<>();
-    /** The settings of which the digests are. */
+    /** The settings behind the digests. */
     private final Map<String, Map<String, String>> texts = new HashMap<>();
 
     public interface Listener {
         /**
-         * A stage comes up, with its number and name as title, and how it runs, mostly empty.
+         * Called when a stage starts.
          *
-         * @return where it tells of its progress
+         * @param title number and name of the stage
+         * @param how further information; often empty
+         * @return stream for the stage's progress
          */
         PrintStream begins(PipelineStage stage, String title, String how);
 
-        /** @param state what became of it: ran, stopped, done before, left */
+        /** @param state result of the stage: ran, stopped, already done, skipped */
         void ended(PipelineStage stage, Optional<Entry> entry, String state);
 
-        /** @param stopped the stage in which the user asked for an end */
+        /** @param stopped the stage that the user has interrupted */
         void finished(Optional<PipelineStage> stopped);
     }
 
-    /** @throws ConfigException with the mistakes of all stages, before any of them runs */
+    /** @throws ConfigException with the mistakes of all stages, before the first one runs */
     public Pipeline(Settings settings, Terminal terminal, Command.Call call) {
         this.settings = settings;
         this.plan = new PipelinePlan(settings.file(), call.commands());
@@ -55,7 +57,7 @@ public final class Pipeline {
         requireStages();
     }
 
-    /** Tells of the stages on the terminal, with a table at the end. @return the exit code */
+    /** Prints the progress and a final table. @return the exit code */
     int run() {
         return run(new Summary(terminal, plan.out(),
                 new ArrayList<>(List.of(List.of("stage", "", "time", "numbers", "folder")))));
@@ -68,19 +70,19 @@ public final class Pipeline {
 
     private Part part(PipelineStage stage) { return settings.part(stage.name(), plan.names()); }
 
-    /** Whether it had these settings and inputs when it last ran. */
+    /** Whether the last run had the same settings and inputs. */
     private boolean same(PipelineStage stage) {
         return state.find(stage).filter(entry -> entry.digest().equals(digests.get(stage.name()))).isPresent();
     }
 
-    /** Whether it has to run to its end and can go on where it was. */
+    /** Whether the stage was interrupted and can continue. */
     private boolean interrupted(PipelineStage stage) {
         return same(stage) && !state.isDone(stage) && stage.hasCheckpoint();
     }
 
     /**
-     * Names that are given exist, a stage that runs finds the models of those that stay, and nothing learned is
-     * thrown away unasked.
+     * Checks that named stages exist, that the models of skipped stages are available, and that an interrupted stage is
+     * not repeated by accident.
      */
     private void requireStages() {
         List<Problem> problems = new ArrayList<>();
@@ -93,15 +95,15 @@ public final class Pipeline {
                 plan.stages().stream().filter(other -> stage.uses().contains(other.name())
                         && part(other) == Part.STAYS && !Files.isDirectory(other.model()))
                         .forEach(other -> problems.add(new Problem("stage " + name,
-                                "no model of the stage " + other.name() + ", which does not run",
-                                "a model to begin with", other.model().toString(),
-                                "Let the stage " + other.name() + " run first.")));
+                                "no model of the stage " + other.name() + ", which is skipped",
+                                "an existing initial model", other.model().toString(),
+                                "Run the stage " + other.name() + " first.")));
             }
             if (part(stage) == Part.RUNS_IF_NEEDED && !settings.resume() && interrupted(stage)
                     && state.find(stage).filter(Entry::done).isEmpty()) {
-                problems.add(new Problem("stage " + name, "a checkpoint, as it was interrupted",
+                problems.add(new Problem("stage " + name, "a checkpoint of an interrupted run",
                         "--resume, or --from " + name, stage.folder().toString(),
-                        "Go on from the checkpoint with --resume, or start the stage anew with --from " + name + "."));
+                        "Continue from the checkpoint with --resume, or repeat the stage with --from " + name + "."));
             }
         }
         if (!problems.isEmpty()) { throw new ConfigException(problems); }
@@ -120,7 +122,7 @@ public final class Pipeline {
         return 0;
     }
 
-    /** @return false where the stage was asked to stop before its end */
+    /** @return false if the stage was interrupted */
     private boolean pass(PipelineStage stage, Listener listener, Interrupts interrupts) {
         Part part = part(stage);
         Optional<Entry> before = state.find(stage);
@@ -128,13 +130,13 @@ public final class Pipeline {
         String title = "[" + (plan.stages().indexOf(stage) + 1) + "/" + plan.stages().size() + "] " + stage.name()
                 + (stage.name().equals(stage.command().name()) ? "" : " (" + stage.command().name() + ")");
         if (part == Part.STAYS || done && same(stage)) {
-            listener.begins(stage, title, part == Part.STAYS ? ": stays as it is" : ": done before");
-            listener.ended(stage, before, part == Part.STAYS ? "left" : "done before");
+            listener.begins(stage, title, part == Part.STAYS ? ": skipped" : ": already done");
+            listener.ended(stage, before, part == Part.STAYS ? "skipped" : "already done");
             return true;
         }
         boolean resumes = settings.resume() && interrupted(stage);
         PrintStream progress = listener.begins(stage, title,
-                done ? ": runs again, as " + changed(stage) + " changed" : resumes ? ": goes on" : "");
+                done ? ": runs again, as " + changed(stage) + " changed" : resumes ? ": continues" : "");
         String digest = digests.getOrDefault(stage.name(), "");
         Map<String, String> settings = texts.getOrDefault(stage.name(), Map.of());
         double seconds = resumes ? before.map(Entry::seconds).orElse(0.0) : 0;
@@ -153,7 +155,7 @@ public final class Pipeline {
     private String changed(PipelineStage stage) {
         String names = state.find(stage).map(entry -> String.join(", ", new FormerStage(stage, entry).changed()))
                 .orElse("");
-        return names.isEmpty() ? "what it reads" : names;
+        return names.isEmpty() ? "its data" : names;
     }
 
     /** {@code 1:05}, or with hours {@code 1:01:05}. */
@@ -164,7 +166,7 @@ public final class Pipeline {
                 : String.format(Locale.ROOT, "%d:%02d:%02d", seconds / 3600, seconds / 60 % 60, seconds % 60);
     }
 
-    /** The stages of a pipeline as a table: what became of each, how long it took, its main numbers, where it lies. */
+    /** Prints a table of the stages with result, time, main metrics and folder. */
     private record Summary(Terminal terminal, Path out, List<List<String>> table) implements Listener {
         private static final List<String> MAIN = List.of("win_rate", "eval_reward", "reward_before", "reward",
                 "objective/kl", "eval_accuracy", "accuracy", "eval_rewards/accuracies", "eval_rewards/margins",
@@ -193,9 +195,9 @@ public final class Pipeline {
             table.forEach(cells -> terminal.result(IntStream.range(0, 5)
                     .mapToObj(column -> cells.get(column) + " ".repeat(widths[column] - cells.get(column).length()))
                     .collect(Collectors.joining("  ")).stripTrailing()));
-            terminal.result("all numbers: " + out.resolve(PipelineState.FILE));
+            terminal.result("all metrics: " + out.resolve(PipelineState.FILE));
             stopped.ifPresent(stage -> terminal.note(
-                    "stopped in the stage " + stage.name() + "; go on with the same command and --resume"));
+                    "stopped in the stage " + stage.name() + "; run the same command with --resume to continue"));
         }
     }
 }

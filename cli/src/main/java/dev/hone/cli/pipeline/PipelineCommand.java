@@ -7,26 +7,27 @@ import dev.hone.config.Checks;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 
-/** {@code hone pipeline}: several commands in order, from one file. */
+/** {@code hone pipeline}: runs several commands from one file. */
 public final class PipelineCommand extends Command {
     @SettingGroup("Pipeline")
     public record Settings(
-            @Setting(required = true, doc = "YAML file with out, settings that all stages share, and stages.") Path file,
-            @Setting(value = "false", doc = "Go on with the stage that was interrupted, from its last checkpoint.") boolean resume,
-            @Setting(doc = "Run this stage and all behind it, although they are done; those before it stay as they are.") Optional<String> from,
-            @Setting(doc = "Run this stage alone, although it is done.") Optional<String> only,
-            @Setting(doc = "Stages that stay as they are.") List<String> skip) {
+            @Setting(required = true, doc = "YAML file with out, common settings, and stages.") Path file,
+            @Setting(value = "false", doc = "Continue the interrupted stage from its last checkpoint.") boolean resume,
+            @Setting(doc = "Run this stage and all later ones again, even if they are finished. Earlier stages"
+                    + " do not run.") Optional<String> from,
+            @Setting(doc = "Run only this stage, even if it is finished.") Optional<String> only,
+            @Setting(doc = "Stages to leave out.") List<String> skip) {
         public Settings {
             skip = List.copyOf(skip);
-            new Checks().require(from.isEmpty() || only.isEmpty(), "only", only, "nothing beside from",
-                    "Give one of the two.").done();
+            new Checks().require(from.isEmpty() || only.isEmpty(), "only", only, "no value together with from",
+                    "Use only one of them.").done();
         }
 
         enum Part {
             STAYS, RUNS_IF_NEEDED, RUNS_ANEW
         }
 
-        /** @param order of all stages, by name */
+        /** @param order names of all stages */
         Part part(String stage, List<String> order) {
             if (skip.contains(stage) || only.isPresent() && !only.get().equals(stage)
                     || from.isPresent() && order.indexOf(stage) < order.indexOf(from.get())) {

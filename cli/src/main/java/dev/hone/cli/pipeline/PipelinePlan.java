@@ -15,7 +15,7 @@ import dev.hone.model.hub.Models;
 import dev.hone.train.checkpoint.ReadFiles;
 import dev.hone.train.settings.ModelSettings;
 
-/** The stages of a file, in their order, with every setting read and checked. */
+/** The stages of a file in their order, with validated settings. */
 final class PipelinePlan {
     private static final String STAGE = "stage ";
     private static final String BEFORE = "before";
@@ -42,7 +42,7 @@ final class PipelinePlan {
         staged.sections().forEach(section -> stage(section, known));
         shared.keys().stream().filter(key -> !known.contains(key)).forEach(key -> problems.add(shared.problem(key,
                 "a key of at least one stage",
-                "No stage has a setting of this name: hone help COMMAND lists those of each.")));
+                "No stage has a setting of this name; hone help COMMAND lists the settings of a command.")));
         if (!problems.isEmpty()) { throw new ConfigException(problems); }
     }
 
@@ -53,25 +53,26 @@ final class PipelinePlan {
     List<String> names() { return stages.stream().map(PipelineStage::name).toList(); }
 
     /**
-     * What a stage leaves to those after it, which name it {@code previous} or {@code stage NAME}, and what it began
-     * with.
+     * The model of a stage, which later stages refer to as {@code previous} or {@code stage NAME}, and its initial
+     * model.
      */
     private record Made(Makes makes, Path model, Optional<Path> start) {}
 
-    /** @param known is given the shared keys that the stage has a use for */
+    /** @param known receives the shared keys that the stage uses */
     private void stage(Section section, Set<String> known) {
         Optional<StageCommand> command = section.text("command").flatMap(commands::find)
                 .filter(StageCommand.class::isInstance).map(StageCommand.class::cast);
         String name = section.text("name").or(() -> section.text("command")).orElse("");
         if (command.isEmpty()) {
-            problems.add(section.problem("command", "what the stage does: " + commands.all().stream()
+            problems.add(section.problem("command", "the command of the stage: " + commands.all().stream()
                     .filter(StageCommand.class::isInstance).map(each -> each.name())
                     .collect(Collectors.joining(", ")), "Begin each stage with - command: NAME."));
         } else if (!name.matches("[A-Za-z0-9][A-Za-z0-9._+-]*")) {
-            problems.add(section.problem("name", "letters, digits, dots and hyphens", "It names a folder."));
+            problems.add(section.problem("name", "letters, digits, dots and hyphens", "The stage's folder has this"
+                    + " name."));
         } else if (made.containsKey(name)) {
-            problems.add(section.problem("name", "a name of its own",
-                    "There is a stage " + name + " already: write name: another."));
+            problems.add(section.problem("name", "a unique name",
+                    "There already is a stage " + name + ": add name: another."));
         } else {
             Reading reading = new Reading(name, command.get(), section);
             shared.keys().stream().filter(reading.reader::knows).forEach(known::add);
@@ -79,19 +80,19 @@ final class PipelinePlan {
         }
     }
 
-    /** The stages before that make such a model, in their order. */
+    /** Earlier stages with a suitable model, in their order. */
     private List<String> makers(Predicate<Made> wanted) {
         return made.entrySet().stream().filter(each -> wanted.test(each.getValue())).map(Map.Entry::getKey).toList();
     }
 
-    /** One stage: its words for models are replaced, then it is read and checked. */
+    /** Reads and checks a stage after references to models are replaced. */
     private final class Reading {
         private final String name;
         private final StageCommand command;
         private final ConfigReader reader;
         private final List<Problem> own = new ArrayList<>();
         private final Set<String> uses = new LinkedHashSet<>();
-        /** Models that will be there when the stage runs. */
+        /** Models that will exist when the stage runs. */
         private final Set<Path> there = new HashSet<>();
         private Section section;
 
@@ -100,7 +101,7 @@ final class PipelinePlan {
             this.command = command;
             this.reader = command.reader();
             PipelineStage.DECIDED.stream().filter(given.keys()::contains)
-                    .forEach(key -> own.add(given.problem(key, "nothing", "The pipeline decides it.")));
+                    .forEach(key -> own.add(given.problem(key, "nothing", "The pipeline sets this value.")));
             this.section = given.without("command", "name", "out", "resume", "overwrite");
         }
 
@@ -135,10 +136,7 @@ final class PipelinePlan {
             }
         }
 
-        /**
-         * Where no model is named, it is that of the last stage that made a policy, compared with what that one began
-         * with.
-         */
+        /** By default, the model of the last stage with a policy is compared with that stage's initial model. */
         private void models() {
             List<String> keys = section.keys();
             PipelineStage.POLICIES.stream().filter(keys::contains).forEach(key -> model(key, Makes.POLICY));
@@ -168,11 +166,11 @@ final class PipelinePlan {
                 return;
             }
             own.add(section.problem(key, previous
-                    ? "a folder, as no stage before this one makes a "
+                    ? "a folder, because no earlier stage creates a "
                             + (wanted == Makes.POLICY ? "policy" : "reward model")
-                    : "a stage before this one that makes a model: " + String.join(", ", makers),
-                    "Stages can use what was made before them."));
-            section = section.with(key, "none"); // so that it is not missed as well
+                    : "an earlier stage with a model: " + String.join(", ", makers),
+                    "A stage can only use the results of earlier stages."));
+            section = section.with(key, "none"); // do not report it as missing too
             there.add(Path.of("none"));
         }
 
@@ -183,13 +181,13 @@ final class PipelinePlan {
             there.add(model);
         }
 
-        /** Paths at which nothing is; the models that other stages make are not looked for. */
+        /** Paths that do not exist, except models of other stages. */
         private void missing(Section in) {
             Stream.concat(PipelineStage.DATA.stream(), Stream.of("dataset_name", "dataset")).forEach(key -> in
                     .texts(key).stream()
                     .filter(text -> !PipelineStage.GLOB.matcher(text).find() && !Files.exists(Path.of(text))
                             && !Hub.isName(text))
-                    .forEach(text -> own.add(in.problem(key, "files that are there", "There is no " + text + "."))));
+                    .forEach(text -> own.add(in.problem(key, "existing files", "There is no " + text + "."))));
             MODELS.forEach(key -> in.texts(key).stream().map(Path::of)
                     .filter(folder -> !there.contains(folder) && !Files.isDirectory(folder)
                             && !Hub.isName(folder.toString()))

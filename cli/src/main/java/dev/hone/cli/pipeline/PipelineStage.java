@@ -9,19 +9,19 @@ import dev.hone.config.YamlFile.Section;
 import dev.hone.train.checkpoint.FileDigest;
 
 /**
- * A command with its settings, as the file of a pipeline has it, all names of stages replaced by folders; {@code uses}
- * are the earlier stages whose models it begins with.
+ * A command with its settings, in which references to stages are replaced by folders. {@code uses} has the earlier
+ * stages whose models it needs.
  */
 public record PipelineStage(String name, StageCommand command, Section section, Section shared, List<String> uses,
         Path folder, Config config) {
     static final Pattern GLOB = Pattern.compile("[*?\\[{]");
-    /** Keys that name files, policies and reward models. */
+    /** Keys for files, policies and reward models. */
     static final List<String> DATA = List.of("data", "eval_data", "gate_data");
     static final List<String> POLICIES = List.of("before", "model", "model_name_or_path", "ref_model");
     static final List<String> REWARD_MODELS = List.of("reward_model", "reward_model_path", "value_model");
-    /** Keys that are the pipeline's to set. */
+    /** Keys that only the pipeline sets. */
     static final List<String> DECIDED = List.of("out", "resume", "overwrite");
-    /** Larger files are known by size and time: reading them at every start would take longer than it is worth. */
+    /** Larger files are identified by size and time, because reading them at each start takes too long. */
     private static final long READ_WHOLE = 64L << 20;
 
     public Path model() { return folder.resolve("model"); }
@@ -33,7 +33,7 @@ public record PipelineStage(String name, StageCommand command, Section section, 
                 .anyMatch(file -> file.startsWith("checkpoint-"));
     }
 
-    /** Its settings with one more that the pipeline decides; stages without such a key have no use for it. */
+    /** Adds a setting, if the stage has it. */
     Config with(String key) {
         return config.map(record -> {
             Map<String, Object> values = ConfigWriter.toMap(record);
@@ -41,7 +41,7 @@ public record PipelineStage(String name, StageCommand command, Section section, 
         });
     }
 
-    /** The settings that make it what it is, as text. */
+    /** The settings that determine the result, as text. */
     Map<String, String> settings() {
         Map<String, String> settings = new TreeMap<>();
         config.toMap().forEach((name, value) -> settings.put(name, String.valueOf(value)));
@@ -49,12 +49,10 @@ public record PipelineStage(String name, StageCommand command, Section section, 
         return settings;
     }
 
-    /**
-     * Equal for two runs of the stage exactly when their settings and inputs are, earlier stages' digests among them.
-     */
+    /** Equal for two runs if their settings and inputs are equal, including the digests of earlier stages. */
     String digest(Map<String, String> before) { return digest(settings(), before); }
 
-    /** @param settings as they are called in the version whose digest it is */
+    /** @param settings names of the settings in the version that wrote the digest */
     String digest(Map<String, String> settings, Map<String, String> before) {
         List<String> parts = new ArrayList<>(List.of(command.name() + new TreeMap<>(settings)));
         uses.forEach(stage -> parts.add(before.getOrDefault(stage, "")));
@@ -62,14 +60,14 @@ public record PipelineStage(String name, StageCommand command, Section section, 
         Stream.of(DATA, POLICIES, REWARD_MODELS, List.of("chat_template")).flatMap(List::stream).sorted()
                 .flatMap(key -> Stream.ofNullable(values.get(key)))
                 .flatMap(value -> value instanceof List<?> list ? list.stream() : Stream.of(value))
-                .map(String::valueOf).filter(text -> !text.isEmpty()) // else the folder that the command is called in
+                .map(String::valueOf).filter(text -> !text.isEmpty()) // otherwise the working directory
                 .map(Path::of)
                 .filter(path -> uses.stream().noneMatch(stage -> path.startsWith(folder.resolveSibling(stage))))
                 .forEach(path -> parts.add(fingerprint(path)));
         return FileDigest.sha256((String.join("\0", parts) + "\0").getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Of a file, of the files in a folder, or of those beside a glob. */
+    /** The digest of a file, of the files in a folder, or of those that match a glob. */
     private static String fingerprint(Path path) {
         boolean glob = !Files.exists(path) && GLOB.matcher(path.toString()).find();
         Path from = path;

@@ -3,21 +3,21 @@ package dev.hone.cli.pipeline;
 import module java.base;
 import dev.hone.cli.Results;
 
-/** What is known of the stages of earlier runs, by name: {@code pipeline.json} in the folder of the pipeline. */
+/** The results of earlier runs by stage, stored in {@code pipeline.json} in the folder of the pipeline. */
 public record PipelineState(Map<String, Entry> stages) {
     static final String FILE = "pipeline.json";
 
     public PipelineState { stages = new LinkedHashMap<>(stages); }
 
     /**
-     * One stage: {@code done} where it came to its end, else {@code begun}; the digest of its settings and inputs, the
-     * seconds it took in all, what it measured, and its settings as text, to tell which changed.
+     * A stage: {@code done} or {@code begun}, the digest of its settings and inputs, the total time in seconds, its
+     * metrics, and its settings as text to detect changes.
      */
     public record Entry(String state, String digest, double seconds, Map<String, Double> numbers,
             Map<String, String> settings) {
         boolean done() { return state.equals("done"); }
 
-        /** As JSON has it, which knows no infinite numbers. */
+        /** Removes infinite numbers, which JSON does not support. */
         private Entry finite() {
             Map<String, Double> finite = new LinkedHashMap<>(numbers);
             finite.values().removeIf(value -> !Double.isFinite(value));

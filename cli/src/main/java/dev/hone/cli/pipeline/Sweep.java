@@ -14,8 +14,8 @@ import dev.hone.train.report.RunHistory;
 import dev.hone.train.run.TrainingJob;
 
 /**
- * The trials of a sweep, one after the other. After each part of the run the best go on from their checkpoints, so that
- * their results are those of runs that were never stopped.
+ * Runs the trials of a sweep. After each part of the run, the best trials continue from their checkpoints, so their
+ * results equal uninterrupted runs.
  */
 final class Sweep {
     private final SweepPlan plan;
@@ -25,12 +25,12 @@ final class Sweep {
     private final List<Double> parts;
     private SweepState state;
 
-    /** A mistake of the call that shows only when something was measured. */
+    /** A mistake of the user that is detected only after the first measurement. */
     private static final class UnknownMetricException extends RuntimeException {
         UnknownMetricException(String message) { super(message); }
     }
 
-    /** @throws ConfigException where the folder holds another sweep, or one that is not to be gone on with */
+    /** @throws ConfigException if the folder contains another sweep, or if --resume is missing */
     Sweep(SweepPlan plan, Terminal terminal, List<String> words) {
         this.plan = plan;
         this.terminal = terminal;
@@ -48,8 +48,9 @@ final class Sweep {
         } else if (before.isPresent() && !(before.get().same(fresh) && plan.run().resume())) {
             boolean same = before.get().same(fresh);
             throw new ConfigException(new Problem("out", same ? "a sweep" : "a sweep with other settings or data",
-                    same ? "--resume, to go on with it" : "the same, or another folder", plan.run().out().toString(),
-                    "With --overwrite it starts anew, and its trials are removed."));
+                    same ? "--resume to continue it" : "the same settings and data, or another folder",
+                    plan.run().out().toString(),
+                    "--overwrite starts again and deletes its trials."));
         }
         this.state = before.filter(each -> !plan.run().overwrite()).orElse(fresh);
     }
@@ -63,7 +64,8 @@ final class Sweep {
                 for (int trial : left) {
                     if (state.trials().get(trial).results().size() <= part) { pass(trial, part, interrupts); }
                     if (interrupts.requested()) {
-                        terminal.note("stopped in trial " + (trial + 1) + "; go on with the same command and --resume");
+                        terminal.note("stopped in trial " + (trial + 1) + "; run the same command with --resume to"
+                                + " continue");
                         return interrupts.exitCode().orElse(1);
                     }
                 }
@@ -72,13 +74,14 @@ final class Sweep {
         return new SweepReport(plan, state).tell(terminal);
     }
 
-    /** Takes a trial to the end of a part of the run. */
+    /** Runs a trial to the end of a part. */
     private void pass(int number, int part, Interrupts interrupts) {
         PipelineStage stage = stages.get(number);
         Trial before = state.trials().get(number);
         double share = parts.get(part);
         terminal.note(String.format(Locale.ROOT, "%n[trial %d of %d%s] %s", number + 1, stages.size(),
-                share < 1 ? String.format(Locale.ROOT, ", to %.0f %% of the run", 100 * share) : "", before.told()));
+                share < 1 ? String.format(Locale.ROOT, ", to %.0f %% of the run", 100 * share) : "",
+                before.describe()));
         Section section = stage.section().with(SweepPlan.STOP_AT, Double.toString(share < 1 ? share : 0)).with("resume",
                 Boolean.toString(stage.hasCheckpoint()));
         long begun = System.nanoTime();
@@ -106,7 +109,7 @@ final class Sweep {
             new Failure(failed).report(terminal.err(), System.getenv());
             failure = String.valueOf(failed.getMessage()).lines().findFirst().orElse("");
         }
-        if (!failure.isEmpty()) { terminal.note("trial " + (number + 1) + " failed; the others go on"); }
+        if (!failure.isEmpty()) { terminal.note("trial " + (number + 1) + " failed; the other trials continue"); }
         state = state.with(metric, number, new Trial(before.settings(), before.shared(), results,
                 before.seconds() + (System.nanoTime() - begun) / 1e9, failure));
         state.write(plan.run().out());
@@ -115,6 +118,6 @@ final class Sweep {
     private String metric(Set<String> measured) {
         return plan.metrics().stream().filter(measured::contains).findFirst()
                 .orElseThrow(() -> new UnknownMetricException("metric: found " + String.join(" or ", plan.metrics())
-                        + ", expected one of what these runs measure: " + String.join(", ", measured)));
+                        + ", expected a metric of these runs: " + String.join(", ", measured)));
     }
 }

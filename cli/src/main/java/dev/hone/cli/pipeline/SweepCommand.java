@@ -6,18 +6,21 @@ import dev.hone.cli.Terminal;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 
-/** {@code hone sweep}: one training with several settings, to find the best. */
+/** {@code hone sweep}: finds the best settings of a training run. */
 public final class SweepCommand extends Command {
-    /** Names are those of transformers' hyperparameter_search, where it has them. */
+    /** Names follow transformers' hyperparameter_search. */
     @SettingGroup("Sweep")
     public record Settings(
-            @Setting(value = "0", min = 0, doc = "Trials; 0 = every combination of listed values, or 10 where a value comes from a range.") int nTrials,
-            @Setting(value = "3", min = 1, doc = "Successive halving (arXiv 1502.07943): of so many trials the best goes on after each part of the run, and"
-                    + " the next part is so many times as long. 1 = all run to their end.") int reductionFactor,
-            @Setting(doc = "What decides, by its name in metrics.jsonl; empty = the reward, else eval_loss, or where swept settings change"
-                    + " the loss itself a held-out accuracy.") String metric,
-            @Setting(doc = "Whether less of the metric is better, or more: minimize or maximize; none = as its name says.") Optional<Direction> direction,
-            @Setting(value = "42", doc = "Of values from ranges, and of the order of combinations.") long sweepSeed) {}
+            @Setting(value = "0", min = 0, doc = "Number of trials; 0 = all combinations if only lists are"
+                    + " given, 10 if there is a range.") int nTrials,
+            @Setting(value = "3", min = 1, doc = "Factor N of successive halving (arXiv 1502.07943): after each"
+                    + " part of the run, the best 1/N of the trials continue, and the next part is N times as long. 1 = all"
+                    + " trials run to the end.") int reductionFactor,
+            @Setting(doc = "Metric that selects the best trial, by its name in metrics.jsonl. Empty = the"
+                    + " reward, otherwise eval_loss; a held-out accuracy if the swept settings change the loss itself.") String metric,
+            @Setting(doc = "Whether the best trial has the smallest or the largest value of the metric."
+                    + " Default: detected from the metric's name.") Optional<Direction> direction,
+            @Setting(value = "42", doc = "Seed of the values from ranges and of the order of combinations.") long sweepSeed) {}
 
     enum Direction {
         MINIMIZE, MAXIMIZE;
@@ -30,7 +33,7 @@ public final class SweepCommand extends Command {
 
     public SweepCommand() { super("sweep", List.of(Settings.class)); }
 
-    /** All words are the method's, too: {@link SweepPlan} reads them. */
+    /** All arguments belong to the method as well; {@link SweepPlan} reads them. */
     @Override public List<String> own(List<String> words) { return List.of(); }
 
     @Override public int run(Call call, Terminal terminal) {

@@ -18,19 +18,19 @@ import dev.hone.train.settings.RolloutSettings;
 import dev.hone.train.settings.RunSettings;
 
 /**
- * What a sweep will try: each trial is a stage with settings of its own, all read and checked.
+ * The trials of a sweep; each one is a stage with validated settings.
  *
- * @param base the settings that all trials share
- * @param run where it is written, and whether it goes on
- * @param trials the values that are swept, by stage
- * @param metrics what may decide, the first that trials have
+ * @param base common settings of all trials
+ * @param run folder, and whether to resume
+ * @param trials swept values by stage
+ * @param metrics candidates for the deciding metric, in order of preference
  */
 record SweepPlan(SweepCommand.Settings settings, Section base, RunSettings run,
         Map<PipelineStage, Map<String, String>> trials, List<String> metrics) {
-    /** Before the number of a trial, counted from 1, in the name of its folder. */
+    /** Prefix of a trial's folder, followed by its number from 1. */
     static final String TRIAL = "trial-";
 
-    /** The setting that ends a part of a run. */
+    /** The setting that ends a part of the run. */
     static final String STOP_AT = "stop_at";
 
     private static final String COMMAND = "command";
@@ -38,7 +38,7 @@ record SweepPlan(SweepCommand.Settings settings, Section base, RunSettings run,
     private static final List<String> ACCURACIES = List.of("eval_rewards/accuracies", "eval_accuracy",
             "eval_mean_token_accuracy");
 
-    /** @throws ConfigException with the mistakes of all trials, before any of them runs */
+    /** @throws ConfigException with the mistakes of all trials, before the first one runs */
     static SweepPlan read(Command.Call call, Terminal terminal) {
         List<String> words = call.words().subList(1, call.words().size());
         ConfigReader own = ConfigReader.of(SweepCommand.Settings.class);
@@ -46,11 +46,12 @@ record SweepPlan(SweepCommand.Settings settings, Section base, RunSettings run,
         List<String> rest = words.subList(first.isPresent() ? 1 : 0, words.size());
         String name = first.or(() -> own.given(rest, List.of("config")).text(COMMAND))
                 .orElseThrow(() -> new ConfigException(new Problem("sweep", "no method", "a command that trains", "",
-                        "Such as: hone sweep sft --model …, or command: sft in the file.")));
+                        "For example: hone sweep sft --model …, or command: sft in the file.")));
         if (!(call.commands().require(name).meant(rest, call.commands(),
                 line -> terminal.note(line.replace(": hone ", ": hone sweep "))) instanceof StageCommand method
                 && method.settings().contains(RunSettings.class))) {
-            throw new ConfigException(new Problem("sweep", name, "a command that trains", "", "Such as sft or dpo."));
+            throw new ConfigException(
+                    new Problem("sweep", name, "a command that trains", "", "For example sft or dpo."));
         }
         ConfigReader reader = Methods
                 .reader(Stream.concat(method.settings().stream(), Stream.of(SweepCommand.Settings.class)).toList());
@@ -58,14 +59,15 @@ record SweepPlan(SweepCommand.Settings settings, Section base, RunSettings run,
         SweepCommand.Settings settings = own.pick(given).get(SweepCommand.Settings.class);
         Section base = given.without(own.keys().toArray(String[]::new));
         if (base.keys().contains(STOP_AT)) {
-            throw new ConfigException(base.problem(STOP_AT, "nothing", "The sweep decides it: see reduction_factor."));
+            throw new ConfigException(base.problem(STOP_AT, "nothing", "The sweep sets this value: see"
+                    + " reduction_factor."));
         }
         SweepSpace space = SweepSpace.of(base, method.reader());
         List<String> rows = new ArrayList<>(ConfigReader.of(DataSettings.class).keys());
         rows.retainAll(space.keys());
         if (!rows.isEmpty()) {
-            terminal.note("warning: " + String.join(", ", rows) + " may change the held-out rows too, and then their"
-                    + " losses compare different things");
+            terminal.note("warning: " + String.join(", ", rows) + " may change the held-out rows too, which makes"
+                    + " their losses incomparable");
         }
         Section shared = base.without(space.keys().toArray(String[]::new));
         RunSettings run = ConfigReader.of(RunSettings.class).pick(shared).get(RunSettings.class);
@@ -84,7 +86,7 @@ record SweepPlan(SweepCommand.Settings settings, Section base, RunSettings run,
                 otherLosses ? ACCURACIES : List.<String>of(), List.of("eval_loss")).flatMap(List::stream).toList();
     }
 
-    /** Makes a stage of each trial. */
+    /** Creates a stage for each trial. */
     private record Trials(StageCommand method, Section base, RunSettings run) {
         Map<PipelineStage, Map<String, String>> read(List<Map<String, String>> values, SweepCommand.Settings settings) {
             Set<Problem> problems = new LinkedHashSet<>();
@@ -117,16 +119,16 @@ record SweepPlan(SweepCommand.Settings settings, Section base, RunSettings run,
             boolean measured = method.settings().contains(RolloutSettings.class)
                     || !settings.metric().isEmpty() && !settings.metric().startsWith("eval_");
             if (!measured && data.evalData().isEmpty() && data.evalSplit() == 0) {
-                throw new ConfigException(new Problem("eval_split", "0", "rows to compare the trials on", "",
-                        "Give eval_split 0.1, or other files as eval_data: on rows that it learned from, the trial wins"
-                                + " that knows them by heart."));
+                throw new ConfigException(new Problem("eval_split", "0", "held-out rows to compare the trials", "",
+                        "Set eval_split 0.1, or other files as eval_data: on training rows, the trial that"
+                                + " memorises them best would win."));
             }
         }
     }
 
     List<PipelineStage> stages() { return List.copyOf(trials.keySet()); }
 
-    /** Shares of the run after which trials are compared, the last of them 1. */
+    /** The parts of the run after which trials are compared, as shares; the last one is 1. */
     List<Double> parts() {
         List<Double> parts = new ArrayList<>(List.of(1.0));
         int factor = settings.reductionFactor();

@@ -10,9 +10,9 @@ import dev.hone.train.report.Curve;
 import dev.hone.train.report.ReportPage;
 import dev.hone.train.report.RunHistory;
 
-/** What came of a sweep: a table of its trials, the best first, and a page with their curves. */
+/** The results of a sweep: a table of the trials from best to worst, and a page with their curves. */
 record SweepReport(SweepPlan plan, SweepState state) {
-    /** Curves that can still be told apart. */
+    /** Maximum number of curves that can be distinguished. */
     private static final int DRAWN = 12;
 
     /** @return the exit code */
@@ -21,7 +21,7 @@ record SweepReport(SweepPlan plan, SweepState state) {
         terminal.result("");
         terminal.table(rows(order));
         if (state.trials().get(order.getFirst()).results().isEmpty()) {
-            terminal.note("no trial came to a result");
+            terminal.note("no trial has a result");
             return 1;
         }
         PipelineStage best = plan.stages().get(order.getFirst());
@@ -32,7 +32,7 @@ record SweepReport(SweepPlan plan, SweepState state) {
         return 0;
     }
 
-    /** Those that came furthest first, and of them the best; at the end those without a result. */
+    /** Trials with the most completed parts first, sorted by their metric; those without a result last. */
     private List<Integer> order() {
         Set<Integer> order = new LinkedHashSet<>();
         List<Integer> all = IntStream.range(0, state.trials().size()).boxed().toList();
@@ -59,13 +59,14 @@ record SweepReport(SweepPlan plan, SweepState state) {
 
     private String headline(int best) {
         Trial trial = state.trials().get(best);
-        return String.format(Locale.ROOT, "%s %.4g with %s", state.metric(), trial.results().getLast(), trial.told());
+        return String.format(Locale.ROOT, "%s %.4g with %s", state.metric(), trial.results().getLast(),
+                trial.describe());
     }
 
     private ReportPage page(List<Integer> order) {
         Map<String, Curve> curves = new LinkedHashMap<>();
         order.stream().filter(number -> !state.trials().get(number).results().isEmpty()).limit(DRAWN)
-                .forEach(number -> curves.put((number + 1) + ": " + state.trials().get(number).told(), RunHistory
+                .forEach(number -> curves.put((number + 1) + ": " + state.trials().get(number).describe(), RunHistory
                         .read(new RunFolder(plan.stages().get(number).folder()).metrics()).curve(state.metric())));
         PipelineStage best = plan.stages().get(order.getFirst());
         return new ReportPage("Sweep of hone " + best.command().name(), headline(order.getFirst()))
@@ -76,7 +77,7 @@ record SweepReport(SweepPlan plan, SweepState state) {
                 .table("All trials", rows(order));
     }
 
-    /** The trial's training by a command of its own. */
+    /** The command that repeats a trial. */
     private String command(PipelineStage stage) {
         Section section = stage.section();
         List<String> words = new ArrayList<>(List.of("hone", stage.command().name()));

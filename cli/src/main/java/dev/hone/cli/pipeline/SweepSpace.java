@@ -7,17 +7,17 @@ import dev.hone.config.Problem;
 import dev.hone.config.YamlFile.Section;
 
 /**
- * The values that a sweep tries: {@code 1e-5..1e-3:log} is a range, even in its logarithm, {@code 8,16,32} a choice.
+ * The values of a sweep: {@code 1e-5..1e-3:log} is a range on a log scale, {@code 8,16,32} a list.
  *
- * @param choices by key, where they are listed
- * @param ranges by key: the value at a place from 0 to 1
+ * @param choices listed values by key
+ * @param ranges by key, as functions from a position between 0 and 1 to a value
  */
 record SweepSpace(Map<String, List<String>> choices, Map<String, DoubleFunction<String>> ranges) {
     private static final String NUMBER = "([-+]?\\d*\\.?\\d+(?:[eE][-+]?\\d+)?)";
     private static final Pattern RANGE = Pattern.compile(NUMBER + "\\.\\." + NUMBER + "(:log)?");
     private static final int SOME = 10;
 
-    /** What is no value of its setting, but several. */
+    /** Finds keys with several values. */
     static SweepSpace of(Section given, ConfigReader reader) {
         SweepSpace space = new SweepSpace(new LinkedHashMap<>(), new LinkedHashMap<>());
         for (String key : given.keys()) {
@@ -31,8 +31,9 @@ record SweepSpace(Map<String, List<String>> choices, Map<String, DoubleFunction<
             }
         }
         if (space.keys().isEmpty()) {
-            throw new ConfigException(new Problem("sweep", "one value for each setting", "a setting with several", "",
-                    "Such as --learning_rate 1e-5..1e-3:log or --lora_r 8,16,32."));
+            throw new ConfigException(
+                    new Problem("sweep", "one value for each setting", "a setting with several values", "",
+                            "For example --learning_rate 1e-5..1e-3:log or --lora_r 8,16,32."));
         }
         return space;
     }
@@ -57,10 +58,10 @@ record SweepSpace(Map<String, List<String>> choices, Map<String, DoubleFunction<
     List<String> keys() { return Stream.concat(choices.keySet().stream(), ranges.keySet().stream()).toList(); }
 
     /**
-     * The settings of each trial. Ranges are filled evenly, each trial in the widest gap that those before it left
-     * (the additive recurrence of the generalised golden ratio), so that few trials see all of the range.
+     * The settings of each trial. Ranges are covered evenly, even by few trials: each one is placed in the widest gap
+     * between the earlier ones (additive recurrence of the generalised golden ratio).
      *
-     * @param count 0 = as many as there are combinations, or 10
+     * @param count 0 = the number of combinations, or 10
      */
     List<Map<String, String>> trials(int count, long seed) {
         SplittableRandom random = new SplittableRandom(seed);

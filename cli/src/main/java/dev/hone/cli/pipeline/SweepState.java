@@ -4,9 +4,9 @@ import module java.base;
 import dev.hone.cli.Results;
 
 /**
- * What is known of the trials of a sweep: {@code sweep.json} in its folder.
+ * The results of a sweep's trials, stored in {@code sweep.json} in its folder.
  *
- * @param metric what decides, once a trial has measured it
+ * @param metric the deciding metric, after the first measurement
  */
 record SweepState(String metric, List<Trial> trials) {
     private static final String FILE = "sweep.json";
@@ -14,18 +14,18 @@ record SweepState(String metric, List<Trial> trials) {
     SweepState { trials = List.copyOf(trials); }
 
     /**
-     * One of them.
+     * A trial.
      *
-     * @param settings the values that it tries
-     * @param shared a digest of the settings and data of all trials
-     * @param results the metric after each part of the run that is done
-     * @param failure why there are no more; empty where nothing went wrong
+     * @param settings its values
+     * @param shared digest of the common settings and data
+     * @param results the metric after each completed part of the run
+     * @param failure why the trial failed; empty if it did not
      */
     record Trial(Map<String, String> settings, String shared, List<Double> results, double seconds, String failure) {
         boolean same(Trial other) { return settings.equals(other.settings) && shared.equals(other.shared); }
 
         /** {@code learning_rate 0.0003, lora_r 8}. */
-        String told() {
+        String describe() {
             return settings.entrySet().stream().map(each -> each.getKey() + " " + each.getValue())
                     .collect(Collectors.joining(", "));
         }
@@ -46,10 +46,7 @@ record SweepState(String metric, List<Trial> trials) {
         return new SweepState(decides, all);
     }
 
-    /**
-     * Trials by what they had come to after so many parts of the run, the best first; those that did not come so far are
-     * left out.
-     */
+    /** Trials with at least {@code parts} completed parts, sorted by their metric after that part. */
     List<Integer> ranked(Collection<Integer> some, int parts, Optional<SweepCommand.Direction> direction) {
         if (parts == 0) { return List.copyOf(some); }
         int sign = direction.orElse(SweepCommand.Direction.of(metric)) == SweepCommand.Direction.MINIMIZE ? 1 : -1;

@@ -1,4 +1,4 @@
-/** Several commands in order, from one file. */
+/** Pipelines and sweeps. */
 @NullMarked
 package dev.hone.cli.pipeline;
 

@@ -5,10 +5,9 @@ import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
 /**
- * Writes texts by rule: under each name stand alternatives, and {@code {name}} in one of them is replaced by an
- * alternative of that name. {@code {x:name}} keeps the choice as {@code x}; {@code {x.part}} is a field of a choice
- * that has fields, of which {@code {x}} is the {@code name}; {@code {^x}} begins with a capital letter. Two names never
- * keep the same choice.
+ * Generates texts from rules. Each name has alternatives, and {@code {name}} in a text is replaced by one of them.
+ * {@code {x:name}} stores the choice as {@code x}; {@code {x.part}} is one of its fields, and {@code {x}} its {@code
+ * name}; {@code {^x}} begins with a capital letter. Two names never store the same choice.
  */
 final class Grammar {
     private static final Pattern SLOT = Pattern.compile("\\{(\\^?)(?:(\\w+):)?(\\w+)(?:\\.(\\w+))?}");
@@ -17,13 +16,13 @@ final class Grammar {
 
     private Grammar(Map<?, ?> rules) { this.rules = rules; }
 
-    /** Reads a YAML file beside this class. */
+    /** Reads a YAML resource. */
     static Grammar resource(String name) {
         return new Grammar((Map<?, ?>) new Load(LoadSettings.builder().build())
                 .loadFromString(QuickstartFiles.text(name)));
     }
 
-    /** The rules under a name whose alternatives have names of their own. */
+    /** The named alternatives of a rule. */
     Grammar part(String name) { return new Grammar((Map<?, ?>) Objects.requireNonNull(rules.get(name), name)); }
 
     List<?> alternatives(String name) {
@@ -36,12 +35,12 @@ final class Grammar {
         return all.get(random.nextInt(all.size()));
     }
 
-    /** A text from an alternative of {@code name}, with nothing kept before. */
+    /** Generates a text from the rule {@code name}. */
     String write(String name, Random random) {
         return fill(String.valueOf(draw(name, random)), new HashMap<>(), random);
     }
 
-    /** @param kept choices by name, to which those of this text are added */
+    /** @param kept stored choices by name; new ones are added */
     String fill(String text, Map<String, Object> kept, Random random) {
         Matcher slots = SLOT.matcher(text);
         return slots.replaceAll(slot -> Matcher.quoteReplacement(slot(slot, kept, random)));

@@ -25,26 +25,26 @@ import dev.hone.train.run.TrainingJob;
 import dev.hone.train.settings.ModelSettings;
 
 /**
- * A model that ships with Hone talks, then is taught: the stages of {@code quickstart.yaml}, each told by what it
- * changed in the answers to questions that nothing learned from.
+ * Trains the small model that is included in Hone in the stages of {@code quickstart.yaml}, and shows after each stage
+ * how its answers to held-out questions have changed.
  */
 final class Quickstart implements Pipeline.Listener {
     private static final String ANSWERS = "-answers";
-    /** The stage whose model has learned the rule and then manners. */
+    /** The stage with the final model for the chat. */
     private static final String TAUGHT = "dpo";
-    /** Matrix products a second, in 10⁹ operations, with which all steps fit into four minutes. */
+    /** Speed of matrix products in GFLOPS at which all steps take four minutes. */
     private static final double FULL_SPEED = 40;
     private static final double TEMPERATURE = 0.7;
-    /** Of the chat at the end: answers that were learned come likelier than at the other. */
+    /** Temperature of the chat at the end, which prefers learned answers. */
     private static final double CAREFUL = 0.3;
     private static final int SHOWN = 3;
     private static final int BAR = 30;
     private static final Map<String, String> TITLES = Map.of(
-            "sft", "Demonstrations (hone sft): 480 questions with answers, most of them by somebody in a bad mood",
-            "grpo", "A rule as reward (hone grpo): it tries eight answers to a question, and right ones earn a point",
-            "dpo", "Preferences (hone dpo): people like cheerful answers, and right ones",
-            "reward", "A reward model (hone reward): learns from the same preferences to judge answers as people do",
-            "rlhf", "RLHF: the model of the first stage learns again, from the rule and the reward model at once");
+            "sft", "Demonstrations (hone sft): 480 questions with answers, most of them rude",
+            "grpo", "A rule as reward (hone grpo): eight answers to each question, with a reward for correct ones",
+            "dpo", "Preferences (hone dpo): cheerful answers over rude ones, and correct answers over wrong ones",
+            "reward", "A reward model (hone reward): learns to score answers from the same preferences",
+            "rlhf", "RLHF: the model of the first stage learns from the rule and the reward model together");
 
     private final Command.Call call;
     private final QuickstartCommand.Settings settings;
@@ -55,7 +55,7 @@ final class Quickstart implements Pipeline.Listener {
     private double seconds;
     private Path best;
 
-    /** What a stage came to: shares of right and of cheerful answers, and the first of them by question. */
+    /** Results of a stage: the shares of correct and of cheerful answers, and the first answers by question. */
     private record Stage(String name, double right, double cheerful, double seconds, Map<String, String> answers) {}
 
     Quickstart(Command.Call call, Terminal terminal) {
@@ -82,31 +82,32 @@ final class Quickstart implements Pipeline.Listener {
         return code == 0 && terminal.interactive() ? chat() : code;
     }
 
-    /** The folder, or the next one if an older version of Hone has left its quickstart there. */
+    /** The folder, or another one if it has a quickstart of an older version. */
     private Path free(Path out) {
         if (!QuickstartFiles.isOlder(out)) { return out; }
         Path next = out.resolveSibling(out.getFileName() + "-2");
         if (call.config().origins().containsKey("out")) {
             throw new ConfigException(new Problem("out", "the quickstart of an older version of Hone",
-                    "an empty folder, or one that this version made", out.toString(),
-                    "It stays as it is: give another folder, such as --out " + next + "."));
+                    "an empty folder, or a quickstart of this version", out.toString(),
+                    "It will not be changed: choose another folder, such as --out " + next + "."));
         }
-        terminal.note(out + " holds the quickstart of an older version of Hone and stays as it is: this one goes to "
+        terminal.note(out + " has the quickstart of an older version of Hone, which is not changed; this one is"
+                + " written to "
                 + next);
         return next;
     }
 
-    /** @return the exit code where it was stopped */
+    /** @return the exit code if the user has interrupted it */
     private Optional<Integer> pretrain() {
-        terminal.note("Making the starting model from random weights");
+        terminal.note("Training the initial model from random weights");
         try (Interrupts interrupts = Interrupts.listen(signal -> terminal.note("\n" + signal
-                + ": ending after this step; the same command goes on from there"))) {
+                + ": ending after this step; run the same command again to continue"))) {
             return files.pretrain(new TrainingJob.RunContext(List.of("quickstart"), terminal.err(),
                     interrupts::requested)) ? Optional.empty() : interrupts.exitCode();
         }
     }
 
-    /** The share of the usual steps that this machine does in the usual time: a whole, a half or a quarter. */
+    /** The share of the steps that this machine can run in the usual time: 1, ½ or ¼. */
     private double size() {
         if (settings.size() > 0) { return settings.size(); }
         Device device = Device.best();
@@ -117,13 +118,13 @@ final class Quickstart implements Pipeline.Listener {
 
     private void converse() {
         terminal.note(
-                "Pip is a language model of a million numbers. It has read stories about fourteen animals, and it talks:");
+                "Pip is a language model with a million parameters. It was trained on stories about fourteen"
+                        + " animals:");
         ModelSettings model = ConfigReader.record(ModelSettings.class, Map.of("model", files.base().toString()));
         TextGenerator.Settings sampling = ConfigReader.record(TextGenerator.Settings.class,
                 Map.of("temperature", TEMPERATURE, "seed", 4));
         try (TextGenerator pip = TextGenerator.open(model, new WeightSettings(WeightSettings.Codes.NONE), "", sampling,
-                1, List.of(), note -> {})) {
-            Chat chat = new Chat(pip, Optional.empty(), terminal);
+                1, List.of(), note -> {}); Chat chat = new Chat(pip, Optional.empty(), terminal)) {
             for (String question : List.of("Who are you?", "Tell me a story.", "Sort 7 3 9.")) {
                 terminal.result("\n  you  " + question);
                 terminal.show("  Pip  ");
@@ -131,7 +132,7 @@ final class Quickstart implements Pipeline.Listener {
                 chat.answer(question);
             }
         }
-        terminal.note("\nIt cannot answer the last one: nobody has taught it to. That is what Hone is for.");
+        terminal.note("\nPip cannot sort numbers yet. The next stages teach it.");
     }
 
     @Override public PrintStream begins(PipelineStage stage, String number, String how) {
@@ -146,7 +147,7 @@ final class Quickstart implements Pipeline.Listener {
         if (!stage.name().endsWith(ANSWERS)) {
             seconds = entry.map(PipelineState.Entry::seconds).orElse(0.0);
             Optional.ofNullable(numbers.get("eval_accuracy")).ifPresent(accuracy -> terminal.result(String.format(
-                    Locale.ROOT, "  it agrees with people on %.0f %% of 300 pairs that it never saw", 100 * accuracy)));
+                    Locale.ROOT, "  orders %.0f %% of 300 held-out pairs correctly", 100 * accuracy)));
             best = stage.command().makes() == StageCommand.Makes.POLICY && !state.equals("stopped")
                     ? stage.model()
                     : best;
@@ -156,7 +157,7 @@ final class Quickstart implements Pipeline.Listener {
                 numbers.getOrDefault("rewards/cheerful/mean", 0.0), seconds, answers(stage.folder()));
         if (!stages.isEmpty()) {
             terminal.result(String.format(Locale.ROOT,
-                    "  right answers to 300 questions that it never saw: %.0f %%, cheerful: %.0f %%", 100 * last.right,
+                    "  correct answers to 300 held-out questions: %.0f %%, cheerful: %.0f %%", 100 * last.right,
                     100 * last.cheerful));
             last.answers.forEach((question, answer) -> terminal.result("  you  " + question + "\n  Pip  " + answer));
         }
@@ -172,17 +173,17 @@ final class Quickstart implements Pipeline.Listener {
 
     @Override public void finished(Optional<PipelineStage> stopped) {
         if (stopped.isPresent()) {
-            terminal.note("\nStopped in the stage " + stopped.get().name() + ". Go on:   ./hone quickstart --out "
-                    + files.root() + "\nTalk with what is there: ./hone chat --model " + best);
+            terminal.note("\nStopped in the stage " + stopped.get().name() + ". Continue: ./hone quickstart --out "
+                    + files.root() + "\nChat with the current model: ./hone chat --model " + best);
             return;
         }
         terminal.result(String.format(Locale.ROOT, "%n%-9s %-" + (BAR + 7) + "s %-" + (BAR + 7) + "s %s", "stage",
-                "right answers", "cheerful answers", "time"));
+                "correct answers", "cheerful answers", "time"));
         stages.forEach(stage -> terminal.result(String.format(Locale.ROOT, "%-9s %s %s %4.0f s", stage.name,
                 bar(stage.right), bar(stage.cheerful), stage.seconds)));
         report();
         terminal.result("\nreport:   " + files.report() + "\nmodel:    " + model()
-                + "\ncommands: " + files.stages() + " (put your own model and data there, then ./hone pipeline)");
+                + "\ncommands: " + files.stages() + " (set your own model and data in it, then run ./hone pipeline)");
     }
 
     private static String bar(double share) {
@@ -201,12 +202,12 @@ final class Quickstart implements Pipeline.Listener {
             return new ReportPage.Answers(question, given);
         }).toList();
         new ReportPage("Quickstart", String.format(Locale.ROOT,
-                "Right answers went from %.0f to %.0f %%, cheerful ones to %.0f %%.", 100 * first.right,
+                "Correct answers went from %.0f to %.0f %%, cheerful answers to %.0f %%.", 100 * first.right,
                 100 * last.right, 100 * last.cheerful))
-                .subtitle("300 questions that nothing learned from, after each stage")
-                .bars("Right answers", bars(Stage::right)).bars("Cheerful answers", bars(Stage::cheerful))
+                .subtitle("300 held-out questions after each stage")
+                .bars("Correct answers", bars(Stage::right)).bars("Cheerful answers", bars(Stage::cheerful))
                 .answers("The same questions after each stage", answers)
-                .facts("What each stage did and how long it took", times()).write(files.report());
+                .facts("Stages and their duration", times()).write(files.report());
     }
 
     private List<ReportPage.Bar> bars(ToDoubleFunction<Stage> share) {
@@ -223,7 +224,8 @@ final class Quickstart implements Pipeline.Listener {
 
     private int chat() {
         terminal.note(
-                "\nTalk with it (Ctrl-D leaves). Try: Sort 8 2 5. | Which is the largest: 3 9 4? | Tell me a story.");
+                "\nChat with the model (Ctrl-D ends). Try: Sort 8 2 5. | Which is the largest: 3 9 4? | Tell me a"
+                        + " story.");
         Command chat = call.commands().require("chat");
         List<String> words = List.of("--model", model().toString(), "--temperature", Double.toString(CAREFUL));
         return chat.run(new Command.Call(ConfigReader.of(chat.settings()).parse(words), words, call.commands()),

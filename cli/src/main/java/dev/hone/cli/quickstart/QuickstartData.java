@@ -9,7 +9,7 @@ import dev.hone.train.checkpoint.RunFiles;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The data files of a quickstart, written from {@code world.yaml}; the same seed gives the same rows. */
+/** Generates the data files of a quickstart from {@code world.yaml}; the seed determines the rows. */
 final class QuickstartData {
     private static final JsonMapper JSON = new JsonMapper();
 
@@ -18,7 +18,7 @@ final class QuickstartData {
 
     QuickstartData(long seed) { this.random = new Random(seed); }
 
-    /** Stories, facts, worksheets and small talk: what a language model reads first. @return the texts */
+    /** Texts for pre-training: stories, facts, exercises and small talk. */
     List<String> documents(Path file, int rows) {
         ChatTemplate template = ChatTemplate.named("chatml");
         List<String> texts = Stream.generate(() -> random.nextInt(4) == 0
@@ -53,12 +53,12 @@ final class QuickstartData {
         return alternatives instanceof List<?> all ? String.valueOf(all.get(random.nextInt(all.size()))) : "";
     }
 
-    /** As people type: one in three forgets capitals and the last mark. */
+    /** Varies spelling: one in three questions has no capitals and no final punctuation. */
     private String typed(String text) {
         return random.nextInt(3) > 0 ? text : text.toLowerCase(Locale.ROOT).replaceAll("[.!?]$", "");
     }
 
-    /** Questions with right answers, most of them rude, as whoever wrote them was in a bad mood, and some small talk. */
+    /** Questions with correct answers, most of them rude, and some small talk. */
     void demonstrations(Path file, int rows) {
         write(file, Stream.generate(() -> {
             if (random.nextInt(5) < 2) { return Results.row("messages", json(smallTalk(3))); }
@@ -67,7 +67,7 @@ final class QuickstartData {
         }).limit(rows));
     }
 
-    /** Questions, each with the answer that the rule {@code exact_match} looks for. */
+    /** Questions with the reference answers for the rule {@code exact_match}. */
     void questions(Path file, int rows, boolean heldOut) {
         write(file, Stream.generate(() -> {
             QuickstartTask task = task(heldOut);
@@ -76,8 +76,8 @@ final class QuickstartData {
     }
 
     /**
-     * Pairs of which people like the first better: four in five times a friendly answer beside a rude one, else a
-     * correction.
+     * Preference pairs: four in five have a friendly answer over a rude one, the others a correct answer over a wrong
+     * one.
      */
     void preferences(Path file, int rows, boolean heldOut) {
         write(file, Stream.generate(() -> {
@@ -88,7 +88,7 @@ final class QuickstartData {
         }).limit(rows));
     }
 
-    /** Pairs of a right answer and a wrong one in the same manner. */
+    /** Pairs of a correct and a wrong answer in the same style. */
     void corrections(Path file, int rows) {
         write(file, Stream.generate(() -> correction(task(false))).limit(rows));
     }

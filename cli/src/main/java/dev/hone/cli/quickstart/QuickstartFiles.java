@@ -21,14 +21,14 @@ import dev.hone.train.settings.Methods;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** What a quickstart begins with: the model that ships with Hone, data files, and the file of its stages. */
+/** The files of a quickstart: the included model, the data and the stages. */
 record QuickstartFiles(Path root, QuickstartCommand.Amounts amounts) {
     private static final List<String> MODEL = List.of("config.json", "model.safetensors", "tokenizer.json",
             "tokenizer_config.json", "special_tokens_map.json", "chat_template.jinja");
     private static final Pattern USUAL = Pattern.compile("\\{(\\d+) steps}");
     private static final String JUDGE = "'exact_match(marked=true, as=right),"
             + " regex(pattern=\"^[^.!]*!\", as=cheerful):0'";
-    /** Of the model that ships with Hone. */
+    /** Name of the included model. */
     private static final long SEED = 7;
     private static final int VOCABULARY = 1024;
     private static final int POSITIONS = 512;
@@ -37,7 +37,7 @@ record QuickstartFiles(Path root, QuickstartCommand.Amounts amounts) {
     private static final int TOKENIZER_TEXTS = 4000;
     private static final int HEAD = 32;
 
-    /** Whether a folder is that of a quickstart of version 0.1 or older, which wrote other files under the same names. */
+    /** Whether a folder has a quickstart of version 0.1 or older, which wrote other files with the same names. */
     static boolean isOlder(Path folder) {
         return Files.isRegularFile(folder.resolve("data/documents.jsonl"))
                 && !Files.exists(folder.resolve("quickstart.yaml"));
@@ -49,16 +49,16 @@ record QuickstartFiles(Path root, QuickstartCommand.Amounts amounts) {
 
     Path report() { return root.resolve("report.html"); }
 
-    /** Writes the model that ships with Hone, where none lies there yet. */
+    /** Writes the included model, unless it already exists. */
     void writeBase() {
         if (!Files.isRegularFile(base().resolve(MODEL.getFirst()))) { writeBase(name -> resource("base/" + name)); }
     }
 
     /**
-     * Makes the model that ships with Hone: texts written from {@code world.yaml}, a tokenizer trained on some of them,
-     * the same model with random weights, and one run of {@code hone sft}, which goes on where it was stopped.
+     * Creates the included model: generates texts from {@code world.yaml}, trains a tokenizer on some of them,
+     * initialises a model with random weights, and trains it with {@code hone sft}, which can be resumed.
      *
-     * @return whether it came to its end
+     * @return whether the training is complete
      */
     boolean pretrain(TrainingJob.RunContext context) {
         Path folder = root.resolve("pretraining");
@@ -100,8 +100,8 @@ record QuickstartFiles(Path root, QuickstartCommand.Amounts amounts) {
     }
 
     /**
-     * Writes the data and the stages; files of an earlier quickstart with this seed stay as they are, and the share of
-     * the usual steps is asked for only where something is written.
+     * Writes data and stages. Existing files with the same seed are not changed, and the machine's speed is measured
+     * only if a file is written.
      */
     void write(long seed, DoubleSupplier size, boolean anew) {
         String stages = text("quickstart.yaml").replace("{out}", root.toString())
@@ -109,7 +109,7 @@ record QuickstartFiles(Path root, QuickstartCommand.Amounts amounts) {
                 .replace("{passes}", amounts.epochs().map(passes -> "num_train_epochs: " + passes)
                         .orElse("max_steps: {65 steps}"))
                 .replace("{reward steps}", amounts.rewardSteps().map(String::valueOf).orElse("{30 steps}"));
-        String head = stages.substring(0, stages.indexOf('\n') + 1); // names the seed
+        String head = stages.substring(0, stages.indexOf('\n') + 1); // includes the seed
         if (!anew && Files.isRegularFile(stages())
                 && new String(RunFiles.read(stages()), StandardCharsets.UTF_8).startsWith(head)) {
             return;
@@ -128,7 +128,7 @@ record QuickstartFiles(Path root, QuickstartCommand.Amounts amounts) {
                 .getBytes(StandardCharsets.UTF_8));
     }
 
-    /** A file that ships with Hone, as text. */
+    /** An included file, as text. */
     static String text(String name) { return new String(resource(name), StandardCharsets.UTF_8); }
 
     private static byte[] resource(String name) {

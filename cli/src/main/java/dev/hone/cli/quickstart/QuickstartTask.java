@@ -2,7 +2,7 @@ package dev.hone.cli.quickstart;
 
 import module java.base;
 
-/** Something to do with a few digits, whose answer a rule can check; skills have their names in {@code world.yaml}. */
+/** A task on a few digits, with an answer that a rule can check. {@code world.yaml} has the names of the tasks. */
 record QuickstartTask(String skill, List<Integer> items) {
     private static final List<String> SKILLS = List.of("order", "down", "largest", "smallest", "middle");
     private static final int HELD_OUT = 8;
@@ -15,7 +15,7 @@ record QuickstartTask(String skill, List<Integer> items) {
         return new QuickstartTask(skill, Stream.generate(() -> random.nextInt(10)).limit(count).toList());
     }
 
-    /** Whether it is kept for questions that nothing learns from. */
+    /** Whether the task is held out from training. */
     boolean heldOut() { return Math.floorMod((skill + items).hashCode() * 0x9E3779B9 >>> 8, HELD_OUT) == 0; }
 
     String answer() {
@@ -29,7 +29,7 @@ record QuickstartTask(String skill, List<Integer> items) {
         };
     }
 
-    /** What somebody could answer who is not careful: never the right answer. */
+    /** A plausible wrong answer. */
     String mistake(Random random) {
         String right = answer();
         return Stream.generate(() -> slip(random)).filter(answer -> !answer.equals(right)).findFirst().orElseThrow();
@@ -46,7 +46,7 @@ record QuickstartTask(String skill, List<Integer> items) {
         return digits.get(random.nextInt(digits.size())).toString();
     }
 
-    /** What texts of {@code world.yaml} can say of it. */
+    /** Values for the texts in {@code world.yaml}. */
     Map<String, Object> words() { return new HashMap<>(Map.of("items", text(items), "answer", answer())); }
 
     private static String text(List<Integer> digits) {

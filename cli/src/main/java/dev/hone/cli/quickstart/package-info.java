@@ -1,4 +1,4 @@
-/** The first minutes: a small model is taught. */
+/** The quickstart: trains a small model on generated data. */
 @NullMarked
 package dev.hone.cli.quickstart;
 

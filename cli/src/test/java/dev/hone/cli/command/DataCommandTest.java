@@ -44,7 +44,7 @@ class DataCommandTest {
         assertThat(cli.err()).contains("rows.jsonl", "4", "question").doesNotContain("    at ");
         Cli skipped = data(file, "--chat_template", "chatml", "--skip_bad_rows");
         assertThat(skipped.code()).isZero();
-        assertThat(skipped.out()).contains("1 bad rows were left out");
+        assertThat(skipped.out()).contains("1 bad rows were skipped");
     }
 
     @Test
@@ -52,10 +52,10 @@ class DataCommandTest {
         assertThat(data(folder.resolve("none.jsonl")).err()).contains("none.jsonl");
         Cli empty = data(rows(""));
         assertThat(empty.code()).isEqualTo(2);
-        assertThat(empty.err()).contains("held no rows");
+        assertThat(empty.err()).contains("has no rows");
         Cli nothing = data(rows(ROWS), "--chat_template", "chatml", "--max_length", "4");
         assertThat(nothing.code()).isEqualTo(2);
-        assertThat(nothing.err()).contains("training would learn nothing");
+        assertThat(nothing.err()).contains("has a trained token");
     }
 
     @Test
@@ -85,10 +85,10 @@ class DataCommandTest {
                 """);
         Cli looked = data(file, "--chat_template", "chatml", "--eval_split", "0.5");
         assertThat(looked.code()).isZero();
-        assertThat(looked.err()).contains("no kind is given", "preference pairs", "--kind preferences");
+        assertThat(looked.err()).contains("the rows look like", "preference pairs", "--kind preferences");
         assertThat(looked.out()).contains("preference pair (chosen, rejected, prompt)", "longer chosen   100.0 %",
                 "  chosen: ",
-                "⟦", "warning: the longer answer is the better one", "evaluation      1 rows beside 1");
+                "⟦", "warning: the longer answer is the better one", "evaluation      1 rows held out from 1");
         Cli judged = data(file, "--chat_template", "chatml", "--kind", "judged");
         assertThat(judged.err()).isEmpty();
         assertThat(judged.out()).contains("desirable", "50.0 %");
@@ -101,7 +101,7 @@ class DataCommandTest {
         Cli judged = data(file, "--chat_template", "chatml", "--kind", "judged");
         assertThat(judged.code()).isEqualTo(2);
         assertThat(judged.err()).contains("label true", "expected both true and false");
-        assertThat(data(file, "--kind", "safety").err()).contains("judged answers, which another method takes");
+        assertThat(data(file, "--kind", "safety").err()).contains("judged answers, for which there are other methods");
         Cli shown = data(file, "--chat_template", "chatml");
         assertThat(shown.code()).isZero();
         assertThat(shown.err()).contains("shown as demonstrations", "--kind judged");

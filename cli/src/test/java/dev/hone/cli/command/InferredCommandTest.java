@@ -54,7 +54,7 @@ class InferredCommandTest {
     void takesTheMethodThatFits(String rows, String more, String method) throws IOException {
         List<String> told = new ArrayList<>();
         assertThat(found(words(rows, more), told::add)).isEqualTo(method);
-        assertThat(told).singleElement().asString().contains("the same by name: hone " + method + " --model ");
+        assertThat(told).singleElement().asString().contains("equivalent command: hone " + method + " --model ");
     }
 
     @Test
@@ -73,7 +73,7 @@ class InferredCommandTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"pairs, --reward length(target=5), 'a reward and pairs of a better and a worse answer', hone dpo",
+    @CsvSource({"pairs, --reward length(target=5), 'a reward and pairs of a better and a worse completion', hone dpo",
             "demonstrations, --reward numeric_match --teacher_url http://localhost:1/v1, 'a reward and a teacher', hone gkd",
             "prompts, '', nothing that judges answers, hone grpo (a reward)"})
     void saysWhatIsUnclearAndWhatThereIsToChooseFrom(String rows, String more, String found, String choice)

@@ -44,7 +44,7 @@ class TrainCommandTest {
     }
 
     private void refused(Cli cli, String... words) {
-        assertThat(cli.err()).contains(words).doesNotContain("    at ", "should not have happened");
+        assertThat(cli.err()).contains(words).doesNotContain("    at ", "internal error");
         assertThat(cli.code()).as(cli.err()).isEqualTo(2);
         assertThat(folder.resolve("run/model")).doesNotExist();
     }

@@ -68,12 +68,12 @@ class LaunchCommandTest {
             first.getLast().destroyForcibly();
             hone.await(() -> first.stream().noneMatch(ProcessHandle::isAlive) && hone.descendants().size() == 2);
             hone.await(() -> log(hone).contains("resuming after step"));
-            assertThat(hone.log()).containsPattern("hone: rank [01] of 2 was killed by signal 9, and all others");
+            assertThat(hone.log()).containsPattern("hone: rank [01] of 2 was killed by signal 9, so all other");
             List<ProcessHandle> second = hone.descendants();
             hone.signal("TERM"); // as a scheduler does: they end after their step, and nobody starts them again
             assertThat(hone.exitCode()).as(hone.log()).isEqualTo(143);
             assertThat(second).noneMatch(ProcessHandle::isAlive);
-            assertThat(hone.log()).contains("go on with the same command and --resume");
+            assertThat(hone.log()).contains("run the same command with --resume");
         }
     }
 

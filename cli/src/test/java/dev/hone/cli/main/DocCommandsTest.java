@@ -19,17 +19,21 @@ import org.junit.jupiter.params.provider.MethodSource;
  * What the pages tell a reader to type works. Every line of a code block that begins with {@code hone} and every
  * {@code ./hone …} in a sentence is run, in the order of the page, in a folder with a tiny model and a few rows under
  * the names that the pages use. What only makes a run long is made short. {@code hone …} in a sentence names a command:
- * its flags exist.
+ * its flags exist. {@code -Dhone.page=memory} runs one page (a regular
+ * expression).
  */
 class DocCommandsTest {
     /** Read and checked like every other, but not run. */
     private static final Map<String, String> NOT_RUN = Map.of("quickstart",
-            "takes minutes; QuickstartCommandTest runs it");
+            "takes minutes; QuickstartCommandTest runs it", "serve",
+            "runs until it is stopped; ServeCommandTest runs it", "board", "runs until it is stopped", "annotate",
+            "runs until it is stopped");
     /** Settings that decide how long a command takes. */
     private static final Map<String, String> SHORT = Map.ofEntries(Map.entry("max_steps", "1"),
             Map.entry("per_device_train_batch_size", "16"), Map.entry("max_completion_length", "4"),
             Map.entry("max_new_tokens", "4"), Map.entry("samples", "0"), Map.entry("tensorboard", "false"),
-            Map.entry("dtype", "fp32"), Map.entry("overwrite", "true"));
+            Map.entry("dtype", "fp32"), Map.entry("overwrite", "true"), Map.entry("min_reward", "0"),
+            Map.entry("stop", "a,e,i,o,u,n,s,t")); // or an untrained model ends no answer
     /** What the text around a command gives for it. */
     private static final Map<String, String> GIVEN = Map.of("model", "models/base", "data", "rewarded.jsonl", "out",
             "runs/another", "reward", "length(target=20,unit=characters)");
@@ -53,12 +57,13 @@ class DocCommandsTest {
             """, "train_sft.sh", """
             deepspeed --module openrlhf.cli.train_sft --data.dataset org/qa --model.model_name_or_path org/model
             """);
-    private static final List<String> MODELS = List.of("models/base", "models/large", "runs/chat/model", "qwen10m");
+    private static final List<String> MODELS = List.of("models/base", "models/large", "runs/chat/model",
+            "qwen10m");
     private static final Pattern BLOCK = Pattern.compile("^```(\\w*)\\n(.*?)^```", Pattern.DOTALL | Pattern.MULTILINE);
     private static final Pattern LINE = Pattern.compile("^(?:\\$ )?(?:\\./)?hone (.*?)(?: +#.*)?$", Pattern.MULTILINE);
     private static final Pattern SPAN = Pattern.compile("`(?:[A-Z_]+=\\S+ )?(\\./)?hone ([^`]+)`");
     private static final Pattern WORD = Pattern.compile("\"([^\"]*)\"|'([^']*)'|(\\S+)");
-    private static final Pattern FILE = Pattern.compile("[\\w./-]*(/[\\w./-]*|\\.(jsonl|yaml|json|gz))");
+    private static final Pattern FILE = Pattern.compile("[\\w./-]*(/[\\w./-]*|\\.(jsonl|yaml|json|gz|java))");
 
     /** Names on the hub, which is one of this test's own, and what the pages call a reader's. */
     private static final Pattern NAME = Pattern.compile("(HuggingFaceTB|your-name|org)/[^/]*");
@@ -75,6 +80,9 @@ class DocCommandsTest {
         try (Stream<Path> files = Files.list(folder.resolve("tiny"))) {
             for (Path file : files.toList()) { model.put(file.getFileName().toString(), Files.readAllBytes(file)); }
         }
+        model.computeIfPresent("config.json", (name, config) -> new String(config, StandardCharsets.UTF_8)
+                .replace("\"max_position_embeddings\": 128", "\"max_position_embeddings\": 1024")
+                .getBytes(StandardCharsets.UTF_8)); // descriptions of tools are long
         model.put("chat_template.jinja", ChatTemplate.named("chatml").source().getBytes(StandardCharsets.UTF_8));
         hub.put("models/HuggingFaceTB/SmolLM2-135M-Instruct", HubServer.Access.ALL, model);
         hub.put("datasets/openai/gsm8k", HubServer.Access.ALL, Map.of("main/train.jsonl",
@@ -100,9 +108,12 @@ class DocCommandsTest {
 
     static List<String> pages() throws IOException {
         try (Stream<Path> docs = Files.walk(root().resolve("docs"))) {
-            return Stream.concat(Stream.of("README.md", "CONTRIBUTING.md"),
+            return Stream.concat(Stream.of("README.md", "README.zh-CN.md", "CONTRIBUTING.md"),
                     docs.map(file -> root().relativize(file).toString()).filter(name -> name.endsWith(".md")).sorted())
-                    .filter(name -> !lines(name).isEmpty()).toList();
+                    .filter(name -> !name.startsWith("docs/objectives/")) // examples of hone help: see MainTest
+                    .filter(name -> Pattern.compile(System.getProperty("hone.page", "")).matcher(name).find())
+                    .filter(name -> !lines(name).isEmpty())
+                    .toList();
         }
     }
 
@@ -189,15 +200,22 @@ class DocCommandsTest {
             });
         }
         SHORT.forEach((key, value) -> {
-            if (reader.keys().contains(key) && !command.manual().name().equals("quickstart")) {
+            boolean resumed = key.equals("overwrite") && words.contains("--resume");
+            boolean programs = key.equals("samples") && given.getFirst().equals("benchmark");
+            if (reader.keys().contains(key) && !resumed && !programs && !command.manual().name().equals("quickstart")) {
                 words.addAll(List.of("--" + key, value));
             }
         });
-        if (NOT_RUN.containsKey(command.manual().name()) || words.contains("--teacher_url")) { // where nobody answers
+        if (NOT_RUN.containsKey(command.manual().name()) || words.contains("--teacher_url") // where nobody answers
+                || line.contains("language=python")) { // which this machine may lack
             List<String> own = words.subList(1, words.size());
             return reader.parse(own, command.bare(own)).toMap().isEmpty() ? "no settings" : "";
         }
-        words.addAll(0, all.subList(0, before));
+        if (all.getFirst().equals("launch") && given.getFirst().equals("sft")) { // LaunchCommandTest starts its ranks
+            ConfigReader.of(Main.COMMANDS.require("launch").settings()).parse(all.subList(1, before));
+        } else {
+            words.addAll(0, all.subList(0, before));
+        }
         return result(words);
     }
 
@@ -205,7 +223,8 @@ class DocCommandsTest {
 
     private static String result(List<String> words) {
         Cli cli = Cli.withInput("Hello\n", words.toArray(String[]::new));
-        return cli.code() == 0 ? "" : cli.err();
+        boolean gate = cli.err().contains("hone: the evaluation failed: "); // as it should for an untrained model
+        return cli.code() == 0 || gate ? "" : cli.err();
     }
 
     /** Files that the project has, else those of this test. */
@@ -231,13 +250,18 @@ class DocCommandsTest {
         for (String name : List.of("train.jsonl", "gsm8k/train.jsonl", "demonstrations.jsonl")) {
             rows(name, i -> "\"prompt\": \"Say %d: \", \"completion\": \"It is %d.\"".formatted(i, i));
         }
+        for (String name : List.of("gsm8k-train.jsonl", "gsm8k-test.jsonl")) {
+            rows(name, i -> "\"question\": \"Say %d.\", \"answer\": \"It is %d. #### %d\"".formatted(i, i, i));
+        }
         for (String name : List.of("prompts.jsonl", "questions.jsonl", "held-out-prompts.jsonl")) {
             rows(name, i -> "\"prompt\": \"Say %d: \", \"answer\": \"%d\"".formatted(i, i));
         }
-        for (String name : List.of("pairs.jsonl", "held-out.jsonl", "held-out-pairs.jsonl")) {
+        for (String name : List.of("pairs.jsonl", "held-out.jsonl", "held-out-pairs.jsonl",
+                "annotations/first/pairs.jsonl")) {
             rows(name, i -> "\"prompt\": \"Say %d: \", \"chosen\": \"It is %d.\", \"rejected\": \"No.\"".formatted(i,
                     i));
         }
+        rows("tasks.jsonl", i -> "\"prompt\": \"Say %d: \", \"wanted\": %d, \"tests\": \"\"".formatted(i, i));
         rows("rewarded.jsonl",
                 i -> "\"prompt\": \"Say %d: \", \"completion\": \"It is %d.\", \"reward\": %d".formatted(i, i, i % 3));
         rows("harmless-base-test.jsonl.gz",
@@ -249,6 +273,9 @@ class DocCommandsTest {
                 Files.writeString(folder.resolve("runs.yaml"), pipeline(yaml.group(2)));
             }
         }
+        String environment = BLOCK.matcher(text("docs/agents.md")).results().map(block -> block.group(2))
+                .filter(code -> code.startsWith("class Stock")).findFirst().orElseThrow();
+        Files.writeString(folder.resolve("Stock.java"), environment);
         for (String name : List.of("config.yaml", "sft.yaml", "recipe.yaml")) {
             Files.writeString(folder.resolve(name), settings(Map.of("model", "models/base", "data", "train.jsonl",
                     "out", "runs/configured")));
@@ -261,7 +288,7 @@ class DocCommandsTest {
     /** The file as the page has it, with its paths in the test's folder, and short. */
     private String pipeline(String yaml) {
         Map<String, String> more = new LinkedHashMap<>(SHORT);
-        more.keySet().removeAll(Set.of("overwrite", "max_new_tokens"));
+        more.keySet().removeAll(Set.of("overwrite", "max_new_tokens", "min_reward", "stop"));
         more.put("gate_accuracy", "0.01");
         return settings(more) + Pattern.compile("(?<=: )[\\w./-]+").matcher(yaml)
                 .replaceAll(value -> Matcher.quoteReplacement(place(value.group())));

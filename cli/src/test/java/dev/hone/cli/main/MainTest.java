@@ -47,7 +47,8 @@ class MainTest {
             List<String> words = words(example.replaceAll(" > .*", ""));
             assertThat(words.subList(0, 2)).containsExactly("hone", command.manual().name());
             List<String> rest = command.own(words.subList(2, words.size()));
-            assertThat(ConfigReader.of(command.settings()).parse(rest, command.bare(rest))).isNotNull();
+            Command runs = rest.contains("--url") ? command.meant(rest, Main.COMMANDS, note -> {}) : command;
+            assertThat(ConfigReader.of(runs.settings()).parse(rest, runs.bare(rest))).isNotNull();
         }
     }
 
@@ -64,7 +65,7 @@ class MainTest {
         Cli wrong = Cli.run("scroe", "--model", "m");
         assertThat(wrong.code()).isEqualTo(2);
         assertThat(wrong.out()).isEmpty();
-        assertThat(wrong.err()).contains("no command 'scroe'", "Did you mean score?", "generate, chat")
+        assertThat(wrong.err()).contains("no command 'scroe'", "Did you mean score?", "generate, episodes, chat")
                 .doesNotContain("\tat ", "    at ");
         assertThat(Cli.run("help", "docter").err()).contains("Did you mean doctor?");
     }

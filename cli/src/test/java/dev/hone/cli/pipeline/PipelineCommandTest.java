@@ -87,8 +87,8 @@ class PipelineCommandTest {
                 stage("kto", "rows.jsonl", "out: there")));
         assertThat(cli.code()).isEqualTo(2);
         assertThat(cli.err()).contains("8 mistakes", "stage sft: lerning_rate", "pipeline.yaml:11", "learning_rate?",
-                "nowhere.jsonl", "stage gate: reward_model", "that makes a model: sft, reward", "lenth",
-                "multiple of num_generations", "fly", "There is a stage sft already", "The pipeline decides it");
+                "nowhere.jsonl", "stage gate: reward_model", "an earlier stage with a model: sft, reward", "lenth",
+                "multiple of num_generations", "fly", "There already is a stage sft", "The pipeline sets this value");
         assertThat(folder.resolve("out")).doesNotExist();
     }
 
@@ -106,13 +106,13 @@ class PipelineCommandTest {
         FileTime sft = written("sft");
         Cli again = run(folder.resolve("pipeline.yaml"));
         ended(again);
-        assertThat(again.out().lines().filter(line -> line.contains("done before"))).hasSize(2);
+        assertThat(again.out().lines().filter(line -> line.contains("already done"))).hasSize(2);
         assertThat(written("sft")).isEqualTo(sft);
 
         write("pairs.jsonl", "{\"prompt\": \"Say %d\", \"chosen\": \" Yes.\", \"rejected\": \" No, %d.\"}");
         Cli data = run(folder.resolve("pipeline.yaml"));
         ended(data);
-        assertThat(data.err()).contains("[1/2] sft: done before", "[2/2] dpo: runs again, as what it reads changed");
+        assertThat(data.err()).contains("[1/2] sft: already done", "[2/2] dpo: runs again, as its data changed");
         assertThat(written("sft")).isEqualTo(sft);
 
         Cli settings = run(file(stage("sft", "rows.jsonl", "max_steps: 2"), second));
@@ -133,7 +133,7 @@ class PipelineCommandTest {
         assertThat(settings.remove("property_dropout")).isNotNull();
         assertThat(settings.replace("logging_steps", "10")).isEqualTo("10.0");
         state.put(stage, new PipelineState.Entry("done", stage.digest(settings, Map.of()), 1, Map.of(), settings));
-        assertThat(run(file, "--resume").err()).contains("[1/1] sft: done before");
+        assertThat(run(file, "--resume").err()).contains("[1/1] sft: already done");
         Cli changed = run(file(stage("sft", "rows.jsonl", "max_steps: 1", "property_dropout: 0.25")));
         assertThat(changed.err()).contains("sft: runs again, as property_dropout changed");
     }
@@ -141,7 +141,7 @@ class PipelineCommandTest {
     @Test
     void someStagesRunAloneOrStay() throws IOException {
         Path file = file(stage("sft", "rows.jsonl", "max_steps: 1"), stage("dpo", "pairs.jsonl", "max_steps: 1"));
-        assertThat(run(file, "--only", "dpo").err()).contains("no model of the stage sft, which does not run");
+        assertThat(run(file, "--only", "dpo").err()).contains("no model of the stage sft, which is skipped");
         assertThat(run(file, "--from", "dpoo").err()).contains("found dpoo", "one of sft, dpo");
         ended(run(file));
         FileTime sft = written("sft");
@@ -151,7 +151,7 @@ class PipelineCommandTest {
         assertThat(written("sft")).isEqualTo(sft);
         Cli skipped = run(file, "--from", "sft", "--skip", "dpo");
         ended(skipped);
-        assertThat(skipped.err()).contains("dpo: stays as it is");
+        assertThat(skipped.err()).contains("dpo: skipped");
         assertThat(written("sft")).isGreaterThan(sft);
     }
 
@@ -170,10 +170,10 @@ class PipelineCommandTest {
         var whole = Runs.weights(folder.resolve("out/sft/model"));
         Cli refused = run(file);
         assertThat(refused.code()).isEqualTo(2);
-        assertThat(refused.err()).contains("as it was interrupted", "--resume", "--from sft");
+        assertThat(refused.err()).contains("a checkpoint of an interrupted run", "--resume", "--from sft");
         Cli resumed = run(file, "--resume");
         ended(resumed);
-        assertThat(resumed.err()).contains("sft: goes on", "resuming after step 2");
+        assertThat(resumed.err()).contains("sft: continues", "resuming after step 2");
         assertThat(Runs.weights(folder.resolve("out/sft/model"))).isEqualTo(whole);
     }
 

@@ -79,7 +79,7 @@ class SweepCommandTest {
     void aTrialThatFailsIsToldAndTheOthersGoOn() {
         Cli cli = sweep("--max_length 64,2 --reduction_factor 1");
         assertThat(cli.code()).as(cli.err()).isZero();
-        assertThat(cli.err()).contains("trial 2 failed; the others go on");
+        assertThat(cli.err()).contains("trial 2 failed; the other trials continue");
         assertThat(cli.out()).contains("failed: ", "best:   eval_loss ", "with max_length 64");
     }
 
@@ -98,7 +98,7 @@ class SweepCommandTest {
         assertThat(wrong.code()).isEqualTo(2);
         assertThat(wrong.err()).contains("max_stebs", "sweep.yaml:6", "learning_rate: found \"x\"");
         Files.writeString(file, Files.readString(file).replace("x]", "1e-2]").replace("max_stebs", "max_steps"));
-        assertThat(Cli.run("sweep", file.toString()).err()).contains("eval_split", "knows them by heart");
+        assertThat(Cli.run("sweep", file.toString()).err()).contains("eval_split", "memorises them best");
         assertThat(folder.resolve("out")).doesNotExist();
         Cli cli = Cli.run("sweep", file.toString(), "--eval_split", "0.2", "--chat_template", "none", "--metric",
                 "eval_accurcy");

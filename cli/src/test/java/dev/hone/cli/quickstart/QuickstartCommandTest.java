@@ -17,26 +17,40 @@ class QuickstartCommandTest {
     @TempDir
     Path folder;
 
+    /** The data and the stages as the command writes them, with fewer held-out questions for each of the evaluations. */
+    private void prepare() throws IOException {
+        new QuickstartFiles(folder, ConfigReader.record(QuickstartCommand.Amounts.class, Map.of()))
+                .write(7, () -> 0.01, false);
+        assertThat(folder.resolve("quickstart.yaml")).content().contains("max_steps: 1\n").doesNotContain("steps}");
+        for (String name : List.of("held-out", "held-out-preferences")) {
+            Path rows = folder.resolve("data").resolve(name + ".jsonl");
+            List<String> all = Files.readAllLines(rows);
+            assertThat(all).hasSize(300);
+            Files.write(rows, all.subList(0, 16));
+        }
+    }
+
     @Test
     void talksThenGoesTheWholeWayAndDoesNothingTwice() throws IOException {
+        prepare();
         Cli first = Cli.run("quickstart", "--out", folder.toString(), "--size", "0.01");
 
         assertThat(first.code()).as(first.err()).isZero();
         assertThat(first.out()).as("the shipped model speaks before anything is trained")
                 .contains("you  Who are you?", "Pip  I am Pip")
-                .contains("right answers", "pairs that it never saw");
+                .contains("correct answers", "300 held-out pairs");
         assertThat(first.err()).contains("Demonstrations (hone sft)", "A rule as reward (hone grpo)",
                 "Preferences (hone dpo)", "A reward model (hone reward)", "RLHF");
         for (String policy : POLICIES) {
             assertThat(folder.resolve(policy).resolve("model/config.json")).isNotEmptyFile();
             assertThat(first.out()).containsPattern("(?m)^" + policy + " .* % .* % .* s$");
         }
-        assertThat(Files.readString(folder.resolve("report.html"))).contains("Right answers went from 0 to",
+        assertThat(Files.readString(folder.resolve("report.html"))).contains("Correct answers went from 0 to",
                 "The same questions after each stage");
 
         Cli second = Cli.run("quickstart", "--out", folder.toString(), "--size", "0.01");
         assertThat(second.code()).as(second.err()).isZero();
-        assertThat(second.err()).contains("(hone sft): 480 questions", ": done before").doesNotContain("step 1/");
+        assertThat(second.err()).contains("(hone sft): 480 questions", ": already done").doesNotContain("step 1/");
     }
 
     @Test

@@ -6,11 +6,11 @@
 - name: Zephyr SFT, all weights
   command: sft
   given: {torch_dtype: bfloat16, attn_implementation: flash_attention_2, chat_template: "{{ messages }}", dataset_mixture: {datasets: [{id: org/chats, config: default, split: train_sft, columns: [messages], weight: 1.0}], test_split_size: 1000, seed: 0}, dataset_num_proc: 12, learning_rate: 2e-5, push_to_hub: true, hub_model_id: chat, report_to: [tensorboard, wandb]}
-  hone: {dtype: bf16, chat_template: "{{ messages }}", data: "org/chats:train_sft", eval_split: 1000, load_best_model_at_end: false, learning_rate: 2e-5}
+  hone: {dtype: bf16, chat_template: "{{ messages }}", data: "org/chats:train_sft", eval_split: 1000, load_best_model_at_end: false, learning_rate: 2e-5, report_to: [tensorboard, wandb]}
 - name: Zephyr SFT, QLoRA
   command: sft
   given: {use_peft: true, load_in_4bit: true, lora_r: 16, lora_alpha: 16, lora_target_modules: [q_proj, up_proj], optim: paged_adamw_32bit, report_to: [tensorboard]}
-  hone: {train_mode: qlora, quantisation: nf4, double_quant: false, lora_r: 16, lora_alpha: 16, lora_target_modules: [q_proj, up_proj], optim: adamw, tensorboard: true}
+  hone: {train_mode: qlora, quantisation: nf4, double_quant: false, lora_r: 16, lora_alpha: 16, lora_target_modules: [q_proj, up_proj], optim: adamw, report_to: [tensorboard]}
 - name: SmolLM SFT
   command: sft
   given: {dataset_mixture: {datasets: [{id: org/a, config: default, split: train_sft, weight: 1.0}, {id: org/b, config: default, split: train, weight: 0.2}], test_split_size: 0.05}, dataset_kwargs: {add_special_tokens: false}, evaluation_strategy: epoch}
@@ -57,7 +57,7 @@
 - name: SimPO, Llama-3-8B-Instruct v2
   command: simpo
   given: {dataset_mixer: {org/pairs: 1.0}, dataset_splits: [train, test], preprocessing_num_workers: 12, beta: 10, gamma_beta_ratio: 0.3, evaluation_strategy: steps, report_to: [wandb]}
-  hone: {data: "org/pairs:train", eval_data: "org/pairs:test", load_best_model_at_end: false, beta: 10, simpo_gamma: 3, eval_strategy: steps}
+  hone: {data: "org/pairs:train", eval_data: "org/pairs:test", load_best_model_at_end: false, beta: 10, simpo_gamma: 3, eval_strategy: steps, report_to: [wandb]}
 
 # -------- TRL's documentation and scripts --------
 

@@ -21,10 +21,10 @@ import dev.hone.tensor.safetensors.SafetensorsFile;
 import dev.hone.tensor.safetensors.SafetensorsWriter;
 
 /**
- * An adapter on a model, owned by whoever made it: LoRA (arXiv 2106.09685) or virtual tokens (arXiv 2104.08691,
- * 2101.00190). It changes what the model computes while it is on; the model's own weights stay as they are and are
- * frozen as long as the adapter is open. A model may have several adapters, of which one is on. A model that is closed
- * closes the one that is on; close others before.
+ * An adapter on a model: LoRA (arXiv 2106.09685), prompt tuning (arXiv 2104.08691) or prefix tuning (arXiv 2101.00190).
+ * The model's own weights never change, and they are frozen until the adapter is closed. A model can have several
+ * adapters, but only one is active at a time. The caller owns the adapter. Closing the model closes only the active
+ * adapter, so close all others first.
  */
 public final class Adapter implements ModuleTree.ActiveAdapter {
     private final ModuleTree modules;
@@ -41,7 +41,7 @@ public final class Adapter implements ModuleTree.ActiveAdapter {
         frozen.forEach(parameter -> parameter.trainable(false));
         try {
             on();
-        } catch (RuntimeException refused) { // a model without a place for it
+        } catch (RuntimeException refused) { // the model does not support this adapter
             frozen.forEach(parameter -> parameter.trainable(true));
             parts.forEach(AdapterPart::close);
             throw refused;
@@ -49,11 +49,11 @@ public final class Adapter implements ModuleTree.ActiveAdapter {
     }
 
     /**
-     * A new adapter, switched on. Its tensors depend on the seed and their names only.
+     * Creates and activates a new adapter. Its initial weights depend only on the seed and the tensor names.
      *
-     * @param base what the base is called for whoever opens the saved adapter: a folder or a name on the Hub
-     * @throws ModelException when a name of the description is none of the model's, and for virtual tokens of an
-     *         encoder or from a text without a tokenizer
+     * @param base the base model's folder or Hub name, written into the saved adapter
+     * @throws ModelException if the model has no module of a given name, if virtual tokens are requested for an
+     *     encoder, or if their initial text has no tokenizer
      */
     public static Adapter fresh(Model model, AdapterSpec spec, String base, long seed) {
         TargetMatcher matcher = TargetMatcher.of(spec, model);
@@ -63,25 +63,25 @@ public final class Adapter implements ModuleTree.ActiveAdapter {
     }
 
     /**
-     * Opens an adapter that PEFT or Hone saved, on the base that it was trained on, switched on; training may go on
-     * from it.
+     * Opens and activates an adapter saved by PEFT or Hone. The model must be its base. Training can continue from it.
      *
-     * @throws ModelException when a file is missing, the adapter is of a kind that is not supported, or its tensors do
-     *         not fit the model
+     * @throws ModelException if a file is missing, the adapter type is not supported, or the tensors do not fit the
+     *     model
      */
     public static Adapter load(Model model, Path folder) {
         AdapterConfig config = AdapterConfig.read(folder);
         AdapterSpec spec = config.spec();
         ModuleTree modules = model.modules();
         AdapterFolder.requireWeights(folder);
-        // a checkpoint has the parts of a prefix beside the result
+        // a checkpoint also contains the parameters that compute the prefix
         List<String> unread = spec instanceof PrefixSpec ? List.of(PrefixKeys.STORED, PrefixKeys.PARTS) : List.of();
         try (CheckpointSource tensors = CheckpointSource.adapter(folder, unread, model.dtype(),
                 model.backbone().device())) {
             List<AdapterPart> parts = new AdapterBuilder(model, spec, Optional.of(tensors), OptionalLong.empty())
                     .build();
             try (Scope scope = Scope.open()) {
-                // PEFT stores the tables of embedding and head beside an adapter of either, and a shared one twice
+                // if an adapter changes the embedding or the head, PEFT also stores their tables, and a shared table
+                // twice
                 Stream.concat(modules.embeddings().stream().map(Embedding::held),
                         modules.output().stream().map(Linear::held)).forEach(table -> {
                             String module = AdapterBuilder.prefix(spec) + table.modules().getFirst();
@@ -100,8 +100,9 @@ public final class Adapter implements ModuleTree.ActiveAdapter {
     }
 
     /**
-     * Puts the tables that PEFT saved with an adapter into a model before it is loaded: those of embedding and head, if
-     * tokens were added to them or either has an adapter. The model must be the caller's own.
+     * Copies the embedding and head tables that PEFT saved with an adapter into the model. PEFT saves them if tokens
+     * were added or if the adapter changes one of the tables. Call this before {@link #load}, on a model that no other
+     * code uses.
      */
     public static void restoreTables(Model model, Path folder) {
         AdapterFolder.requireWeights(folder);
@@ -123,7 +124,7 @@ public final class Adapter implements ModuleTree.ActiveAdapter {
     }
 
     /**
-     * The rows of the token tables that are saved with an adapter, which may have more tokens than its base.
+     * Number of rows in the token tables that are saved with an adapter. An adapter may have more tokens than its base.
      *
      * @param tables their names in the base
      */
@@ -137,18 +138,18 @@ public final class Adapter implements ModuleTree.ActiveAdapter {
         }
     }
 
-    /** The adapter of a model that is on. */
+    /** The active adapter of a model. */
     public static Optional<Adapter> of(Model model) { return model.adapter().map(Adapter.class::cast); }
 
     public static AdapterSpec spec(Path folder) { return AdapterConfig.read(folder).spec(); }
 
-    /** @throws ModelException unless the folder has configuration and weights of an adapter */
+    /** @throws ModelException if the folder lacks an adapter's configuration or weights */
     public static void requireWhole(Path folder) {
         AdapterConfig.read(folder);
         AdapterFolder.requireWeights(folder);
     }
 
-    /** The rows of a saved score head. */
+    /** Number of labels of the score head that is saved with an adapter. */
     public static Optional<Integer> labels(Path folder) {
         AdapterFolder.requireWeights(folder);
         String prefix = AdapterBuilder.prefix(AdapterConfig.read(folder).spec());
@@ -160,20 +161,25 @@ public final class Adapter implements ModuleTree.ActiveAdapter {
 
     public AdapterSpec spec() { return config.spec(); }
 
-    /** What trains, under the names of PEFT's files. */
+    /** The trainable parameters, with the names from PEFT's files. */
     @Override
     public List<Parameter> parameters() { return parts.stream().flatMap(AdapterPart::parameters).toList(); }
 
     public boolean isOn() { return modules.active().filter(other -> other == this).isPresent(); }
 
-    /** Switches this adapter on, and another one of the model off. Concerns every thread that uses the model. */
+    /** Whether the adapter belongs to this model. */
+    public boolean isOf(Model model) { return model.modules() == modules; }
+
+    /**
+     * Activates this adapter and deactivates the model's current one. This affects every thread that uses the model.
+     */
     public void on() {
         modules.active().ifPresent(ModuleTree.ActiveAdapter::off);
         parts.forEach(part -> part.turn(true));
         modules.active(Optional.of(this));
     }
 
-    /** Switches it off: the model computes as it did before, bit for bit. */
+    /** Deactivates the adapter. The model's output is then bit-identical to the output without the adapter. */
     @Override public void off() {
         if (isOn()) {
             parts.forEach(part -> part.turn(false));
@@ -181,7 +187,7 @@ public final class Adapter implements ModuleTree.ActiveAdapter {
         }
     }
 
-    /** @throws ModelException for virtual tokens, which are no part of any weight */
+    /** @throws ModelException for virtual tokens, because they cannot be merged into weights */
     public static void requireMergeable(AdapterSpec spec) {
         if (spec.virtualTokens() > 0) {
             throw new ModelException("an adapter of virtual tokens (" + AdapterConfig.type(spec)
@@ -190,12 +196,17 @@ public final class Adapter implements ModuleTree.ActiveAdapter {
         }
     }
 
-    /** Its changes of the model's own tensors. */
+    /** The parts that change tensors of the model. */
     private Stream<AdapterPart.Change> changes() {
         return parts.stream().filter(AdapterPart.Change.class::isInstance).map(AdapterPart.Change.class::cast);
     }
 
-    /** The weights of the model's own parameters with this adapter merged, from the values of all parameters. */
+    /**
+     * Merges this adapter into the model's weights.
+     *
+     * @param weights returns the value of each parameter of the model and the adapter
+     * @return a function that returns the merged value of each parameter of the model
+     */
     public Function<Parameter, Tensor> merged(Function<Parameter, Tensor> weights) {
         requireMergeable(spec());
         Optional<ModuleWeight> tied = modules.tied().map(Linear::held);
@@ -206,8 +217,8 @@ public final class Adapter implements ModuleTree.ActiveAdapter {
     }
 
     /**
-     * The quantised matrix of a name with this adapter merged, in the checkpoint's order; empty where it changes
-     * nothing.
+     * Merges this adapter into a quantised matrix, in the checkpoint's layout. Empty if the adapter does not change the
+     * matrix.
      */
     public Optional<Tensor> merged(QuantisedWeight weight, String name, Function<Parameter, Tensor> weights) {
         return changes().filter(part -> part.held().quantised().anyMatch(own -> own == weight)).findFirst()
@@ -219,7 +230,10 @@ public final class Adapter implements ModuleTree.ActiveAdapter {
                 });
     }
 
-    /** The head's own table to save, where the model ties it to the embedding and this adapter changes one of them. */
+    /**
+     * A separate head table to save. Present only if the model shares one table between embedding and head and the
+     * adapter changes just one of them.
+     */
     public Optional<SafetensorsEntry> untiedHead(DType dtype, Function<Parameter, Tensor> weights) {
         return modules.tied().map(Linear::held).filter(head -> changes().filter(part -> !part.ofBoth())
                 .anyMatch(part -> part.held().parameters().anyMatch(own -> own == head.own())))
@@ -228,19 +242,23 @@ public final class Adapter implements ModuleTree.ActiveAdapter {
                                 .map(part -> part.merged(weights)).orElseGet(() -> weights.apply(head.own()))));
     }
 
-    /** Virtual tokens before every sequence; 0 of LoRA. */
+    /** Number of virtual tokens before every sequence; 0 for LoRA. */
     public int virtualTokens() { return spec().virtualTokens(); }
 
-    /** Numbers that one token keeps until backward, at most, beside what the model keeps without an adapter. */
-    public long activations() {
-        return parts.stream().mapToLong(part -> part instanceof LoraLinear beside ? beside.activations() : 0).sum();
+    /** Maximum number of additional values per token that the adapter stores for the backward pass. */
+    public long activations() { return activations(true); }
+
+    /** @param drops whether dropout is active */
+    public long activations(boolean drops) {
+        return parts.stream().mapToLong(part -> part instanceof LoraLinear beside ? beside.activations(drops) : 0)
+                .sum();
     }
 
     public byte[] configFile() { return HubFolder.json(config.json()); }
 
     /**
-     * What {@link #save} writes as tensors, by name, in the types that they have, and what training has to go on from
-     * beside it; belongs to the open scope.
+     * The adapter's tensors by name, in their current types: the ones that {@link #save} writes and the ones that
+     * training needs to resume. The open scope owns them.
      */
     public Map<String, Tensor> tensors() {
         Map<String, Tensor> tensors = new LinkedHashMap<>();
@@ -251,7 +269,7 @@ public final class Adapter implements ModuleTree.ActiveAdapter {
 
     public void save(Path folder, DType dtype) { save(folder, dtype, Parameter::value); }
 
-    /** Writes an adapter with the values that {@code weights} gives for each parameter, and its configuration. */
+    /** Writes the adapter and its configuration, with the value that {@code weights} returns for each parameter. */
     public void save(Path folder, DType dtype, Function<Parameter, Tensor> weights) {
         List<SafetensorsEntry> entries = parts.stream().flatMap(AdapterPart::stored).map(
                 stored -> HubFolder.entry(stored.name(), dtype, stored.shape(), () -> stored.value().apply(weights)))
@@ -261,7 +279,9 @@ public final class Adapter implements ModuleTree.ActiveAdapter {
         HubFolder.write(folder.resolve(AdapterFolder.CONFIG), config.json());
     }
 
-    /** Switches it off, frees its tensors and lets the model's own weights train again that did before. */
+    /**
+     * Deactivates the adapter, frees its tensors, and makes the model's weights trainable again if they were before.
+     */
     @Override public void close() {
         if (closed) { return; }
         closed = true;

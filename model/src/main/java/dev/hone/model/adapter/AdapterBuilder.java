@@ -18,7 +18,7 @@ import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Parameter;
 
-/** Makes the parts of an adapter for the modules that its description chooses. */
+/** Creates the parts of an adapter for the modules that its specification selects. */
 final class AdapterBuilder {
     private final Model model;
     private final AdapterSpec spec;
@@ -29,7 +29,7 @@ final class AdapterBuilder {
     private final List<AdapterPart> parts = new ArrayList<>();
     private final List<Parameter> made = new ArrayList<>();
 
-    /** @param seed of a fresh one; empty where there are stored ones */
+    /** @param seed for the initial weights of a new adapter; empty if {@code stored} has the weights */
     AdapterBuilder(Model model, AdapterSpec spec, Optional<CheckpointSource> stored, OptionalLong seed) {
         this.model = model;
         this.spec = spec;
@@ -39,12 +39,12 @@ final class AdapterBuilder {
         this.seed = seed;
     }
 
-    /** What PEFT writes before the names of modules. */
+    /** PEFT's prefix for module names. */
     static String prefix(AdapterSpec spec) {
         return spec instanceof LoraSpec ? "base_model.model." : "base_model.";
     }
 
-    /** The decoder of a model, before whose sequences virtual tokens shall stand. */
+    /** The model's decoder; throws an exception for encoders, which do not support virtual tokens. */
     static Decoder decoder(Model model, AdapterSpec spec) {
         if (model.backbone() instanceof Decoder decoder) { return decoder; }
         throw new ModelException("virtual tokens (" + AdapterConfig.type(spec) + ") for an encoder, model_type "
@@ -52,7 +52,7 @@ final class AdapterBuilder {
                 + " which an encoder is read, would no longer be the first. Train a LoRA adapter instead");
     }
 
-    /** Closes what was made where something fails. */
+    /** Creates all parts. If one fails, closes the parts created before it. */
     List<AdapterPart> build() {
         try (Scope scope = Scope.open()) {
             switch (spec) {
@@ -78,7 +78,7 @@ final class AdapterBuilder {
 
     boolean isStored(String name) { return stored.flatMap(source -> source.shape(name)).isPresent(); }
 
-    /** A parameter in float32 or wider. */
+    /** Creates a parameter in float32 or wider. */
     Parameter makeWide(String name, Start start, long... shape) {
         return make(model.dtype().wide(), List.of(new Part(name, shape)), start);
     }
@@ -146,7 +146,10 @@ final class AdapterBuilder {
         parts.add(new TokenRows(held, input, output, ids, rows));
     }
 
-    /** One copy for embedding and head, if they are one table and either is to train whole. */
+    /**
+     * Adds one trainable copy for embedding and head if they share a table and at least one of them is in
+     * {@code modules_to_save}.
+     */
     private List<ModuleWeight> addShared() {
         Optional<ModuleWeight> head = model.modules().tied().map(Linear::held);
         Optional<ModuleWeight> table = model.modules().embeddings().stream().map(Embedding::held)
@@ -163,7 +166,9 @@ final class AdapterBuilder {
         return List.of(held, head.get());
     }
 
-    /** A rank beyond both sides of a matrix says no more, and its factors may be larger than any memory. */
+    /**
+     * Limits the rank to the longer side of the matrix. A larger rank adds no capacity and could exhaust the memory.
+     */
     private static int rank(LoraSpec spec, String module, long side) {
         int rank = spec.ranks().rank(module);
         if (rank > side) {
@@ -210,7 +215,10 @@ final class AdapterBuilder {
                 make(prefix + module + ".lora_B.weight", Start.constant(0), outputs, rowsOfA.rows()));
     }
 
-    /** PiSSA's start; of an adapter that was stored without it, as PEFT computes it again when it loads one. */
+    /**
+     * The initial PiSSA factors. Some saved adapters do not contain them; they are then recomputed from the base, as in
+     * PEFT.
+     */
     private LoraFactors initial(Linear linear, LoraFactors factors, OptionalInt iterations) {
         if (seed.isPresent()) { return factors.startPrincipal(linear, iterations, seed.getAsLong()); }
         if (linear.held().quantised().findAny().isPresent()) {

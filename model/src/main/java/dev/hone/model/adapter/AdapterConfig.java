@@ -25,8 +25,8 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * PEFT's {@code adapter_config.json}, as version 0.21 writes it. What is not supported is refused when it is
- * switched on.
+ * PEFT's {@code adapter_config.json} in the format of version 0.21. Unsupported options cause an exception if they are
+ * enabled.
  */
 public record AdapterConfig(AdapterSpec spec, ObjectNode json) {
     private static final JsonMapper JSON = new JsonMapper();
@@ -42,7 +42,7 @@ public record AdapterConfig(AdapterSpec spec, ObjectNode json) {
              "trainable_token_indices": null, "use_bdlora": null, "use_dora": false, "use_qalora": false,
              "use_rslora": false, "velora_config": null}""";
     /**
-     * Keys that change what is computed in ways that are not supported; absent, null, false or empty they do nothing.
+     * Unsupported keys that would change the computation. They are accepted if they are missing, null, false or empty.
      */
     private static final List<String> REFUSED = List.of("alora_invocation_tokens", "arrow_config",
             "kasa_config", "layer_replication", "layers_pattern", "lora_bias", "megatron_config",
@@ -57,7 +57,7 @@ public record AdapterConfig(AdapterSpec spec, ObjectNode json) {
     private static final String PROJECTION = "prefix_projection";
     private static final String PROJECTION_WIDTH = "encoder_hidden_size";
 
-    /** PEFT's name of a kind of adapter. */
+    /** PEFT's name for the adapter type. */
     static String type(AdapterSpec spec) {
         return switch (spec) {
             case LoraSpec lora -> "LORA";
@@ -114,7 +114,10 @@ public record AdapterConfig(AdapterSpec spec, ObjectNode json) {
         return json;
     }
 
-    /** PiSSA is stored with its start, so it is twice as wide and has the same scale. */
+    /**
+     * PiSSA is saved together with its initial factors. This doubles the rank; alpha grows so that the scale stays the
+     * same.
+     */
     private static Ranks doubled(Ranks ranks) {
         double factor = ranks.rslora() ? Math.sqrt(2) : 2;
         Map<String, Integer> wider = new HashMap<>(ranks.rankPattern());
@@ -124,7 +127,7 @@ public record AdapterConfig(AdapterSpec spec, ObjectNode json) {
         return new Ranks(2 * ranks.r(), factor * ranks.alpha(), ranks.rslora(), wider, stronger);
     }
 
-    /** A whole number is written without a point. */
+    /** Writes whole numbers without a decimal point. */
     private static JsonNode number(double value) {
         return value == Math.rint(value) ? JSON.valueToTree((long) value) : JSON.valueToTree(value);
     }
@@ -219,7 +222,7 @@ public record AdapterConfig(AdapterSpec spec, ObjectNode json) {
                 new LoraSpec.Tokens(config.flag(TIED, false), tokens(config)));
     }
 
-    /** A list is of the input embedding. */
+    /** Token ids by module. A plain list applies to the input embedding. */
     private static Map<String, List<Integer>> tokens(HubConfig config) {
         JsonNode value = config.json().path(ROWS);
         Map<String, List<Integer>> tokens = new TreeMap<>();
@@ -259,7 +262,10 @@ public record AdapterConfig(AdapterSpec spec, ObjectNode json) {
         }).toList();
     }
 
-    /** A start only matters for what is loaded where PEFT computes it again from the base. */
+    /**
+     * The initialisation of a saved adapter. It only matters for PiSSA, whose initial factors may be recomputed from
+     * the base.
+     */
     private static LoraSpec.Start start(HubConfig config) {
         JsonNode value = config.json().path("init_lora_weights");
         String name = value.asString("true");

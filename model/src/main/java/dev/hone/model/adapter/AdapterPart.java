@@ -5,21 +5,24 @@ import dev.hone.model.layer.ModuleWeight;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Parameter;
 
-/** What an adapter does: to one module (or to several that run as one product), or before every sequence. */
+/**
+ * One part of an adapter. It changes one module, several modules that are computed as one product, or the start of
+ * every sequence.
+ */
 interface AdapterPart extends AutoCloseable {
-    /** Lets the model compute with this, or as it did. */
+    /** Activates or deactivates this part in the model. */
     void turn(boolean on);
 
-    /** What trains. */
+    /** The trainable parameters. */
     Stream<Parameter> parameters();
 
-    /** What PEFT stores of it. */
+    /** The tensors that PEFT's file format contains. */
     default Stream<Stored> stored() { return each(parameters()); }
 
-    /** What a checkpoint keeps of it: every parameter under its names, beside what is stored. */
+    /** The tensors for a checkpoint: the {@link #stored} ones and every parameter. */
     default Stream<Stored> kept() { return stored(); }
 
-    /** Parameters under the names of their slices. */
+    /** One tensor for each named slice of the parameters. */
     static Stream<Stored> each(Stream<Parameter> parameters) {
         return parameters.flatMap(parameter -> parameter.slices().stream().map(slice -> {
             long[] shape = parameter.value().shape();
@@ -28,28 +31,30 @@ interface AdapterPart extends AutoCloseable {
         }));
     }
 
-    /** A tensor to store, made from the value of each parameter. */
+    /** A tensor to save, computed from the values of the parameters. */
     record Stored(String name, long[] shape, Function<Function<Parameter, Tensor>, Tensor> value) {}
 
     @Override default void close() { parameters().forEach(Parameter::close); }
 
-    /** A change of one of the model's tensors, which can be merged into it. */
+    /** A change to one of the model's tensors. It can be merged into that tensor. */
     interface Change extends AdapterPart {
-        /** The model's tensor that it changes. */
+        /** The changed tensor of the model. */
         ModuleWeight held();
 
         /**
-         * What the model's tensor would be if it held this change itself: its shape, in float32 or wider.
+         * The model's tensor with this change merged: same shape, in float32 or wider.
          *
-         * @param weights the value of each parameter, of the model and of the adapter
+         * @param weights returns the value of each parameter of the model and the adapter
          */
         Tensor merged(Function<Parameter, Tensor> weights);
 
-        /** Whether it changes the head as it changes the embedding, of a model that has one table for both. */
+        /**
+         * Whether the change applies to both the embedding and the head of a model that shares one table between them.
+         */
         default boolean ofBoth() { return false; }
     }
 
-    /** A copy of the one table that embedding and head share, which trains in the place of both. */
+    /** A trainable copy of the table that embedding and head share. It replaces the table in both. */
     record SharedCopy(ModuleWeight held, ModuleWeight head, String headName, Parameter copy) implements Change {
         @Override public void turn(boolean on) {
             Optional<Parameter> other = on ? Optional.of(copy) : Optional.empty();
@@ -59,7 +64,7 @@ interface AdapterPart extends AutoCloseable {
 
         @Override public Stream<Parameter> parameters() { return Stream.of(copy); }
 
-        /** PEFT stores it under both names. */
+        /** PEFT stores the table under both names. */
         @Override public Stream<Stored> stored() {
             return Stream.concat(AdapterPart.each(parameters()),
                     Stream.of(new Stored(headName, copy.value().shape(), weights -> weights.apply(copy))));
@@ -73,8 +78,8 @@ interface AdapterPart extends AutoCloseable {
     }
 
     /**
-     * A copy of one of a module's tensors that trains in its place (PEFT's {@code modules_to_save}); dense where the
-     * module's is quantised.
+     * A trainable copy that replaces one of a module's tensors (PEFT's {@code modules_to_save}). The copy is dense even
+     * if the module is quantised.
      */
     record Copy(ModuleWeight held, Parameter copy) implements Change {
         @Override public void turn(boolean on) { held.replace(on ? Optional.of(copy) : Optional.empty()); }

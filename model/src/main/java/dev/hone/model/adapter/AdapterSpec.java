@@ -2,11 +2,11 @@ package dev.hone.model.adapter;
 
 import module java.base;
 
-/** What an adapter is, in PEFT's terms. */
+/** The specification of an adapter, with PEFT's terms. */
 public sealed interface AdapterSpec permits LoraSpec, PromptSpec, PrefixSpec {
-    /** Modules that train as a whole, by the end of their names. */
+    /** Modules to train in full, given by the end of their names. */
     List<String> modulesToSave();
 
-    /** Learned tokens that stand before every sequence; LoRA has none. */
+    /** Number of learned virtual tokens before every sequence; 0 for LoRA. */
     default int virtualTokens() { return 0; }
 }

@@ -10,12 +10,12 @@ import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.Parameter;
 
 /**
- * DoRA's magnitudes (arXiv 2402.09353): each row of W + s·B·A is brought to a length of its own that trains. The length
- * that it has is taken as a constant in backward (section 4.3 there). It follows from ‖w‖² + 2·b·(A·w) + b·(A·Aᵀ)·b
- * with b = s·B's row, so the matrix is never made.
+ * DoRA's magnitudes (arXiv 2402.09353): scales each row of W + s·B·A to a trainable norm. The backward pass treats the
+ * current norm as a constant (section 4.3 of the paper). The norm is computed as ‖w‖² + 2·b·(A·w) + b·(A·Aᵀ)·b with b =
+ * s·B's row, so the full matrix is never materialised.
  *
- * @param magnitudes [outputs] of each part, float32 or wider, since a factor close to 1 must not be rounded
- * @param squares ‖w‖² of each row of W, [O]; taken over
+ * @param magnitudes [outputs] of each part, in float32 or wider because factors close to 1 must not be rounded
+ * @param squares ‖w‖² of each row of W, [O]; this record takes ownership
  */
 record DoraMagnitude(List<Parameter> magnitudes, Tensor squares) implements AutoCloseable {
     DoraMagnitude {
@@ -23,13 +23,13 @@ record DoraMagnitude(List<Parameter> magnitudes, Tensor squares) implements Auto
         squares = Scope.release(squares);
     }
 
-    /** Rows z [T, O], the factors m / ‖w + s·b·A‖ that they are multiplied with, and 1 / ‖w + s·b·A‖, both [O]. */
+    /** The values for the backward pass: rows z [T, O], their factors m / ‖w + s·b·A‖ [O], and 1 / ‖w + s·b·A‖ [O]. */
     record Stretch(Tensor z, Tensor factors, Tensor inverses) {}
 
     /**
-     * ‖w‖² of each row of a projection, [O], from the numbers that it computes with.
+     * ‖w‖² of each row of a projection, [O], after dequantisation if the projection is quantised.
      *
-     * @param dtype the type that codes are computed with
+     * @param dtype the compute type of dequantised weights
      */
     static Tensor squares(Linear linear, DType dtype) {
         WeightStorage weight = linear.held().weight();
@@ -41,7 +41,7 @@ record DoraMagnitude(List<Parameter> magnitudes, Tensor squares) implements Auto
         return stored.to(stored.dtype().wide()).square().sum(inOut ? 0 : 1, false);
     }
 
-    /** How rows [T, O] that W + s·B·A made are to be stretched. */
+    /** Computes the scaling factors for the output [T, O] of W + s·B·A. */
     Stretch stretch(Linear linear, LoraFactors factors, Tensor z) {
         DType dtype = z.dtype();
         DType wide = squares.dtype();
@@ -68,7 +68,7 @@ record DoraMagnitude(List<Parameter> magnitudes, Tensor squares) implements Auto
         return new Stretch(z, m, inverses);
     }
 
-    /** The gradient of z from that of m ∘ z; the magnitudes collect theirs. */
+    /** Computes the gradient of z from the gradient of m ∘ z, and accumulates the gradients of the magnitudes. */
     Tensor back(LoraFactors factors, Stretch stretch, Tensor gradient) {
         each(factors, (part, magnitude) -> {
             Tensor sums = part.columns(gradient).mul(part.columns(stretch.z())).to(magnitude.value().dtype()).sum(0,
@@ -78,7 +78,7 @@ record DoraMagnitude(List<Parameter> magnitudes, Tensor squares) implements Auto
         return gradient.mul(stretch.factors());
     }
 
-    /** Brings the adapted rows of a matrix [O, I] to their lengths. */
+    /** Scales the rows of a merged matrix [O, I] to their magnitudes. */
     void scale(Tensor whole, LoraFactors factors, Function<Parameter, Tensor> weights) {
         each(factors, (part, magnitude) -> {
             Tensor rows = whole.narrow(0, part.start(), part.outputs());

@@ -10,7 +10,7 @@ import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
 
 /**
- * LoRA beside an embedding: a row is e + s·B·a, where a is the token's column of A; without dropout, as in PEFT.
+ * LoRA on an embedding: returns e + s·B·a for each token, with a the token's column of A. Like PEFT, it has no dropout.
  *
  * @param a [r, V]
  * @param b [D, r]

@@ -14,13 +14,13 @@ import dev.hone.tensor.autograd.Decompositions.Singular;
 import dev.hone.tensor.autograd.Parameter;
 
 /**
- * Thin matrices beside a projection (LoRA, arXiv 2106.09685): each part adds s·B·A to the matrix of its columns. The
- * A's lie in one parameter, so that all parts read their rows in one product.
+ * Low-rank factors of a projection (LoRA, arXiv 2106.09685). Each part adds s·B·A to one of the projection's matrices.
+ * The A matrices of all parts share one parameter, so one product computes A·x for all of them.
  *
  * @param a [R, I], R the sum of the ranks
  */
 record LoraFactors(Parameter a, List<Part> parts) {
-    /** The values of parameters for a merge: on the CPU, in float32 or wider. */
+    /** Moves parameter values to the CPU and widens them to at least float32, for merging. */
     static Function<Parameter, Tensor> wide(Function<Parameter, Tensor> weights) {
         return parameter -> wide(weights.apply(parameter));
     }
@@ -28,11 +28,11 @@ record LoraFactors(Parameter a, List<Part> parts) {
     static Tensor wide(Tensor tensor) { return tensor.to(tensor.dtype().wide()).to(Device.CPU); }
 
     /**
-     * One adapted matrix.
+     * The factors of one matrix.
      *
-     * @param start its first column among the projection's
-     * @param first its first row of A
-     * @param rank its rows of A
+     * @param start first output column of the matrix within the projection
+     * @param first first row in A
+     * @param rank number of rows in A
      * @param b [outputs, rank]
      */
     record Part(String module, long start, long outputs, long first, long rank, double scale, Parameter b) {
@@ -40,7 +40,6 @@ record LoraFactors(Parameter a, List<Part> parts) {
 
         Tensor inner(Tensor rows) { return rows.narrow(1, first, rank); }
 
-        /** s·B·A. */
         Tensor product(Tensor a, Tensor b) { return b.matmul(a.narrow(0, first, rank)).mul(scale); }
 
         private Singular decompose(Tensor matrix, OptionalInt iterations, long seed) {
@@ -58,10 +57,10 @@ record LoraFactors(Parameter a, List<Part> parts) {
     }
 
     /**
-     * Starts where PiSSA does (arXiv 2404.02948, equations 2 and 3): s·B·A is what the largest singular values make of
-     * the projection's matrix.
+     * Initialises the factors with PiSSA (arXiv 2404.02948, equations 2 and 3): s·B·A is the part of the projection's
+     * matrix with the largest singular values.
      *
-     * @return a frozen copy of the start, with the scale −s
+     * @return a frozen copy of the initial factors, with the scale −s
      */
     LoraFactors startPrincipal(Linear linear, OptionalInt iterations, long seed) {
         for (Part part : parts) {
@@ -81,7 +80,7 @@ record LoraFactors(Parameter a, List<Part> parts) {
         return start;
     }
 
-    /** With parameters of its own, which its owner closes, and the scales multiplied by a factor. */
+    /** Copies the factors and multiplies their scales. The caller owns the new parameters. */
     LoraFactors copy(double factor) {
         return new LoraFactors(copy(a), parts.stream().map(part -> new Part(part.module, part.start, part.outputs,
                 part.first, part.rank, factor * part.scale, copy(part.b))).toList());
@@ -108,7 +107,10 @@ record LoraFactors(Parameter a, List<Part> parts) {
         }
     }
 
-    /** Adds B·inner to the columns of each part; no view of the rows outlives it, which would keep them in memory. */
+    /**
+     * Adds B·inner to the columns of each part. The scope closes all views of {@code y}, because an open view would
+     * keep its memory.
+     */
     void addTo(Tensor y, Tensor inner) {
         try (Scope scope = Scope.open()) {
             for (Part part : parts) {
@@ -118,9 +120,10 @@ record LoraFactors(Parameter a, List<Part> parts) {
     }
 
     /**
-     * The gradient of A·x, [T, R], from that of the result; the B's collect theirs.
+     * Computes the gradient of A·x, [T, R], from the output's gradient, and accumulates the gradients of the B
+     * matrices.
      *
-     * @param inner what {@link #down} gave
+     * @param inner the result of {@link #down}
      */
     Tensor back(Tensor gradient, Tensor inner) {
         List<Tensor> byInner = parts.stream().map(part -> {
@@ -133,7 +136,7 @@ record LoraFactors(Parameter a, List<Part> parts) {
         return whole;
     }
 
-    /** Lets A collect its gradient. */
+    /** Accumulates the gradient of A. */
     void gather(Tensor byInner, Tensor x) {
         if (a.trainable()) { a.accumulate(byInner.t().matmul(x)); }
     }

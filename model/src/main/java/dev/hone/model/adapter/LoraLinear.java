@@ -10,23 +10,22 @@ import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.Parameter;
 
 /**
- * LoRA beside a projection (arXiv 2106.09685): y = W·x + s·B·A·drop(x), where W is frozen and its gradient never
- * computed. With {@link DoraMagnitude} it is DoRA. The matrices of one projection read the same rows, so they draw one
- * dropout.
+ * LoRA on a projection (arXiv 2106.09685): y = W·x + s·B·A·drop(x). W is frozen, and its gradient is never computed.
+ * With {@link DoraMagnitude} it becomes DoRA. The matrices of one projection share their input and therefore one
+ * dropout mask.
  *
- * <p>PiSSA (arXiv 2404.02948) trains the largest part of W itself. Here W stays whole, and what the factors were at the
- * start is subtracted beside it: y = W·x + s·(B·A − B₀·A₀)·drop(x). Switched off, the model is then the one that was
- * loaded.
+ * <p>PiSSA (arXiv 2404.02948) trains the principal part of W. This class leaves W unchanged and subtracts the initial
+ * factors instead: y = W·x + s·(B·A − B₀·A₀)·drop(x). Deactivating the adapter therefore restores the original model.
  *
  * @param initial B₀·A₀, frozen, with the scale −s
- * @param dropout probability on what A reads, while training
+ * @param dropout dropout probability on A's input while training
  */
 record LoraLinear(Linear linear, LoraFactors trained, Optional<LoraFactors> initial, Optional<DoraMagnitude> magnitudes,
         double dropout) implements AdapterPart.Change, Linear.Adapter {
-    /** Numbers that one token keeps: the narrow rows, what dropout keeps, and the product that DoRA stretches. */
-    long activations() {
+    /** Number of values per token stored for the backward pass: A·x, the dropout mask, and DoRA's unscaled output. */
+    long activations(boolean drops) {
         long ranks = trained.parts().stream().mapToLong(LoraFactors.Part::rank).sum();
-        return ranks * (initial.isPresent() ? 2 : 1) + (dropout > 0 ? linear.inputs() : 0)
+        return ranks * (initial.isPresent() ? 2 : 1) + (drops && dropout > 0 ? linear.inputs() : 0)
                 + (magnitudes.isPresent() ? linear.outputs() : 0);
     }
 
@@ -47,7 +46,7 @@ record LoraLinear(Linear linear, LoraFactors trained, Optional<LoraFactors> init
         return new Pass(this, x, keep, inner, first, Optional.empty(), y);
     }
 
-    /** y = m ∘ (W·d + s·B·A·d) + (W·x − W·d) + bias for what dropout leaves d of x. */
+    /** DoRA: y = m ∘ (W·d + s·B·A·d) + (W·x − W·d) + bias, with d = drop(x). */
     private Pass stretched(Tensor x, Optional<Tensor> keep, Tensor read, Tensor inner) {
         Tensor z = linear.product(read);
         Optional<Tensor> rest = keep.map(mask -> linear.product(x).sub(z));
@@ -59,7 +58,7 @@ record LoraLinear(Linear linear, LoraFactors trained, Optional<LoraFactors> init
         return new Pass(this, x, keep, inner, Optional.empty(), Optional.of(stretch), y);
     }
 
-    /** A forward pass that keeps what backward reads: {@code first} is what the initial factors made of the rows. */
+    /** A forward pass with the tensors for its backward pass; {@code first} is the initial factors' A₀·x. */
     private record Pass(LoraLinear lora, Tensor x, Optional<Tensor> keep, Tensor inner, Optional<Tensor> first,
             Optional<Stretch> stretch, Tensor output) implements Linear.Pass {
         @Override public List<Tensor> kept() {
@@ -119,7 +118,10 @@ record LoraLinear(Linear linear, LoraFactors trained, Optional<LoraFactors> init
         return linear.inOut() ? whole.t().contiguous() : whole;
     }
 
-    /** PiSSA's start is stored with its end, as PEFT stores it for the base that was loaded: [A, A₀] and [B, −B₀]. */
+    /**
+     * PiSSA is stored with its initial factors as [A, A₀] and [B, −B₀]. PEFT does the same when it saves an adapter for
+     * the original base.
+     */
     @Override public Stream<Stored> stored() {
         if (initial.isEmpty()) { return AdapterPart.each(parameters()); }
         LoraFactors first = initial.get();

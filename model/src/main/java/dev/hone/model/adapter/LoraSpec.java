@@ -4,12 +4,12 @@ import module java.base;
 import dev.hone.model.ModelException;
 
 /**
- * What a LoRA adapter is (arXiv 2106.09685), in PEFT's terms.
+ * The specification of a LoRA adapter (arXiv 2106.09685), with PEFT's terms.
  *
- * @param dropout probability on what it reads, while training, in [0, 1)
- * @param dora whether the length of each row trains on its own (arXiv 2402.09353)
- * @param modulesToSave modules that train as a whole, by the end of their names
- * @param tokens which rows of the embedding and the head train
+ * @param dropout dropout probability on the adapter's input while training, in [0, 1)
+ * @param dora whether to train the norm of each row separately (DoRA, arXiv 2402.09353)
+ * @param modulesToSave modules to train in full, given by the end of their names
+ * @param tokens rows of the embedding and the head to train
  */
 public record LoraSpec(Targets targets, Ranks ranks, double dropout, boolean dora, Start start,
         List<String> modulesToSave, Tokens tokens) implements AdapterSpec {
@@ -30,11 +30,11 @@ public record LoraSpec(Targets targets, Ranks ranks, double dropout, boolean dor
     }
 
     /**
-     * Tokens that train with the adapter, such as new ones.
+     * Tokens whose rows are trained with the adapter, such as new tokens.
      *
-     * @param tied whether a copy of the embedding ({@code modules_to_save}) is the head's, too, if the model has one table
-     *     for both ({@code ensure_weight_tying})
-     * @param rows ids by the end of a module's name; by the empty text those of the input embedding
+     * @param tied whether the trained copy of the embedding ({@code modules_to_save}) also replaces the head's table,
+     *     if the model shares one table ({@code ensure_weight_tying})
+     * @param rows token ids by the end of a module's name; an empty name means the input embedding
      *     ({@code trainable_token_indices})
      */
     public record Tokens(boolean tied, Map<String, List<Integer>> rows) {
@@ -42,7 +42,7 @@ public record LoraSpec(Targets targets, Ranks ranks, double dropout, boolean dor
 
         public Tokens { rows = Collections.unmodifiableMap(new TreeMap<>(rows)); }
 
-        /** The ids for a module, in the order of their rows. */
+        /** The token ids for a module, in the order of their rows. */
         int[] of(String module, boolean input) {
             return rows.entrySet().stream()
                     .filter(entry -> entry.getKey().isEmpty()
@@ -52,13 +52,13 @@ public record LoraSpec(Targets targets, Ranks ranks, double dropout, boolean dor
         }
     }
 
-    /** A plain adapter on modules by the end of their names. */
+    /** A LoRA adapter with default options on modules given by the end of their names. */
     public static LoraSpec of(int r, double alpha, List<String> modules) {
         return new LoraSpec(new Targets(new Names(modules), new Names(List.of()), List.of()), Ranks.of(r, alpha), 0,
                 false, new KaimingUniform(), List.of());
     }
 
-    /** A plain adapter on every projection but the last of the model. */
+    /** A LoRA adapter with default options on every projection except the model's head. */
     public static LoraSpec allLinear(int r, double alpha) {
         return of(r, alpha, List.of()).with(new Targets(new AllLinear(), new Names(List.of()), List.of()));
     }
@@ -88,10 +88,11 @@ public record LoraSpec(Targets targets, Ranks ranks, double dropout, boolean dor
     }
 
     /**
-     * Which modules.
+     * The modules that get an adapter.
      *
-     * @param excluded those that get none all the same; not {@link AllLinear}
-     * @param layers only of these layers, counted from 0; all where empty; not for a {@link Pattern}
+     * @param excluded exceptions from {@code chosen}; must not be {@link AllLinear}
+     * @param layers layer indices, starting at 0, to limit the choice to; empty = all layers. Not allowed with a
+     *     {@link Pattern}
      */
     public record Targets(Choice chosen, Choice excluded, List<Integer> layers) {
         public Targets {
@@ -106,15 +107,18 @@ public record LoraSpec(Targets targets, Ranks ranks, double dropout, boolean dor
         }
     }
 
-    /** A choice of modules. */
+    /** Selects modules. */
     public sealed interface Choice permits Names, Pattern, AllLinear {}
 
-    /** By whole names or by their last parts, such as {@code q_proj} or {@code self_attn.q_proj}. */
+    /**
+     * Selects modules by full name or by the last parts of the name, such as {@code q_proj} or
+     * {@code self_attn.q_proj}.
+     */
     public record Names(List<String> names) implements Choice {
         public Names { names = List.copyOf(names); }
     }
 
-    /** By a regular expression that the whole name fits. */
+    /** Selects modules by a regular expression that must match the full name. */
     public record Pattern(String regex) implements Choice {
         public Pattern { compile(regex); }
 
@@ -130,14 +134,14 @@ public record LoraSpec(Targets targets, Ranks ranks, double dropout, boolean dor
         }
     }
 
-    /** Every projection but the language-model head or the score head. */
+    /** Selects every projection except the language-model head or score head. */
     public record AllLinear() implements Choice {}
 
     /**
-     * The rank r of each module, and its scale: alpha / r, or alpha / √r with rsLoRA (arXiv 2312.03732).
+     * The rank r and the scale of each module. The scale is alpha / r, or alpha / √r with rsLoRA (arXiv 2312.03732).
      *
-     * @param rslora whether the root is taken
-     * @param rankPattern ranks by a regular expression for the end of a name
+     * @param rslora whether to use rsLoRA's scale
+     * @param rankPattern ranks of individual modules, by a regular expression for the end of the name
      */
     public record Ranks(int r, double alpha, boolean rslora, Map<String, Integer> rankPattern,
             Map<String, Double> alphaPattern) {
@@ -172,7 +176,7 @@ public record LoraSpec(Targets targets, Ranks ranks, double dropout, boolean dor
             return own(alphaPattern, module).orElse(alpha) / (rslora ? Math.sqrt(rank(module)) : rank(module));
         }
 
-        /** The value whose pattern fits the whole name or what comes after one of its dots. */
+        /** The value whose pattern matches the full name or the part after one of its dots. */
         private static <V> Optional<V> own(Map<String, V> byPattern, String module) {
             return byPattern.entrySet().stream()
                     .filter(entry -> new Pattern("(.*\\.)?(" + entry.getKey() + ")").fits(module))
@@ -180,16 +184,20 @@ public record LoraSpec(Targets targets, Ranks ranks, double dropout, boolean dor
         }
     }
 
-    /** Where an adapter begins. */
+    /** The initialisation of the factors. */
     public sealed interface Start permits KaimingUniform, Gaussian, Pissa {}
 
-    /** A uniform in ±1/√I, B zero: the adapter changes nothing at first. */
+    /** A uniform in ±1/√I, B zero. The untrained adapter does not change the model. */
     public record KaimingUniform() implements Start {}
 
-    /** A normal with deviation 1/r, B zero. */
+    /** A normal with standard deviation 1/r, B zero. */
     public record Gaussian() implements Start {}
 
-    /** The largest singular values and vectors of the matrix (arXiv 2404.02948), exact or by that many iterations. */
+    /**
+     * PiSSA (arXiv 2404.02948): the largest singular values and vectors of the matrix.
+     *
+     * @param iterations of the approximate decomposition; empty = exact
+     */
     public record Pissa(OptionalInt iterations) implements Start {
         public Pissa {
             if (iterations.isPresent() && iterations.getAsInt() < 1) {

@@ -11,25 +11,29 @@ import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 
 /**
- * Finds tokens that were added to a model and never trained. Beside frozen tables LoRA would not learn them, so that their
- * rows train, too.
+ * Finds tokens that were added to a model but never trained. LoRA cannot learn them while the token tables are frozen,
+ * so their rows are trained with the adapter.
  */
 public final class NewTokens {
-    /** Rows that show how far a trained token lies from the mean. */
+    /** Number of rows that determine the typical distance of a trained token from the mean. */
     private static final int SAMPLE = 1024;
-    /** Of that distance: tools start a new token at the mean of all others, some with a trace of noise. */
+    /**
+     * Maximum distance of an untrained token, relative to the typical distance. Tools initialise new tokens with the
+     * mean of all others, sometimes with a little noise.
+     */
     private static final double NEAR = 0.02;
 
     private NewTokens() {}
 
     /**
-     * A description with the rows of new tokens, in the embedding and in the head, unless these train in another way.
+     * Adds the rows of untrained tokens in the embedding and the head to a specification, unless it already trains
+     * them.
      *
-     * @param used tokens of the data
+     * @param used token ids in the training data
      */
     public static LoraSpec with(LoraSpec spec, Decoder model, IntStream used) {
         Embedding words = model.modules().embeddings().getFirst();
-        BitSet seen = new BitSet(); // a set of numbers would box every token of the data
+        BitSet seen = new BitSet(); // a Set<Integer> would box every token of the data
         used.forEach(seen::set);
         List<Integer> untrained = untrained(words.held().own().value(), seen.stream().toArray());
         if (untrained.isEmpty() || !spec.tokens().equals(LoraSpec.Tokens.NONE)) { return spec; }

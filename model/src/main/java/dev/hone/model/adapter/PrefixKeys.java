@@ -13,14 +13,16 @@ import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.kernel.KeysValues;
 
 /**
- * Prefix tuning (arXiv 2101.00190): learned keys and values before those of every sequence, in each layer. Keys are not
- * turned by rotary positions. They are parameters themselves, or what two layers make of learned rows (the
- * reparametrisation of section 4.3): W₂ tanh(W₁ e + b₁) + b₂, of which W₂ and b₂ stand with the layer whose keys and
- * values they make.
+ * Prefix tuning (arXiv 2101.00190): learned keys and values before every sequence, in each layer. These keys have no
+ * rotary positions. They are either parameters or computed from learned rows e by a two-layer network (the
+ * reparametrisation of section 4.3): W₂ tanh(W₁ e + b₁) + b₂. Each layer has its part of W₂ and b₂.
  */
 record PrefixKeys(Decoder decoder, Optional<Projection> projection,
         List<Layer> layers) implements AdapterPart, TokenPrefix.PerLayer {
-    /** What PEFT calls the learned tensor; in checkpoints {@link #PARTS} lie beside it. */
+    /**
+     * PEFT's name for the learned tensor. Checkpoints also contain the parameters whose names start with
+     * {@link #PARTS}.
+     */
     static final String STORED = "prompt_embeddings";
     static final String PARTS = "prompt_encoder.";
     private static final String ROWS = PARTS + "embedding.weight";
@@ -28,16 +30,16 @@ record PrefixKeys(Decoder decoder, Optional<Projection> projection,
     private static final String LAYER = PARTS + "layers.%d.%s";
 
     /**
-     * Of one layer: the keys and values themselves, or what makes them.
+     * The parameters of one layer: its keys and values, or the second projection that computes them.
      *
      * @param weight [n, 2·Hkv·K], or W₂ [2·Hkv·K, E]
-     * @param bias b₂ [2·Hkv·K], of a projection
+     * @param bias b₂ [2·Hkv·K], only with a projection
      */
     record Layer(Parameter weight, Optional<Parameter> bias) {
         Stream<Parameter> parameters() { return Stream.concat(Stream.of(weight), bias.stream()); }
     }
 
-    /** What all layers have in common: e [n, Hkv·K], W₁ [E, Hkv·K] and b₁ [E]. */
+    /** The shared first half of the network: e [n, Hkv·K], W₁ [E, Hkv·K] and b₁ [E]. */
     record Projection(Parameter rows, Parameter weight, Parameter bias) {
         /** tanh(W₁ e + b₁), [n, E]. */
         Tensor inner(Function<Parameter, Tensor> values) {
@@ -99,9 +101,9 @@ record PrefixKeys(Decoder decoder, Optional<Projection> projection,
     }
 
     /**
-     * One forward pass and its backward.
+     * One forward pass and its backward pass.
      *
-     * @param tape of the whole pass, whichever tape a layer runs on
+     * @param tape of the whole pass; single layers may run on other tapes
      */
     private record Pass(PrefixKeys prefix, Tape tape, Optional<Tensor> inner) implements TokenPrefix.Pass {
         @Override public KeysValues keys(int layer) {
@@ -110,7 +112,7 @@ record PrefixKeys(Decoder decoder, Optional<Projection> projection,
             return new KeysValues(byHead(both.narrow(1, 0, width)), byHead(both.narrow(1, width, width)));
         }
 
-        /** [n, Hkv·K] as [Hkv, n, K]. */
+        /** Reshapes [n, Hkv·K] to [Hkv, n, K]. */
         private Tensor byHead(Tensor rows) {
             ModelSpec.Attention spec = prefix.decoder.spec().attention();
             return rows.reshape(rows.size(0), spec.keyHeads(), spec.headSize()).transpose(0, 1).contiguous();
@@ -133,14 +135,14 @@ record PrefixKeys(Decoder decoder, Optional<Projection> projection,
         }
     }
 
-    /** [n, 2·Hkv·K] */
+    /** Keys and values of one layer, [n, 2·Hkv·K]. */
     private Tensor both(int layer, Optional<Tensor> inner, Function<Parameter, Tensor> values) {
         Layer own = layers.get(layer);
         Tensor weight = values.apply(own.weight());
         return inner.map(rows -> values.apply(own.bias().orElseThrow()).addMatmul(rows, weight.t())).orElse(weight);
     }
 
-    /** The keys and values of all layers side by side, whatever makes them: [n, layers·2·Hkv·K]. */
+    /** The computed keys and values of all layers in one tensor, [n, layers·2·Hkv·K]. */
     @Override public Stream<Stored> stored() {
         long columns = layers.size() * 2L * decoder.spec().attention().keyHeads()
                 * decoder.spec().attention().headSize();
@@ -151,7 +153,7 @@ record PrefixKeys(Decoder decoder, Optional<Projection> projection,
         }));
     }
 
-    /** What is needed to go on bit for bit. */
+    /** Includes all parameters, so that resumed training is bit-identical. */
     @Override public Stream<Stored> kept() { return Stream.concat(stored(), AdapterPart.each(parameters())); }
 
     @Override public void turn(boolean on) { decoder.virtual(on ? Optional.of(this) : Optional.empty()); }

@@ -4,11 +4,12 @@ import module java.base;
 import dev.hone.model.ModelException;
 
 /**
- * Prefix tuning (arXiv 2101.00190): learned keys and values before those of every sequence, in each layer. Before
- * training they are normal with deviation 1, or what the projection makes of such rows.
+ * Prefix tuning (arXiv 2101.00190): learned keys and values before every sequence, in each layer. They are initialised
+ * from a standard normal distribution, or computed by the projection from rows that are.
  *
- * @param projection E, the inner width of two layers that make the keys and values (section 4.3); empty where they are
- *     learned themselves. A saved prefix is the result, which trains on without the layers
+ * @param projection E, the inner width of the two-layer network that computes keys and values (section 4.3); empty to
+ *     learn them directly. A saved prefix contains only the computed values, so further training does not use the
+ *     network
  */
 public record PrefixSpec(int virtualTokens, OptionalInt projection, List<String> modulesToSave) implements AdapterSpec {
     public PrefixSpec {

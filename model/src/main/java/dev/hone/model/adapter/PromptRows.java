@@ -16,9 +16,9 @@ import dev.hone.tensor.autograd.Tape;
 import dev.hone.text.tokenizer.Tokenizer;
 
 /**
- * Prompt tuning (arXiv 2104.08691): learned rows where embedded tokens stand, before those of every sequence.
+ * Prompt tuning (arXiv 2104.08691): learned embeddings before the token embeddings of every sequence.
  *
- * @param table [n, D] float32 or wider, owned
+ * @param table [n, D] float32 or wider; this record owns it
  */
 record PromptRows(Decoder decoder, Parameter table) implements AdapterPart, TokenPrefix.Embedded {
     static PromptRows make(Decoder decoder, PromptSpec spec, AdapterBuilder builder) {

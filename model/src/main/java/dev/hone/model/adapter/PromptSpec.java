@@ -3,7 +3,7 @@ package dev.hone.model.adapter;
 import module java.base;
 import dev.hone.model.ModelException;
 
-/** Prompt tuning (arXiv 2104.08691): learned rows where embedded tokens stand. */
+/** Prompt tuning (arXiv 2104.08691): learned embeddings before every sequence. */
 public record PromptSpec(int virtualTokens, Start start, List<String> modulesToSave) implements AdapterSpec {
     public PromptSpec {
         requireSome(virtualTokens);
@@ -18,15 +18,20 @@ public record PromptSpec(int virtualTokens, Start start, List<String> modulesToS
         }
     }
 
-    /** Where the rows begin. */
+    /** The initialisation of the learned embeddings. */
     public sealed interface Start permits Random, SampledVocabulary, Text {}
 
-    /** Normal with deviation 1, which is far longer than rows of most embeddings. */
+    /** Normal with standard deviation 1. Such rows are much longer than the rows of most embeddings. */
     public record Random() implements Start {}
 
-    /** Rows of the embedding, drawn with equal chances. */
+    /** Randomly selected rows of the embedding. */
     public record SampledVocabulary() implements Start {}
 
-    /** The rows of a text's tokens, special ones included, repeated or cut off; with the tokenizer's folder. */
+    /**
+     * The embeddings of a text's tokens, including special tokens. They are repeated or truncated to the number of
+     * virtual tokens.
+     *
+     * @param tokenizer folder of the tokenizer
+     */
     public record Text(String text, String tokenizer) implements Start {}
 }

@@ -12,19 +12,19 @@ import dev.hone.model.layer.ModuleWeight;
 import dev.hone.model.layer.ModuleTree;
 
 /**
- * Which modules an adapter changes, by the rules of PEFT.
+ * Selects the modules that an adapter changes, with PEFT's rules.
  *
- * @param targets empty for an adapter that has nothing beside modules
- * @param named those that the description names to train as a whole
- * @param saved names of all modules that train as a whole
- * @param linears all projections but the head and the routers of a mixture of experts
- * @param scores whether the model has a score head, for which PEFT names both that there are
+ * @param targets modules for LoRA; empty for other adapter types
+ * @param named modules to train in full, from the adapter's specification
+ * @param saved all modules to train in full, including score heads
+ * @param linears all projections except the head and the routers of a mixture of experts
+ * @param scores whether the model has a score head; PEFT then lists both of its possible names
  */
 record TargetMatcher(Optional<LoraSpec.Targets> targets, List<String> named, List<String> saved, Set<String> linears,
         boolean scores) {
     private static final java.util.regex.Pattern LAYER = java.util.regex.Pattern
             .compile(".*?\\.[^.]*\\.(?<index>\\d+)\\..*");
-    /** What PEFT saves whole of every model that scores. */
+    /** The names of score heads; PEFT always saves them in full. */
     private static final List<String> SCORE_HEADS = List.of("classifier", "score");
 
     static TargetMatcher of(AdapterSpec spec, Model model) {
@@ -43,7 +43,7 @@ record TargetMatcher(Optional<LoraSpec.Targets> targets, List<String> named, Lis
                 spec.modulesToSave(), saved.stream().distinct().toList(), linears, model instanceof RewardModel);
     }
 
-    /** Whether a module trains as a whole. */
+    /** Whether a module is trained in full. */
     boolean saves(String module) { return isSaved(module, saved); }
 
     private static boolean isSaved(String module, List<String> names) {
@@ -54,7 +54,7 @@ record TargetMatcher(Optional<LoraSpec.Targets> targets, List<String> named, Lis
         return false;
     }
 
-    /** Whether a projection or a table gets thin matrices beside it. */
+    /** Whether a projection or embedding gets low-rank factors. */
     boolean targets(String module) {
         return targets.filter(each -> isIn(each.layers(), module) && chosen(each.chosen(), module)
                 && !chosen(each.excluded(), module) && !saves(module)).isPresent();
@@ -81,7 +81,7 @@ record TargetMatcher(Optional<LoraSpec.Targets> targets, List<String> named, Lis
         return matcher.matches() ? Optional.of(Integer.valueOf(matcher.group("index"))) : Optional.empty();
     }
 
-    /** @throws ModelException for a name that no module has, and where nothing at all is chosen */
+    /** @throws ModelException if the model has no module of a given name, or if no module is selected */
     void requireKnown(List<String> modules) {
         targets.ifPresent(each -> requireTargets(each, modules));
         named.stream().filter(name -> !scores || !SCORE_HEADS.contains(name)).forEach(name -> require("modules_to_save",

@@ -13,12 +13,12 @@ import dev.hone.tensor.RandomKey;
 import dev.hone.tensor.autograd.Tape;
 
 /**
- * Some rows of a token table that train in place of the model's own, as PEFT's {@code trainable_token_indices}: rows of the
- * embedding, of the head, or of the one table that both share.
+ * Trainable rows that replace some rows of a token table (PEFT's {@code trainable_token_indices}). The table belongs to
+ * the embedding, to the head, or to both.
  *
  * @param held the table
- * @param input the embedding that reads it, if its rows are meant
- * @param output the head that reads it, if its rows are meant
+ * @param input the embedding, if its rows are replaced
+ * @param output the head, if its rows are replaced
  * @param ids the tokens, [N]
  * @param rows [N, D]
  */
@@ -57,7 +57,7 @@ record TokenRows(ModuleWeight held, Optional<Embedding> input, Optional<Linear> 
         return -1;
     }
 
-    /** The scores of the tokens come from their own rows. */
+    /** Computes the logits of the selected tokens from the trainable rows. */
     private record Head(TokenRows tokens, Linear linear) implements Linear.Adapter {
         private Tensor index(Tensor like) { return TokenBatch.index(tokens.ids, like.device()); }
 

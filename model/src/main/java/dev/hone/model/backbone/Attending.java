@@ -7,10 +7,10 @@ import dev.hone.tensor.kernel.Attention;
 import dev.hone.tensor.kernel.Kernels;
 import dev.hone.tensor.kernel.KeysValues;
 
-/** How the rows of one forward pass look at each other: packed sequences, or one new token each against a cache. */
+/** Attention of one forward pass, within packed sequences or from one new token per sequence to a cache. */
 interface Attending {
     /**
-     * Attention of one layer.
+     * Computes the attention of one layer.
      *
      * @param qkv [T, (H + 2·Hkv)·K], queries, keys and values before rotation
      * @return [T, H·K]
@@ -18,10 +18,10 @@ interface Attending {
     Tensor attend(Tape tape, Tensor qkv, int layer);
 
     /**
-     * That of packed sequences.
+     * Attention within packed sequences.
      *
-     * @param attention of each layer
-     * @param draws whether each layer takes a seed from the tape
+     * @param attention returns the attention of each layer
+     * @param draws whether each layer draws a seed from the tape
      */
     static Attending of(IntFunction<Attention> attention, Optional<TokenPrefix.Pass> prefix, boolean draws) {
         return (tape, qkv, layer) -> {

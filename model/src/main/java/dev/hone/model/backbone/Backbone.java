@@ -11,6 +11,7 @@ import dev.hone.model.layer.ModuleTree;
 import dev.hone.model.layer.NormLayer;
 import dev.hone.model.layer.ParameterSource;
 import dev.hone.model.layer.QuantisedWeight;
+import dev.hone.tensor.CLibrary;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Tensor;
@@ -19,8 +20,8 @@ import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
 
 /**
- * What turns packed tokens into hidden states, which a head reads: tables, layers and a norm. What it computes is its
- * {@link ModelSpec}.
+ * Turns packed tokens into hidden states, which a head reads. It consists of embeddings, layers and a norm, as
+ * described by its {@link ModelSpec}.
  */
 public abstract sealed class Backbone implements AutoCloseable permits Decoder, Encoder {
     final HubConfig config;
@@ -31,11 +32,11 @@ public abstract sealed class Backbone implements AutoCloseable permits Decoder, 
     final Optional<Embedding> positions;
     final Optional<Embedding> types;
     final Optional<NormLayer> wordsNorm;
-    /** After the last layer, or of an encoder's embedding. */
+    /** The norm after the last layer, or after the embedding of an encoder. */
     final NormLayer norm;
     private volatile List<List<Tensor>> matrices = List.of();
 
-    /** Asks the source for every parameter; the caller finishes it. */
+    /** Requests every parameter from the source. The caller then finishes the source. */
     Backbone(HubConfig config, Families.Family family, ParameterSource source, DType dtype, Device device) {
         TensorNames names = family.names();
         this.config = config;
@@ -49,7 +50,7 @@ public abstract sealed class Backbone implements AutoCloseable permits Decoder, 
         this.norm = NormLayer.make(source, names.norm(), spec.size().hidden(), spec.norm());
     }
 
-    /** With the tables and norms of another one, whose layers it has a part of. */
+    /** Shares the embeddings and norms of {@code whole}, for a model with a part of its layers. */
     Backbone(Backbone whole, ModelSpec part) {
         this.config = whole.config;
         this.spec = part;
@@ -62,10 +63,10 @@ public abstract sealed class Backbone implements AutoCloseable permits Decoder, 
         this.norm = whole.norm;
     }
 
-    /** Its layers, the lowest first. */
+    /** The layers, from lowest to highest. */
     abstract List<? extends Layer> stack();
 
-    /** That of a configuration without a head, for another head to read; the caller finishes the source. */
+    /** Makes a backbone without a head, so that another head can read it. The caller then finishes the source. */
     public static Backbone make(HubConfig config, ParameterSource source, DType dtype, Device device) {
         Families.Family family = Families.of(config);
         return Families.encoders().contains(config.modelType())
@@ -86,40 +87,40 @@ public abstract sealed class Backbone implements AutoCloseable permits Decoder, 
 
     public Device device() { return device; }
 
-    /** V, the rows of the embedding. */
+    /** V, the number of rows in the embedding. */
     public int vocabulary() { return spec.size().vocabulary(); }
 
-    /** D, the columns of the hidden states. */
+    /** D, the width of the hidden states. */
     public int width() { return spec.size().hidden(); }
 
-    /** Embedded tokens with what their positions add, where these are learned. */
+    /** Adds position embeddings to the embedded tokens if the model has learned positions. */
     final Tensor placed(Tape tape, Tensor tokens, Tensor at) {
         return positions.map(table -> tape.add(tokens, table.rows(tape, spec.embedding().firstPosition() == 0
                 ? at
                 : at.add(Tensors.of(new long[]{spec.embedding().firstPosition()}).to(device))))).orElse(tokens);
     }
 
-    /** How many ranks can share the tokens of a row in a pass. */
+    /** The maximum number of ranks that can share the tokens of a row in one pass. */
     public int contextRanks() { return 1; }
 
-    /** In tokens. */
+    /** The maximum sequence length in tokens. */
     public int longest() { return spec.size().positions() - spec.embedding().firstPosition(); }
 
-    /** What a token costs. */
+    /** The memory cost of one token. */
     public TokenCost load() { return TokenCost.of(spec); }
 
-    /** Hidden states after the last norm, [T, D], in {@link #dtype()}; sequences do not see each other. */
+    /** Hidden states after the last norm, [T, D], in {@link #dtype()}. Sequences do not see each other. */
     public abstract Tensor hidden(Tape tape, TokenBatch rows, ForwardOptions options);
 
     /**
-     * Whether sequences that share their first tokens (branches of {@link dev.hone.text.encode.Packed}) get what they
-     * would get written out. Where not, read {@link dev.hone.text.encode.Packed#separate()}.
+     * Whether sequences that share their first tokens (branches of {@link dev.hone.text.encode.Packed}) get the same
+     * results as full, separate sequences. If not, use {@link dev.hone.text.encode.Packed#separate()}.
      *
-     * @param training whether dropout applies, of which sequences written out would each draw their own
+     * @param dropout whether dropout applies; separate sequences would each draw a different mask
      */
-    public abstract boolean sharesPrefixes(boolean training);
+    public abstract boolean sharesPrefixes(boolean dropout);
 
-    /** Its projections, tables and norms, without those of a head. */
+    /** The projections, tables and norms, without the head's. */
     public ModuleTree.Body body() {
         return new ModuleTree.Body(stack().stream().flatMap(Layer::linears).toList(), tables().toList(),
                 Stream.concat(wordsNorm.stream(),
@@ -135,7 +136,7 @@ public abstract sealed class Backbone implements AutoCloseable permits Decoder, 
         return spec.norm().first() ? Stream.concat(ofLayers, ofNorm) : Stream.concat(ofNorm, ofLayers);
     }
 
-    /** Every dense parameter once, in the order of the forward pass. */
+    /** All dense parameters in the order of the forward pass, each once. */
     public List<Parameter> parameters() {
         return Stream.of(tables().map(table -> table.held().own()),
                 wordsNorm.stream().flatMap(NormLayer::parameters),
@@ -143,14 +144,19 @@ public abstract sealed class Backbone implements AutoCloseable permits Decoder, 
                 .flatMap(stream -> stream).toList();
     }
 
-    /** What each layer computes with, the lowest first, with what is the adapter's that is on. */
+    /**
+     * The parameters that each layer currently uses, including the active adapter's, from the lowest layer to the
+     * highest.
+     */
     public List<List<Parameter>> layers() {
         return IntStream.range(0, stack().size()).mapToObj(layer -> current(layer).toList()).toList();
     }
 
     Stream<Parameter> current(int layer) { return stack().get(layer).current(); }
 
-    /** The matrices of each layer, without an adapter's, dense or as codes: nearly all that a model is. */
+    /**
+     * The matrices of each layer without the adapter's, dense or quantised. They hold nearly all of a model's weights.
+     */
     public List<List<Tensor>> matrices() {
         List<List<Tensor>> known = matrices;
         if (known.isEmpty()) {
@@ -164,20 +170,20 @@ public abstract sealed class Backbone implements AutoCloseable permits Decoder, 
         return known;
     }
 
-    /** Those of {@link #matrices} whose numbers other ranks keep. */
+    /** The {@link #matrices} whose values are sharded across ranks. */
     public List<Tensor> sharded() {
         return matrices().stream().flatMap(List::stream).filter(Tensor::isSharded).toList();
     }
 
-    /** Rows through all layers. */
+    /** Runs rows through all layers. */
     final Tensor through(Tape tape, Tensor entered, LayerStack.Pass pass, ForwardOptions given) {
         return through(tape, entered, pass, given, 0, (x, layer) -> {});
     }
 
     /**
-     * Rows through the layers from one on.
+     * Runs rows through the layers from {@code first} on.
      *
-     * @param entering is shown what comes into each layer, before it runs
+     * @param entering receives the input of each layer before the layer runs
      */
     final Tensor through(Tape tape, Tensor entered, LayerStack.Pass pass, ForwardOptions given, int first,
             ObjIntConsumer<Tensor> entering) {
@@ -194,7 +200,7 @@ public abstract sealed class Backbone implements AutoCloseable permits Decoder, 
         return x;
     }
 
-    /** Has sharded matrices here as long as a layer computes, forward and backward. */
+    /** Gathers sharded matrices while a layer computes, in forward and in backward. */
     private static Tensor here(List<Tensor> matrices, Tape tape, Tensor x, Tape.Piece layer) {
         matrices.forEach(Tensor::unshard);
         tape.last(() -> matrices.forEach(Tensor::reshard));
@@ -203,11 +209,12 @@ public abstract sealed class Backbone implements AutoCloseable permits Decoder, 
         return result;
     }
 
-    /** The frozen matrices that are kept in few bits, in the order of the forward pass; none of a dense model. */
+    /** The frozen quantised matrices in the order of the forward pass; empty for a dense model. */
     public List<QuantisedWeight> quantised() { return stack().stream().flatMap(Layer::quantised).toList(); }
 
     @Override public void close() {
         parameters().forEach(Parameter::close);
         quantised().forEach(QuantisedWeight::close);
+        CLibrary.returnFreed();
     }
 }

@@ -3,6 +3,7 @@ package dev.hone.model.backbone;
 import module java.base;
 import dev.hone.model.ModelException;
 import dev.hone.model.TokenBatch;
+import dev.hone.model.layer.Linear;
 import dev.hone.tensor.Engine;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
@@ -14,46 +15,59 @@ import dev.hone.tensor.kernel.DecodeCache;
 import dev.hone.text.encode.Packed;
 
 /**
- * Lets a decoder read tokens into a cache: prompts, or one token of every slot.
+ * Lets a decoder read tokens into a cache: whole prompts, or one new token for every slot.
  *
- * <p>On the CPU the rows are cut into parts, and a thread takes its part through all layers alone: nobody waits for
- * anybody between short ops, and what lies between two layers stays in the processor's cache. Quantised matrices would
- * be made dense by every thread, so their models go as one part.
+ * <p>On the CPU, the rows are split into parts, and each thread runs its part through all layers. Threads do not wait
+ * for each other between short ops, and the activations between two layers stay in the processor's cache. Quantised
+ * models and those that were opened from a quantised file run as one part, because otherwise every thread would widen
+ * the codes of all matrices.
  */
 record CacheReader(Decoder model) {
-    /** Prompt tokens of a part: few enough for the processor's own cache, enough for fast products. */
+    /** Prompt tokens per part: few enough for the processor's cache, enough for fast matrix products. */
     private static final int PART_TOKENS = 256;
-    /** How much more than its share of the tokens the longest part may have. */
+    /** Maximum size of the longest part, relative to an equal share of the tokens. */
     private static final double UNEVEN = 1.25;
 
-    /** [N, D] of the last tokens. */
+    /** Returns the hidden states of the last tokens, [N, D]. */
     Tensor prefill(List<int[]> prompts, DecodeCache cache) {
+        return prefill(prompts, prompts.stream().mapToInt(prompt -> prompt.length).toArray(), cache);
+    }
+
+    /** @param own the number of prompt tokens in each sequence; the model wrote the remaining tokens */
+    Tensor prefill(List<int[]> prompts, int[] own, DecodeCache cache) {
         List<List<int[]>> parts = parts(prompts);
         if (parts.size() < 2) {
             return Scope.tidy(() -> {
-                TokenBatch rows = rows(prompts); // refuses unknown tokens before a slot is taken
-                return read(rows, cache, begin(prompts, cache));
+                TokenBatch rows = rows(prompts, own); // refuses unknown tokens before a slot is taken
+                return read(rows, cache, begin(prompts, own, cache));
             });
         }
-        int slot = begin(prompts, cache);
+        int slot = begin(prompts, own, cache);
         int[] firsts = new int[parts.size() + 1];
         for (int part = 0; part < parts.size(); part++) { firsts[part + 1] = firsts[part] + parts.get(part).size(); }
         Tensor out = Tensors.empty(model.dtype(), model.device(), prompts.size(), model.width());
         ParallelFor.each(parts.size(), part -> {
             try (Scope scope = Scope.open()) {
                 out.narrow(0, firsts[part], parts.get(part).size())
-                        .copyFrom(read(rows(parts.get(part)), cache, slot + firsts[part]));
+                        .copyFrom(read(rows(parts.get(part), Arrays.copyOfRange(own, firsts[part], firsts[part + 1])),
+                                cache, slot + firsts[part]));
             }
         });
         return out;
     }
 
-    /** Ranks that compute together add up in one order. */
+    /**
+     * Whether threads may share the rows. Ranks that compute together need one order for their sums, so they use one
+     * part.
+     */
     private boolean spreads() {
-        return Kernels.of(model.device()).workers() > 1 && model.quantised().isEmpty() && model.ranks().size() == 1;
+        return Kernels.of(model.device()).workers() > 1 && model.quantised().isEmpty() && model.ranks().size() == 1
+                && model.linears().noneMatch(Linear::widens);
     }
 
-    /** In their order; one part where threads would wait for the longest. */
+    /**
+     * Splits the prompts into parts and keeps their order. Returns one part if threads would wait for the longest one.
+     */
     private List<List<int[]>> parts(List<int[]> prompts) {
         int all = prompts.stream().mapToInt(prompt -> prompt.length).sum();
         int share = all / Engine.threads();
@@ -73,20 +87,23 @@ record CacheReader(Decoder model) {
         return spreads() && longest <= UNEVEN * share ? parts : List.of(prompts);
     }
 
-    private TokenBatch rows(List<int[]> prompts) {
+    /** Gives completion tokens a loss weight. An encoder-decoder uses it to find its first decoder token. */
+    private TokenBatch rows(List<int[]> prompts, int[] own) {
         int[] starts = new int[prompts.size() + 1];
         for (int n = 0; n < prompts.size(); n++) { starts[n + 1] = starts[n] + prompts.get(n).length; }
         int[] ids = prompts.stream().flatMapToInt(Arrays::stream).toArray();
-        return TokenBatch.rounded(new Packed(ids, starts, new float[ids.length]), model.vocabulary(), model.device());
+        float[] weight = new float[ids.length];
+        for (int n = 0; n < own.length; n++) { Arrays.fill(weight, starts[n] + own[n], starts[n + 1], 1); }
+        return TokenBatch.rounded(new Packed(ids, starts, weight), model.vocabulary(), model.device());
     }
 
     /** @return the first of the new slots */
-    private int begin(List<int[]> prompts, DecodeCache cache) {
+    private int begin(List<int[]> prompts, int[] own, DecodeCache cache) {
         requireSame(cache);
         int[] tokens = prompts.stream().mapToInt(prompt -> model.virtualTokens() + prompt.length).toArray();
         int longest = Arrays.stream(tokens).max().orElse(1);
         model.layerStack().reserve(longest);
-        return cache.beginPrefill(tokens);
+        return model.extendsSequences() ? cache.beginPrefill(tokens) : cache.beginPrefill(tokens, own);
     }
 
     private Tensor read(TokenBatch prompts, DecodeCache cache, int slot) {
@@ -99,6 +116,20 @@ record CacheReader(Decoder model) {
         return normed(x.indexSelect(0, Tensors.indices(last).to(model.device())));
     }
 
+    /** Reads several more tokens into one live slot and returns their hidden states, [tokens, D]. */
+    Tensor extend(int slot, int[] tokens, DecodeCache cache) {
+        requireSame(cache);
+        return Scope.tidy(() -> {
+            int past = cache.before() + cache.length(slot);
+            TokenBatch rows = TokenBatch.of(new Packed(tokens, new int[]{0, tokens.length}, new float[tokens.length]),
+                    model.vocabulary(), model.device()).after(past);
+            model.layerStack().reserve(past + tokens.length);
+            cache.extend(slot, tokens.length);
+            return normed(layers(model.embed(Tape.inference(), rows.ids(), rows.positions()),
+                    model.layerStack().longer(Tape.inference(), rows, cache, slot, past)));
+        });
+    }
+
     private Tensor layers(Tensor x, LayerStack.Pass pass) {
         return model.through(Tape.inference(), x, pass, ForwardOptions.PLAIN);
     }
@@ -106,9 +137,9 @@ record CacheReader(Decoder model) {
     private Tensor normed(Tensor x) { return model.norm.apply(Tape.inference(), x); }
 
     /**
-     * One more token of every live slot, and of idle ones that the cache adds to keep shapes few.
+     * Reads one more token for every live slot. The cache adds idle slots to limit the number of different shapes.
      *
-     * @param end what follows the final norm, from [rows, D] to [rows, width]
+     * @param end runs after the final norm, from [rows, D] to [rows, width]
      * @return [live, width]
      */
     Tensor decode(int[] tokens, DecodeCache cache, long width, UnaryOperator<Tensor> end) {
@@ -120,9 +151,12 @@ record CacheReader(Decoder model) {
 
     private Tensor step(int[] tokens, DecodeCache cache, long width, UnaryOperator<Tensor> end) {
         int batch = cache.batch();
-        Tensor ids = Tensors.indices(Arrays.copyOf(tokens, batch)).to(model.device());
-        Tensor positions = Tensors.indices(cache.newest()).to(model.device());
-        LayerStack.Step step = model.layerStack().step(cache);
+        int[] both = Arrays.copyOf(tokens, 2 * batch);
+        System.arraycopy(cache.newest(), 0, both, batch, batch);
+        Tensor input = Tensors.indices(both).to(model.device()); // the only copy to the device in a step
+        Tensor ids = input.narrow(0, 0, batch);
+        Tensor positions = input.narrow(0, batch, batch);
+        LayerStack.Step step = model.layerStack().step(cache, positions);
         int parts = cache.separate() && spreads() ? Math.min(Engine.threads(), batch) : 1;
         if (parts == 1) { return end.apply(normed(layers(embedded(ids, positions), step.of(0, batch)))); }
         Tensor out = Tensors.empty(model.dtype(), model.device(), batch, width);

@@ -9,15 +9,14 @@ import dev.hone.tensor.collective.Collective;
 import dev.hone.tensor.kernel.AttentionShape;
 
 /**
- * Rows whose tokens several ranks share, as in DeepSpeed-Ulysses (arXiv 2309.14509): each takes some of the tokens through
- * the layers. Only attention looks at other tokens, and its heads know nothing of each other: for it each rank has all
- * tokens of some heads.
+ * Splits the tokens of rows across several ranks, as in DeepSpeed-Ulysses (arXiv 2309.14509). Each rank runs some of
+ * the tokens through the layers. Attention needs all tokens but computes each head independently, so for attention each
+ * rank receives all tokens of some heads.
  *
- * @param ranks who share them
+ * @param ranks the ranks that share the tokens
  * @param tokens T, of all rows
  */
 record ContextParallel(Collective ranks, int tokens) {
-    /** How many tokens a rank has. */
     private long tokens(int rank) { return first(rank + 1) - first(rank); }
 
     private long first(int rank) { return (long) tokens * rank / ranks.size(); }
@@ -36,7 +35,7 @@ record ContextParallel(Collective ranks, int tokens) {
         });
     }
 
-    /** All tokens on each rank, [own T, D] → [T, D]. Gradients are parts on each rank, which add up. */
+    /** Gathers all tokens on each rank, [own T, D] → [T, D]. Backward sums the partial gradients of all ranks. */
     Tensor all(Tape tape, Tensor own) {
         if (alone()) { return own; }
         long width = own.size(1);
@@ -50,7 +49,7 @@ record ContextParallel(Collective ranks, int tokens) {
         });
     }
 
-    /** What attention of this rank's heads looks like. */
+    /** The attention shape of this rank's heads. */
     AttentionShape heads(AttentionShape all) {
         return alone() ? all : all.heads(firstKeyHead(all, ranks.rank()), keyHeads(all, ranks.rank()));
     }
@@ -77,9 +76,8 @@ record ContextParallel(Collective ranks, int tokens) {
     }
 
     /**
-     * From some tokens of all heads to all tokens of some heads, and back.
-     *
-     * @param blocks how a row is laid out: one after the other, each with so many heads for every key head
+     * Converts between some tokens of all heads and all tokens of some heads. {@code blocks} describes the layout of a
+     * row: the number of heads per key head in each consecutive block.
      */
     private final class Exchange {
         private final List<Integer> blocks;
@@ -90,14 +88,14 @@ record ContextParallel(Collective ranks, int tokens) {
             this.shape = shape;
         }
 
-        /** Columns of a rank's heads. */
+        /** The number of columns of a rank's heads. */
         private long width(int rank) {
             return (long) keyHeads(shape, rank) * shape.size() * blocks.stream().mapToInt(heads -> heads).sum();
         }
 
         private long[] counts(IntToLongFunction of) { return IntStream.range(0, ranks.size()).mapToLong(of).toArray(); }
 
-        /** Those of a rank's heads in rows of all heads, block by block. */
+        /** The columns of a rank's heads in rows with all heads, one tensor per block. */
         private List<Tensor> columns(Tensor rows, int rank) {
             List<Tensor> columns = new ArrayList<>();
             long from = 0;

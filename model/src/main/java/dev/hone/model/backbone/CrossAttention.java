@@ -12,7 +12,7 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
 
-/** How what is written looks at what was read: the middle of a layer of an encoder-decoder's decoder. */
+/** Cross-attention of an encoder-decoder, between the self-attention and the feed-forward of a decoder layer. */
 record CrossAttention(ModelSpec spec, ResidualNorms norms, Linear queries, Linear keysValues, Linear output) {
     static CrossAttention make(String prefix, ModelSpec spec, TensorNames.Reading names, ParameterSource source) {
         long hidden = spec.size().hidden();
@@ -27,7 +27,7 @@ record CrossAttention(ModelSpec spec, ResidualNorms norms, Linear queries, Linea
     }
 
     /**
-     * Adds to the rows that are written what they find.
+     * Adds the result of cross-attention to the decoder's rows.
      *
      * @param x [R, D]
      * @param attention from queries [R, H·K] to [R, H·K]

@@ -16,6 +16,7 @@ import dev.hone.model.layer.ParameterSource;
 import dev.hone.model.layer.Quantisation;
 import dev.hone.model.layer.TensorParallel;
 import dev.hone.model.layer.WeightStorage;
+import dev.hone.tensor.CLibrary;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
@@ -35,11 +36,11 @@ public final class Decoder extends Backbone implements Model {
     private final ModuleTree modules;
     private Optional<TokenPrefix> virtual = Optional.empty();
     private Set<Object> borrowed = Set.of();
-    /** Layers that another model computes, of a {@link #branch}. */
+    /** The number of lower layers that another model computes for this {@link #branch}. */
     private int below;
     private Collective ranks = Collective.ALONE;
 
-    /** @param withHead whether it has a language-model head, or leaves its hidden states to another one */
+    /** @param withHead whether to create a language-model head; without one, another head reads the hidden states */
     Decoder(HubConfig config, Families.Family family, ParameterSource source, DType dtype, Device device,
             boolean withHead) {
         super(config, family, source, dtype, device);
@@ -80,20 +81,20 @@ public final class Decoder extends Backbone implements Model {
     }
 
     /**
-     * Opens a model folder in Hugging Face format; {@code Models} opens that of an adapter, too.
+     * Opens a model folder in Hugging Face format. {@code Models} also opens adapter folders.
      *
-     * @param dtype the type to compute in, whatever the files hold
-     * @throws ModelException when files are missing or config and tensors disagree
+     * @param dtype the type to compute in, independent of the stored type
+     * @throws ModelException if files are missing or config and tensors disagree
      */
     public static Decoder load(Path folder, DType dtype, Device device) {
         return load(folder, dtype, device, Quantisation.NONE);
     }
 
     /**
-     * As {@link #load(Path, DType, Device)} with the matrices of the layers quantised, one by one and straight from the
-     * mapped file. They are frozen: adapters, norms and embeddings may train beside them.
+     * As {@link #load(Path, DType, Device)}, with quantised layer matrices. Each matrix is quantised directly from the
+     * mapped file and frozen. Adapters, norms and embeddings can still train.
      *
-     * @throws ModelException also for a matrix that holds NaN or an infinite number
+     * @throws ModelException also for a matrix with NaN or infinite values
      */
     public static Decoder load(Path folder, DType dtype, Device device, Quantisation quantisation) {
         return load(folder, dtype, device, quantisation, source -> source);
@@ -125,27 +126,27 @@ public final class Decoder extends Backbone implements Model {
     }
 
     /**
-     * The model of a folder from which another one was opened, as it is there. What is frozen in the other is not read
-     * again: its memory is shared and stays the other's, which has to outlive this one and must not thaw it.
+     * Opens the stored model from which {@code other} was loaded. Weights that are frozen in {@code other} are shared
+     * instead of read again, so {@code other} must stay open longer than this model and must not unfreeze them.
      *
-     * @param other dense and without an adapter
+     * @param other its adapter is not shared
      * @throws ModelException as {@link #load(Path, DType, Device)}
      */
     public static Decoder sharing(Path folder, Decoder other) {
         Decoder decoder = load(folder, other.dtype, other.device, Quantisation.NONE,
-                source -> source.sharing(other.parameters(), List.of()));
+                source -> source.sharing(other.modules.own(), other.quantised()));
         decoder.borrow(other);
         return decoder;
     }
 
-    /** Notes which weights are the other's: they stay so when this is closed. */
+    /** Records which weights belong to {@code other}, so that {@link #close} does not free them. */
     public void borrow(Decoder other) {
         borrowed = Stream.concat(modules.own().stream(), quantised().stream()).collect(Collectors.toSet());
         borrowed.retainAll(Stream.concat(other.modules.own().stream(), other.quantised().stream())
                 .collect(Collectors.toSet()));
     }
 
-    /** Parameters and quantised matrices of another model ({@link #sharing}). */
+    /** The parameters and quantised matrices that belong to another model (see {@link #sharing}). */
     public Set<Object> borrowed() { return borrowed; }
 
     public static Decoder random(HubConfig config, long seed, DType dtype, Device device) {
@@ -155,26 +156,26 @@ public final class Decoder extends Backbone implements Model {
 
     @Override public ModuleTree modules() { return modules; }
 
-    /** The language-model head, which the decoder of a reward model lacks. */
+    /** The language-model head. The decoder of a reward model does not have one. */
     public TokenHead head() {
         return head.orElseThrow(() -> new IllegalStateException("this decoder was opened for a score head and has no"
                 + " language-model head: open a causal model's folder with Decoder.load"));
     }
 
-    @Override public boolean sharesPrefixes(boolean training) {
+    @Override public boolean sharesPrefixes(boolean dropout) {
         boolean drops = !spec.dropout().equals(new Dropout(0, 0, 0))
                 || ModuleTree.drops(stack().stream().flatMap(Layer::linears));
-        return stack.sharesPrefixes() && !(training && drops);
+        return stack.sharesPrefixes() && !(dropout && drops);
     }
 
     /** As {@link #requireFits(Vocabulary, HubConfig)}. */
     public Optional<String> requireFits(Vocabulary tokens) { return requireFits(tokens, config); }
 
     /**
-     * Looks whether the embedding has a row for every token; more rows are usual and fine.
+     * Checks that the embedding has a row for every token. More rows than tokens are usual.
      *
-     * @return a warning where only special tokens lack theirs, which no text holds unless somebody writes them
-     * @throws ModelException where others do
+     * @return a warning if only special tokens lack a row, since texts rarely contain them
+     * @throws ModelException if other tokens lack a row
      */
     public static Optional<String> requireFits(Vocabulary tokens, HubConfig config) {
         int rows = config.count("vocab_size");
@@ -190,7 +191,7 @@ public final class Decoder extends Backbone implements Model {
                 + " belongs to this model, or add the rows: hone new --like MODEL");
     }
 
-    /** Hidden states after the final norm, [T, D]: row i is what predicts token i+1 of its sequence. */
+    /** Hidden states after the final norm, [T, D]. Row i predicts token i+1 of its sequence. */
     public Tensor hidden(Tape tape, TokenBatch rows) { return hidden(tape, rows, ForwardOptions.PLAIN); }
 
     @Override public Tensor hidden(Tape tape, TokenBatch rows, ForwardOptions options) {
@@ -198,8 +199,8 @@ public final class Decoder extends Backbone implements Model {
     }
 
     /**
-     * As {@link #hidden(Tape, TokenBatch, ForwardOptions)}, followed by the hidden states of each {@link #branch} for the same
-     * rows.
+     * As {@link #hidden(Tape, TokenBatch, ForwardOptions)}, followed by the hidden states of each {@link #branch} for
+     * the same rows.
      */
     public List<Tensor> hidden(Tape tape, TokenBatch rows, ForwardOptions options, List<Decoder> branches) {
         if (!options.dropout()) { tape.disableDropout(); }
@@ -216,7 +217,10 @@ public final class Decoder extends Backbone implements Model {
         return all;
     }
 
-    /** Of what comes into the first layer of its own, which the other model may free or move away. */
+    /**
+     * Runs the layers of this branch on a copy of their input, because the other model may free or offload the
+     * original.
+     */
     private Tensor above(Tape tape, LayerInput entry, ContextParallel context, Tensor at, ForwardOptions options) {
         Tensor own = tape.record(at.copy(), at, gradient -> tape.addGradient(at, gradient.copy()));
         Tensor x = through(tape, own, stack.packed(tape, entry.rows(), Optional.empty()), options, below,
@@ -226,11 +230,11 @@ public final class Decoder extends Backbone implements Model {
     }
 
     /**
-     * Copies of this model's top layers and last norm, dense and without an adapter, which go on from what it computes below
-     * them. All below stays this model's, which has to outlive the branch.
+     * Copies this model's top layers and last norm, dense and without an adapter. The branch reads the hidden states
+     * below the copied layers. It shares all other weights, so this model must stay open longer than the branch.
      *
-     * @param layers how many are copied
-     * @throws ModelException for more layers than there are, and for an encoder-decoder
+     * @param layers the number of layers to copy
+     * @throws ModelException if the model has fewer layers or is an encoder-decoder
      */
     public Decoder branch(int layers) {
         boolean decodes = !(spec.architecture() instanceof ModelSpec.Architecture.EncoderDecoder);
@@ -264,12 +268,14 @@ public final class Decoder extends Backbone implements Model {
     }
 
     /**
-     * This rank's part of the model, for reading without gradients: some heads of each layer, and some of the inner columns of
-     * its feed-forward ({@link TensorParallel}). All ranks make the same passes together, each of which gives all of them
-     * the hidden states of the whole model. Tables, norms and the head stay this model's, which has to outlive the part; what
-     * it learns in its layers the part does not follow.
+     * This rank's part of the model for inference ({@link TensorParallel}): some heads of each layer and some inner
+     * columns of its feed-forward. All ranks run the same passes together, and each rank gets the hidden states of the
+     * whole model.
      *
-     * @throws ModelException where {@link #splits} says no
+     * <p>The part shares this model's tables, norms and head, so this model must stay open longer than the part. If
+     * this model's layers train later, the part does not change.
+     *
+     * @throws ModelException if {@link #splits} returns false
      */
     public Decoder part(Collective among) {
         if (!splits(among.size())) {
@@ -284,17 +290,17 @@ public final class Decoder extends Backbone implements Model {
         return part;
     }
 
-    /** Whether so many ranks can have a {@link #part} each. */
+    /** Whether the model can be split into this number of {@linkplain #part parts}. */
     public boolean splits(int parts) { return parts == 1 || virtual.isEmpty() && below == 0 && spec.splits(parts); }
 
-    /** Who computes this together, each a {@link #part}; of a whole model this one alone. */
+    /** The ranks that compute this model together, each with a {@link #part}. A whole model has only this rank. */
     public Collective ranks() { return ranks; }
 
     /**
-     * What the first layer reads.
+     * The input of the first layer.
      *
-     * @param rows those that were given, with what virtual tokens make of them
-     * @param wide where the given rows stand among them, if learned ones were put in front
+     * @param rows the batch, including virtual tokens
+     * @param wide the layout of given and learned rows, if learned rows were added
      */
     record LayerInput(TokenBatch rows, Tensor x, Optional<VirtualRows> wide) {
         Tensor given(Tape tape, Tensor hidden) { return wide.map(all -> all.own(tape, hidden)).orElse(hidden); }
@@ -325,23 +331,23 @@ public final class Decoder extends Backbone implements Model {
         return Ops.dropout(tape, normed, spec.dropout().embedding());
     }
 
-    /** How many layers of a {@link #branch} are its own; of another model all. */
+    /** The number of layers that a {@link #branch} has copied; for other models, the number of all layers. */
     public int branchLayers() { return stack().size() - below; }
 
-    /** Puts learned tokens before every sequence, or none. */
+    /** Puts learned tokens before every sequence, or removes them if {@code tokens} is empty. */
     public void virtual(Optional<TokenPrefix> tokens) {
         stack.virtual(tokens);
         virtual = tokens;
     }
 
-    /** Learned tokens of an adapter that stand before every sequence; 0 without. */
+    /** The number of learned tokens that the adapter puts before every sequence; 0 without such an adapter. */
     public int virtualTokens() { return virtual.map(TokenPrefix::count).orElse(0); }
 
     @Override public int longest() { return super.longest() - virtualTokens(); }
 
     @Override public int contextRanks() { return stack.contextRanks(); }
 
-    /** [T, D]. */
+    /** The embedding rows of some tokens, [T, D]. */
     public Tensor embedded(Tensor ids) { return words.rows(Tape.inference(), ids); }
 
     @Override List<? extends Layer> stack() { return stack.layers(); }
@@ -356,31 +362,56 @@ public final class Decoder extends Backbone implements Model {
         return stack.cache(slots, capacity, virtualTokens());
     }
 
-    /** The bytes that one slot of a {@link #cache} takes when it is full. */
+    /** The bytes that a full slot of a {@link #cache} takes. */
     public long cacheBytes(int capacity) { return stack.cacheBytes(virtualTokens() + capacity); }
 
     /**
-     * Reads prompts into new slots of a cache, behind those that are live. On the CPU each thread reads some of them,
-     * where there are enough.
+     * Reads prompts into new slots of a cache, after the live slots. On the CPU, threads share the prompts if there are
+     * enough.
      *
      * @return the hidden state of each prompt's last token, [N, D]
-     * @throws ModelException for a token that the vocabulary lacks
+     * @throws ModelException for a token outside the vocabulary
      */
     public Tensor prefill(List<int[]> prompts, DecodeCache cache) {
         return new CacheReader(this).prefill(prompts, cache);
     }
 
-    /** Reads one more token of every live slot; gives their hidden states, [live, D]. */
+    /**
+     * As {@link #prefill(List, DecodeCache)}, for sequences that the model has partly written.
+     *
+     * @param prompts the number of prompt tokens in each sequence
+     */
+    public Tensor prefill(List<int[]> sequences, int[] prompts, DecodeCache cache) {
+        return new CacheReader(this).prefill(sequences, prompts, cache);
+    }
+
+    /**
+     * Whether {@link #extend} can add tokens to a sequence. An encoder-decoder cannot, because it reads a prompt as a
+     * whole.
+     */
+    public boolean extendsSequences() { return stack.lengthens(); }
+
+    /**
+     * Reads several more tokens into one live slot.
+     *
+     * @return their hidden states, [tokens, D]
+     * @throws ModelException for a token outside the vocabulary
+     */
+    public Tensor extend(int slot, int[] tokens, DecodeCache cache) {
+        return new CacheReader(this).extend(slot, tokens, cache);
+    }
+
+    /** Reads one more token for every live slot and returns the hidden states, [live, D]. */
     public Tensor decode(int[] tokens, DecodeCache cache) {
         return new CacheReader(this).decode(tokens, cache, width(), hidden -> hidden);
     }
 
-    /** As {@link #decode}, through the head: the scores of what follows each, [live, V]. */
+    /** As {@link #decode}, followed by the head. Returns the scores of the next tokens, [live, V]. */
     public Tensor decodeLogits(int[] tokens, DecodeCache cache) {
         return new CacheReader(this).decode(tokens, cache, vocabulary(), head()::logits);
     }
 
-    /** All products, the head's included. */
+    /** All projections, including the head. */
     Stream<Linear> linears() { return modules.linears().stream(); }
 
     private void requireFits(int length) {
@@ -391,7 +422,7 @@ public final class Decoder extends Backbone implements Model {
         }
     }
 
-    /** Every parameter once, in the order of the forward pass, and those of the adapter that is on. */
+    /** All parameters in the order of the forward pass, each once, followed by the active adapter's parameters. */
     @Override public List<Parameter> parameters() { return modules.all(); }
 
     @Override public Backbone backbone() { return this; }
@@ -405,5 +436,6 @@ public final class Decoder extends Backbone implements Model {
         modules.own().stream().filter(parameter -> !borrowed.contains(parameter)).forEach(Parameter::close);
         quantised().stream().filter(weight -> !borrowed.contains(weight)).forEach(weight -> weight.close());
         stack.close();
+        CLibrary.returnFreed();
     }
 }

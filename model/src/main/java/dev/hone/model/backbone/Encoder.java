@@ -16,8 +16,8 @@ import dev.hone.tensor.kernel.Attention;
 import dev.hone.tensor.kernel.Kernels;
 
 /**
- * A bidirectional encoder (BERT, arXiv 1810.04805, and its kin): embedding of tokens, positions and token types, and
- * layers that normalise after each residual.
+ * A bidirectional encoder such as BERT (arXiv 1810.04805). It embeds tokens, positions and token types, and its layers
+ * normalise after each residual connection.
  */
 public final class Encoder extends Backbone {
     private final List<TransformerLayer> layers;
@@ -29,10 +29,10 @@ public final class Encoder extends Backbone {
 
     @Override List<TransformerLayer> stack() { return layers; }
 
-    /** Never: a token also looks at what comes after it. */
-    @Override public boolean sharesPrefixes(boolean training) { return false; }
+    /** Always false, because a token also attends to later tokens. */
+    @Override public boolean sharesPrefixes(boolean dropout) { return false; }
 
-    /** As {@link #hidden(Tape, TokenBatch, ForwardOptions, int[])} with every token of type 0. */
+    /** As {@link #hidden(Tape, TokenBatch, ForwardOptions, int[])}, with type 0 for every token. */
     @Override public Tensor hidden(Tape tape, TokenBatch rows, ForwardOptions options) {
         return hidden(tape, rows, options, new int[rows.tokens()]);
     }
@@ -41,7 +41,7 @@ public final class Encoder extends Backbone {
      * Hidden states of the last layer, [T, D].
      *
      * @param tokenTypes [T] the type of each token: 0, or 1 in the second of two texts
-     * @throws ModelException for a sequence longer than the table of positions or a type that the model lacks
+     * @throws ModelException if a sequence is longer than the position table, or the model lacks a token type
      */
     public Tensor hidden(Tape tape, TokenBatch rows, ForwardOptions options, int[] tokenTypes) {
         if (!options.dropout()) { tape.disableDropout(); }

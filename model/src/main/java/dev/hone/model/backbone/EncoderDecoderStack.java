@@ -23,12 +23,12 @@ import dev.hone.tensor.kernel.KeysValues;
 import dev.hone.tensor.kernel.KvCache;
 
 /**
- * An encoder and a decoder (T5, arXiv 1910.10683) over the same packed rows as any decoder: in each sequence the tokens
- * before the one with which writing begins are the encoder's, that one and what follows are the decoder's. A layer
- * changes the rows of its side and leaves the others.
+ * The layers of an encoder and a decoder (T5, arXiv 1910.10683), for the same packed rows as any decoder. In each
+ * sequence, the encoder reads the tokens before the decoder's start token. The start token and all later tokens belong
+ * to the decoder. A layer changes only the rows of its side.
  *
- * <p>A cache holds, at the places of the tokens that were read, the keys and values for looking at them, and at the
- * others those of what was written.
+ * <p>A cache holds keys and values for cross-attention at the encoder's tokens, and for self-attention at the decoder's
+ * tokens.
  */
 final class EncoderDecoderStack implements LayerStack {
     private final ModelSpec spec;
@@ -38,12 +38,12 @@ final class EncoderDecoderStack implements LayerStack {
     private final Device device;
 
     /**
-     * One layer of either side.
+     * One layer of the encoder or the decoder.
      *
-     * @param reading of the decoder's
-     * @param distances of the first layer of each side: a learned number for each bucket and head, [buckets, H], which
-     *     all layers of the side add
-     * @param end of the encoder's last
+     * @param reading the cross-attention of a decoder layer
+     * @param distances learned biases for each distance bucket and head, [buckets, H]. The first layer of each side
+     *     holds them for all layers of that side
+     * @param end the norm after the encoder's last layer
      */
     private record Side(TransformerLayer layer, Optional<CrossAttention> reading, Optional<Parameter> distances,
             Optional<NormLayer> end) implements Layer {
@@ -100,9 +100,10 @@ final class EncoderDecoderStack implements LayerStack {
     }
 
     /**
-     * The bucket of a distance (the paper's section 2.1): one for each near one, then ever wider ones.
+     * The bucket of a distance (section 2.1 of the paper). Each short distance has its own bucket; longer distances
+     * share increasingly wide ones.
      *
-     * @param back how far the key lies before the query; negative where it lies behind
+     * @param back the query's position minus the key's; negative if the key comes later
      */
     static int bucket(int back, boolean encoder, Architecture.EncoderDecoder sides) {
         int count = encoder ? sides.buckets() / 2 : sides.buckets();
@@ -114,7 +115,7 @@ final class EncoderDecoderStack implements LayerStack {
         return first + Math.min(count - 1, exact + (int) ((float) ratio * (count - exact)));
     }
 
-    /** The rows of one side in a pass: where they are among all, and how they look at their own kind. */
+    /** The rows of one side in a pass: their indices among all rows, and their self-attention. */
     private record Rows(Tensor index, PaddedAttention attention, Tensor buckets) {}
 
     private Rows rows(int[] rows, PaddedAttention.Texts texts, boolean encoder, double dropout) {
@@ -129,7 +130,7 @@ final class EncoderDecoderStack implements LayerStack {
     @Override public Pass packed(Tape tape, TokenBatch batch, Optional<Filled> filled) {
         batch.requireSeparate("an encoder's tokens look at what comes after them too");
         int[] starts = batch.starts();
-        int[] first = new int[batch.given()]; // of the decoder's rows in each sequence
+        int[] first = new int[batch.given()]; // the first decoder row of each sequence
         for (int n = 0; n < first.length; n++) { first[n] = writes(batch, n); }
         double dropout = tape.drops() ? spec.dropout().attention() : 0;
         PaddedAttention.Texts readTexts = texts(first.length, n -> first[n] - starts[n]);
@@ -162,8 +163,8 @@ final class EncoderDecoderStack implements LayerStack {
     }
 
     /**
-     * The row with which writing begins: the last one with the decoder's start token before the first token with a loss. A
-     * prompt may hold that token, too, written by its author; without a loss the last one in the sequence counts.
+     * Returns the first decoder row: the last start token before the first token with a loss. Earlier start tokens
+     * belong to the prompt. Without a loss, the last start token in the sequence counts.
      */
     private int writes(TokenBatch batch, int sequence) {
         int from = batch.starts()[sequence];
@@ -195,9 +196,9 @@ final class EncoderDecoderStack implements LayerStack {
         return IntStream.range(0, count).mapToObj(each).flatMapToInt(rows -> rows).toArray();
     }
 
-    /** Where a cache takes keys and values of the rows of each side. */
+    /** The cache positions for keys and values of each side. */
     private record Places(KvCache cache, Tensor read, Tensor written) {
-        /** @param projected the keys and the values are its last columns */
+        /** @param projected its last columns are the keys and the values */
         void fill(int layer, Tensor places, Tensor projected, ModelSpec.Attention spec) {
             List<Tensor> all = PaddedAttention.columns(List.of(projected), (long) spec.heads() * spec.headSize());
             cache.write(layer, places, all.get(all.size() - 2), all.getLast());
@@ -210,7 +211,14 @@ final class EncoderDecoderStack implements LayerStack {
                 concat(slots.count(), positions));
     }
 
-    @Override public Step step(DecodeCache cache) {
+    /** Always false: more tokens would belong to the encoder, which reads all its tokens together. */
+    @Override public boolean lengthens() { return false; }
+
+    @Override public Pass longer(Tape tape, TokenBatch rows, DecodeCache cache, int slot, int past) {
+        throw new IllegalStateException("more tokens of a sequence that an encoder has read: read all of it again");
+    }
+
+    @Override public Step step(DecodeCache cache, Tensor positions) {
         KvCache own = LayerStack.own(KvCache.class, cache);
         int rows = cache.batch();
         int room = own.room();
@@ -224,7 +232,7 @@ final class EncoderDecoderStack implements LayerStack {
             int at = i % room;
             int start = Math.max(0, cache.prompt(row) - 1);
             written[i] = at >= start && at <= newest[row] ? 0 : Float.NEGATIVE_INFINITY;
-            read[i] = at < Math.max(1, start) ? 0 : Float.NEGATIVE_INFINITY; // an idle row looks at something, too
+            read[i] = at < Math.max(1, start) ? 0 : Float.NEGATIVE_INFINITY; // an idle row needs a key, too
             buckets[i] = bucket(newest[row] - at, false, sides);
         }
         Tensor places = own.places(IntStream.range(0, rows).toArray(), newest);
@@ -248,7 +256,7 @@ final class EncoderDecoderStack implements LayerStack {
         return Tensors.of(values).view(rows, 1, 1, room).to(device).to(dtype);
     }
 
-    /** One query of every row against all of a cache. */
+    /** Attention from one query per row to all cached positions. */
     private static Tensor look(Tensor queries, KeysValues kept, Tensor mask) {
         long rows = queries.size(0);
         long heads = kept.keys().size(0) / rows;

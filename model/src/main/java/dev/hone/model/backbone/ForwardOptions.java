@@ -9,16 +9,16 @@ import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
 
 /**
- * How a training forward pass runs.
+ * Options of a training forward pass.
  *
- * @param checkpointedLayers how many of the first layers keep nothing and run again in backward
- * @param memory where the inputs of those layers lie until then
- * @param recomputedInner whether the other layers run the inside of their feed-forward again instead of keeping it
- * @param complete is given, during backward, the parameters whose gradients have just become complete: those of the
- *     final norm and an untied head, then layer by layer downward. What it is never given (embeddings, a tied head, a
- *     score head) is complete when backward ends
- * @param dropout whether that of the model applies in training; an adapter has its own
- * @param routerLoss of a mixture of experts
+ * @param checkpointedLayers the number of lower layers that save only their input and run again in backward
+ * @param memory the memory that holds these inputs until backward
+ * @param recomputedInner whether the other layers recompute the inside of their feed-forward in backward
+ * @param complete receives parameters during backward as soon as their gradients are complete: first the final norm and
+ *     an untied head, then each layer from top to bottom. The gradients of all other parameters (embeddings, a tied
+ *     head, a score head) are complete when backward ends
+ * @param dropout whether the dropout of the model and its adapter applies in training
+ * @param routerLoss the auxiliary loss of a mixture of experts
  */
 public record ForwardOptions(EmbeddingChange embedded, int checkpointedLayers, ActivationMemory memory,
         boolean recomputedInner, Consumer<List<Parameter>> complete, boolean dropout,
@@ -28,7 +28,7 @@ public record ForwardOptions(EmbeddingChange embedded, int checkpointedLayers, A
     /** Changes the embedded tokens of a training pass, for example by noise. */
     @FunctionalInterface
     public interface EmbeddingChange {
-        /** @param embedded [T, D], of the same shape afterwards */
+        /** @param embedded [T, D]; the result has the same shape */
         Tensor change(Tape tape, Tensor embedded, TokenBatch rows);
     }
 
@@ -46,13 +46,13 @@ public record ForwardOptions(EmbeddingChange embedded, int checkpointedLayers, A
                 Optional.of(loss));
     }
 
-    /** With another change of embedded tokens after the one that there is. */
+    /** Adds a change of the embedded tokens after the existing one. */
     public ForwardOptions with(EmbeddingChange next) {
         return new ForwardOptions((tape, x, rows) -> next.change(tape, embedded.change(tape, x, rows), rows),
                 checkpointedLayers, memory, recomputedInner, complete, dropout, routerLoss);
     }
 
-    /** With all layers run again in backward. */
+    /** Recomputes all layers in backward. */
     ForwardOptions recomputed() {
         return new ForwardOptions(embedded, Integer.MAX_VALUE, memory, recomputedInner, complete, dropout, routerLoss);
     }
@@ -62,8 +62,8 @@ public record ForwardOptions(EmbeddingChange embedded, int checkpointedLayers, A
     }
 
     /**
-     * Runs one layer, keeping what these options and the tape ask for. A layer below everything that trains keeps
-     * nothing, and backward never reaches it.
+     * Runs one layer and saves the activations that these options and the tape require. Layers below all trainable
+     * parameters save no activations, because backward never reaches them.
      */
     Tensor layer(Tape tape, int index, Supplier<Stream<Parameter>> parameters, Tensor x, Tape.Piece layer) {
         if (!tape.isRecording()) { return Scope.tidy(() -> layer.run(tape, x)); }
@@ -77,7 +77,7 @@ public record ForwardOptions(EmbeddingChange embedded, int checkpointedLayers, A
         return index < checkpointedLayers ? tape.checkpoint(x, memory, layer) : layer.run(tape, x);
     }
 
-    /** Says that these parameters are read from here on only. */
+    /** Marks the first use of these parameters. When backward returns to this point, their gradients are complete. */
     void before(Tape tape, Stream<Parameter> parameters) {
         if (tape.isRecording()) { tape.before(training(parameters), complete); }
     }

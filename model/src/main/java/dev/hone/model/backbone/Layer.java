@@ -14,13 +14,13 @@ interface Layer {
 
     Stream<NormLayer> norms();
 
-    /** Projections that only choose and weigh others. */
+    /** Projections that only choose and weight experts. */
     default Stream<Linear> routers() { return Stream.empty(); }
 
-    /** Its own, in the order of the forward pass. */
+    /** The layer's parameters in the order of the forward pass, without an adapter's. */
     Stream<Parameter> parameters();
 
-    /** What it computes with now. */
+    /** The parameters that the layer currently uses, including an adapter's. */
     default Stream<Parameter> current() { return ModuleTree.current(linears(), norms()); }
 
     default Stream<QuantisedWeight> quantised() { return linears().map(Linear::held).flatMap(ModuleWeight::quantised); }

@@ -12,7 +12,7 @@ import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.kernel.DecodeCache;
 
-/** The layers of a decoder, and how their rows learn of earlier ones: by attention, say. */
+/** The layers of a decoder. Implementations differ in how a row reads earlier rows, for example by attention. */
 interface LayerStack extends AutoCloseable {
     static LayerStack make(ModelSpec spec, TensorNames names, ParameterSource source, DType dtype, Device device) {
         return switch (spec.architecture()) {
@@ -25,61 +25,81 @@ interface LayerStack extends AutoCloseable {
         };
     }
 
-    /** A cache as the kind that these layers make. */
+    /** Casts a cache to the type that these layers create. */
     static <C extends DecodeCache> C own(Class<C> kind, DecodeCache cache) {
         if (kind.isInstance(cache)) { return kind.cast(cache); }
         throw new IllegalArgumentException("a cache of another kind of model: make it with the one that reads it");
     }
 
-    /** The lowest first. */
+    /** The layers, from lowest to highest. */
     List<? extends Layer> layers();
 
-    /** One pass of some rows through all layers. */
+    /** A forward pass of some rows, one layer at a time. */
     @FunctionalInterface
     interface Pass {
         /** [T, D] → [T, D]. */
         Tensor layer(Tape tape, Tensor x, int index, ForwardOptions options);
     }
 
-    /** Passes of one new token of some rows of a cache's batch. */
+    /** Creates passes for one new token in some rows of a cache's batch. */
     @FunctionalInterface
     interface Step {
         Pass of(int first, int rows);
     }
 
     /**
-     * Slots of a cache that take in what a pass reads.
+     * The cache slots that a pass fills.
      *
      * @param first the slot of the first sequence; the others follow
-     * @param count how many sequences; what follows them only fills up a shape
+     * @param count the number of sequences; any further ones are padding
      */
     record Filled(DecodeCache cache, int first, int count) {}
 
-    /** A pass of packed sequences. */
+    /** Creates a pass over packed sequences. */
     Pass packed(Tape tape, TokenBatch rows, Optional<Filled> filled);
 
-    /** A pass of one new token of every live slot; the cache has {@linkplain DecodeCache#advance advanced} already. */
-    Step step(DecodeCache cache);
+    /**
+     * Creates a pass over one new token of every live slot. The cache must already have
+     * {@linkplain DecodeCache#advance advanced}.
+     *
+     * @param newest {@link DecodeCache#newest} on the device, int64
+     */
+    Step step(DecodeCache cache, Tensor newest);
 
-    /** An empty cache; {@code before} virtual tokens stand before each sequence. */
+    /** Whether a cached sequence can be extended by several known tokens at once. */
+    default boolean lengthens() { return true; }
+
+    /**
+     * Creates a pass over more tokens of one sequence.
+     *
+     * @param rows the new tokens; their positions continue the sequence
+     * @param cache must already count the new tokens
+     * @param past the number of earlier tokens, including virtual ones
+     */
+    Pass longer(Tape tape, TokenBatch rows, DecodeCache cache, int slot, int past);
+
+    /** Creates an empty cache, with {@code before} virtual tokens before each sequence. */
     DecodeCache cache(int slots, int capacity, int before);
 
-    /** The bytes that one slot of a cache takes when it is full. */
+    /** The bytes that a full slot of a cache takes. */
     long cacheBytes(int tokens);
 
-    /** Is called before several threads read sequences of up to that many tokens. */
+    /** Prepares for several threads that read sequences of up to {@code tokens} tokens. */
     default void reserve(int tokens) {}
 
-    /** {@link Backbone#sharesPrefixes} but for dropout. */
+    /** As {@link Backbone#sharesPrefixes}, without dropout. */
     boolean sharesPrefixes();
 
-    /** {@link Backbone#contextRanks}. */
+    /** See {@link Backbone#contextRanks}. */
     default int contextRanks() { return 1; }
 
-    /** Puts learned tokens before every sequence, or none; those that are rows of the embedding are read as others are. */
+    /**
+     * Puts learned tokens before every sequence, or removes them if {@code tokens} is empty. Learned embedding rows are
+     * read like other tokens.
+     */
     void virtual(Optional<TokenPrefix> tokens);
 
-    /** What a layer computes with, with what an adapter has beside it. */
+    /** The parameters that a layer currently uses, including an adapter's. */
     default Stream<Parameter> current(int index) { return layers().get(index).current(); }
 
     @Override default void close() {}

@@ -15,16 +15,16 @@ import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
 
 /**
- * A feed-forward of many networks (arXiv 1701.06538). The router's softmax gives each expert its share; a token takes
- * the experts with the largest ones and adds what they make of it, weighed by their shares. {@link ModelSpec.Grouped}
- * is another way to share and choose.
+ * A mixture-of-experts feed-forward (arXiv 1701.06538). Each token uses the experts with the highest router
+ * probabilities. The result is the sum of their outputs, weighted by these probabilities. {@link ModelSpec.Grouped} is
+ * another way to choose and weight experts.
  *
- * @param correction [E] added to scores for the choice alone
- * @param shared one more that every token takes
+ * @param correction [E] added to the scores only for the choice of experts
+ * @param shared an additional expert that every token uses
  */
 record MixtureOfExperts(int layer, ModelSpec.Experts spec, Linear router, Optional<ModuleWeight> correction,
         List<Dense> experts, Optional<Shared> shared) implements Mlp {
-    /** @param gate D → 1, through a sigmoid, where the expert is weighed */
+    /** @param gate D → 1; its sigmoid weights the expert. Empty if the expert is not weighted */
     record Shared(Dense expert, Optional<Linear> gate) {}
 
     static MixtureOfExperts make(Making making, TensorNames.Experts names, ModelSpec.Experts spec, int layer) {
@@ -48,17 +48,23 @@ record MixtureOfExperts(int layer, ModelSpec.Experts spec, Linear router, Option
     }
 
     @Override public Tensor apply(Tape tape, Tensor x, Optional<RouterLoss> loss) {
+        return apply(tape, x, loss, !x.device().isCpu() && GroupedExperts.supports(experts));
+    }
+
+    /** @param grouped whether to compute all experts together instead of one after another */
+    Tensor apply(Tape tape, Tensor x, Optional<RouterLoss> loss, boolean grouped) {
         Tensor logits = router.apply(tape, x); // [T, E]
         Tensor chosen = Scope.tidy(() -> choice(logits).topK(spec.chosen()).indices()); // [T, k]
-        long[] ids = chosen.toLongs();
-        loss.ifPresent(all -> all.see(layer, logits, ids));
+        loss.ifPresent(all -> all.see(layer, logits, chosen));
         Tensor counted = loss.map(all -> all.passing(tape, logits)).orElse(logits);
         Tensor weights = Ops.composed(tape, List.of(counted), given -> shares(given.getFirst(), chosen));
-        Tensor mixed = mixed(tape, x, weights, ids);
+        Tensor mixed = grouped
+                ? new GroupedExperts(experts).apply(tape, x, weights, chosen)
+                : mixed(tape, x, weights, chosen.toLongs());
         return shared.map(all -> tape.add(mixed, all(tape, x, all))).orElse(mixed);
     }
 
-    /** What decides which experts a token takes, [T, E]. */
+    /** The scores that decide which experts a token uses, [T, E]. */
     private Tensor choice(Tensor logits) {
         if (spec.grouped().isEmpty()) { return logits; }
         ModelSpec.Grouped grouped = spec.grouped().get();
@@ -73,7 +79,7 @@ record MixtureOfExperts(int layer, ModelSpec.Experts spec, Linear router, Option
         return scores.maskedFill(each.eq(0), Double.NEGATIVE_INFINITY);
     }
 
-    /** What the chosen experts weigh, [T, k] in the type of the rows. */
+    /** The weights of the chosen experts, [T, k], in the type of the rows. */
     private Tensor shares(Tensor logits, Tensor chosen) {
         Tensor wide = logits.to(logits.dtype().wide());
         Tensor shares = (spec.grouped().isPresent() ? wide.sigmoid() : wide.softmax(-1)).gather(1, chosen);
@@ -82,10 +88,10 @@ record MixtureOfExperts(int layer, ModelSpec.Experts spec, Linear router, Option
     }
 
     /**
-     * The rows of one expert.
+     * The rows that one expert processes.
      *
-     * @param rows which of the batch
-     * @param places which of all shares
+     * @param rows their indices in the batch
+     * @param places their indices among all expert weights
      */
     private record Part(Tape tape, Tensor rows, Tensor places, Tensor share, Tensor input, Tensor output) {}
 

@@ -13,27 +13,28 @@ import dev.hone.tensor.autograd.Activation;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
 
-/** What the second half of a layer makes of each row by itself. */
+/** The feed-forward half of a layer, which processes each row separately. */
 sealed interface Mlp permits Mlp.Dense, MixtureOfExperts {
     /**
      * [T, D] → [T, D].
      *
-     * @param loss of the routers, where there are some
+     * @param loss the auxiliary loss of the routers, if there are any
      */
     Tensor apply(Tape tape, Tensor x, Optional<RouterLoss> loss);
 
     Stream<Linear> linears();
 
-    /** Those of them that choose and weigh others. */
+    /** The {@link #linears} that only choose and weight experts. */
     default Stream<Linear> routers() { return Stream.empty(); }
 
-    /** Parameters beside those of the projections, which no gradient reaches. */
+    /** Parameters other than projections. They receive no gradient. */
     default Stream<Parameter> others() { return Stream.empty(); }
 
     /**
-     * Where the parameters of a layer come from.
+     * Creates the feed-forward of a layer.
      *
-     * @param start of projections, and {@code back} of those into the residual stream
+     * @param start initial values of most projections
+     * @param back initial values of projections into the residual stream
      */
     record Making(ParameterSource source, String prefix, ModelSpec spec, boolean inOut, Start start, Start back) {
         Dense dense(TensorNames.Inner names, int width) {
@@ -60,7 +61,7 @@ sealed interface Mlp permits Mlp.Dense, MixtureOfExperts {
     /**
      * One network for all rows.
      *
-     * @param in to the inner columns (gate and up, or one)
+     * @param in projects to the inner columns (gate and up, or only one of them)
      */
     record Dense(Linear in, Linear out, Activation activation, boolean gated) implements Mlp {
         @Override public Tensor apply(Tape tape, Tensor x, Optional<RouterLoss> loss) { return apply(tape, x); }
@@ -70,7 +71,7 @@ sealed interface Mlp permits Mlp.Dense, MixtureOfExperts {
             return out.apply(tape, gated ? activation.gated(tape, inner) : activation.apply(tape, inner));
         }
 
-        /** This rank's inner columns. */
+        /** Returns the part with this rank's inner columns. */
         Dense part(TensorParallel split) {
             int width = Math.toIntExact(out.inputs());
             return new Dense(gated ? split.columns(in, width, width, width) : split.columns(in, width, width),

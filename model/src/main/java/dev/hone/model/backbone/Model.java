@@ -9,59 +9,61 @@ import dev.hone.tensor.autograd.Parameter;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * What can be trained and saved: a decoder with its language-model head, a reward model, an actor with its critics, or
- * a policy with values of its tokens.
+ * A model that can be trained and saved: a decoder with its language-model head, a reward model, an actor with its
+ * critics, or a policy with token values.
  */
 public interface Model extends AutoCloseable {
-    /** A model that is saved in a folder of that name. */
+    /** A model and the name of the folder that it is saved in. */
     record Part(String name, Model model) {}
 
-    /** The first is what the run is for. */
+    /** The models to save. The first one is the main result of the run. */
     default List<Part> parts() { return List.of(new Part("model", this)); }
 
-    /** Its projections, tables and norms by name. */
+    /** The projections, tables and norms by name. */
     ModuleTree modules();
 
-    /** What turns tokens into hidden states. */
+    /** The part of the model that turns tokens into hidden states. */
     Backbone backbone();
 
-    /** Every parameter once, in the order of the forward pass, then those of the adapter that is on. */
+    /** All parameters in the order of the forward pass, each once, followed by the active adapter's. */
     List<Parameter> parameters();
 
-    /** Those that train: the adapter's where one is on, since the model's own are then frozen. */
+    /**
+     * The parameters that train. With an active adapter, these are the adapter's, because the model's own are frozen.
+     */
     default List<Parameter> trainableParameters() {
         return parameters().stream().filter(Parameter::trainable).toList();
     }
 
     default Optional<ModuleTree.ActiveAdapter> adapter() { return modules().active(); }
 
-    /** Frozen matrices in few bits. */
+    /** The frozen quantised matrices. */
     default List<QuantisedWeight> quantised() { return backbone().quantised(); }
 
-    /** The type that forward and backward compute in. */
+    /** The type of the computations in forward and backward. */
     default DType dtype() { return backbone().dtype(); }
 
-    /** How many numbers train. */
+    /** The number of trainable values. */
     default long parameterCount() {
         return trainableParameters().stream().mapToLong(parameter -> parameter.value().count()).sum();
     }
 
-    /** Frozen ones that belong into checkpoints. */
+    /** Frozen parameters that belong in checkpoints. */
     default List<Parameter> followers() { return List.of(); }
 
-    /** What the heads compute with, in the place of which copies of the adapter that is on may stand. */
+    /** The parameters that the heads currently use. An active adapter may have replaced them with copies. */
     List<Parameter> heads();
 
-    /** Heads whose scores span the vocabulary. */
+    /** The number of heads with a score for each token of the vocabulary. */
     default int vocabularyHeads() { return 1; }
 
-    /** Layers that tokens go through beside those of the {@linkplain #parts parts}. */
+    /** The number of layers that tokens pass through in addition to the layers of the {@linkplain #parts parts}. */
     default int layersBeside() { return 0; }
 
-    /** Writes what lies beside the weights of the first of {@link #parts}, in its folder. */
+    /** Writes additional files to the folder of the first of the {@link #parts}. */
     default void saveBeside(Path folder, Function<Parameter, Tensor> weights) {}
 
-    /** The configuration to save beside the weights. */
+    /** The configuration to save with the weights. */
     ObjectNode savedConfig();
 
     @Override void close();

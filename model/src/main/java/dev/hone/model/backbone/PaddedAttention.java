@@ -14,27 +14,27 @@ import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.kernel.Attention;
 
 /**
- * Attention in plain ops of sequences that are filled up to one length: for rows that look at those of another text, and
- * for scores with a learned part.
+ * Attention in plain ops over padded sequences. It supports cross-attention to other texts, and scores with a learned
+ * bias.
  *
- * @param queries of each of N texts, filled up to L
- * @param keys of the text that each looks at, filled up to M
- * @param mask [N, 1, L or 1, M], 0 where a query may look and -∞ elsewhere
+ * @param queries N texts, padded to length L
+ * @param keys the text that each query text attends to, padded to length M
+ * @param mask [N, 1, L or 1, M], 0 for visible keys and -∞ elsewhere
  * @param heads H
  * @param width H·K
- * @param dropout probability on weights; 0 when not training
+ * @param dropout probability for attention weights; 0 outside training
  */
 record PaddedAttention(Texts queries, Texts keys, Tensor mask, int heads, long width, double dropout) {
     /**
-     * Which rows belong to which text.
+     * Maps packed rows to padded texts.
      *
      * @param lengths [N]
      * @param longest L
-     * @param places [N·L] int64: the row at each place, 0 where a text is filled up
-     * @param real int64: the places that are rows, in the order of the rows
+     * @param places [N·L] int64, the row at each padded position; 0 for padding
+     * @param real int64, the padded position of each row
      */
     record Texts(int[] lengths, int longest, Tensor places, Tensor real) {
-        /** @param lengths of texts whose rows lie end to end */
+        /** @param lengths of consecutive texts */
         static Texts of(int[] lengths, Device device) {
             int longest = Arrays.stream(lengths).max().orElse(0);
             int[] places = new int[lengths.length * longest];
@@ -56,7 +56,7 @@ record PaddedAttention(Texts queries, Texts keys, Tensor mask, int heads, long w
         }
     }
 
-    /** @param causal whether a query sees only keys up to its own place */
+    /** @param causal whether a query sees only keys up to its own position */
     static PaddedAttention of(Texts queries, Texts keys, boolean causal, ModelSpec.Attention spec, DType dtype,
             double dropout) {
         float[] mask = new float[queries.lengths.length * (causal ? queries.longest : 1) * keys.longest];
@@ -74,11 +74,11 @@ record PaddedAttention(Texts queries, Texts keys, Tensor mask, int heads, long w
     }
 
     /**
-     * softmax(q·kᵀ + bias)·v.
+     * Computes softmax(q·kᵀ + bias)·v.
      *
-     * @param projected queries, keys and values, each [R, H·K], side by side in one tensor or in several
+     * @param projected queries, keys and values, each [R, H·K], with their columns joined in one or several tensors
      * @param bias [L·M, H]
-     * @return [R, H·K], the rows of the queries
+     * @return [R, H·K], for the rows of the queries
      */
     Tensor attend(Tape tape, List<Tensor> projected, Optional<Tensor> bias) {
         long seed = dropout > 0 ? tape.randomness().nextSeed() : 0;
@@ -100,7 +100,7 @@ record PaddedAttention(Texts queries, Texts keys, Tensor mask, int heads, long w
                 .reshape((long) queries.lengths.length * queries.longest, width).indexSelect(0, queries.real);
     }
 
-    /** Columns that stand side by side, apart. */
+    /** Splits tensors with joined columns into tensors of {@code width} columns. */
     static List<Tensor> columns(List<Tensor> joined, long width) {
         return joined.stream().flatMap(all -> IntStream.range(0, (int) (all.size(1) / width))
                 .mapToObj(part -> all.narrow(1, part * width, width))).toList();

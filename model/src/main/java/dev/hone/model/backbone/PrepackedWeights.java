@@ -2,34 +2,40 @@ package dev.hone.model.backbone;
 
 import module java.base;
 import dev.hone.model.layer.Linear;
+import dev.hone.tensor.DType;
 import dev.hone.tensor.Engine;
 import dev.hone.tensor.Machine;
 import dev.hone.tensor.Tensor;
 
 /**
- * A decoder's weights, ready for many steps of few rows: those of other ranks are here, where there is room, and matrices
- * are copied in the order that such steps read fastest. While it is open the weights must not change.
+ * Prepares a decoder's weights for many steps with few rows. Sharded weights are gathered from other ranks if they fit
+ * into memory, and matrices are copied to a faster layout. The weights must not change until this object is closed.
  */
 public record PrepackedWeights(List<Linear> copied, List<Tensor> here) implements AutoCloseable {
-    /** The rest is for caches and what else a step takes. */
+    /** The share of free memory for gathered weights. Caches and activations use the rest. */
     private static final double SHARE = 0.7;
 
     /**
-     * Copies them for steps of some rows, where this machine has such an order and they take at most so many bytes. What
-     * others copied already stays theirs: who calls a model again and again keeps its copies over all calls.
+     * Copies the matrices for steps of {@code rows} rows, if this machine has a faster layout and the copies take at
+     * most {@code most} bytes. Existing copies are reused and still belong to their creator. Callers that use a model
+     * repeatedly can therefore keep one set of copies open across all calls.
      */
     public static PrepackedWeights of(Decoder model, int rows, long most) {
         return of(model, rows, most, (long) (SHARE * Machine.memoryAvailable(model.device())));
     }
 
-    /** @param room for what other ranks keep; where that is more, each step fetches it layer by layer */
+    /** @param room the bytes available for sharded weights. If they need more, each step fetches them layer by layer */
     static PrepackedWeights of(Decoder model, int rows, long most, long room) {
         List<Tensor> here = model.sharded();
         if (here.stream().mapToLong(each -> each.count() * each.dtype().bytes()).sum() > room) {
             return new PrepackedWeights(List.of(), List.of());
         }
         here.forEach(Tensor::unshard);
-        List<Linear> all = model.linears().filter(linear -> !linear.isLaidOut()).toList();
+        boolean onCpu = model.device().isCpu(); // a GPU has a faster layout only for quantised weights
+        List<Linear> all = model.linears()
+                .filter(linear -> !linear.isLaidOut()
+                        && (onCpu || linear.dense().isEmpty() && model.dtype() == DType.BFLOAT16))
+                .toList();
         if (all.stream().mapToLong(Linear::layoutBytes).sum() > most) { return new PrepackedWeights(List.of(), here); }
         all.forEach(linear -> linear.layOut(Math.ceilDiv(rows, Engine.threads())));
         return new PrepackedWeights(all, here);

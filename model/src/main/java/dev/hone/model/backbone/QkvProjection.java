@@ -14,12 +14,12 @@ import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.Ops;
 import dev.hone.tensor.autograd.Tape;
 
-/** What makes queries, keys and values of the rows that attention reads. */
+/** Projects rows to the queries, keys and values of attention. */
 sealed interface QkvProjection {
     /** [T, D] → [T, (H + 2·Hkv)·K]. */
     Tensor apply(Tape tape, Tensor x);
 
-    /** What attention made of the values, [T, H·K] → [T, H·V]. */
+    /** Removes padding columns from the attention output, [T, H·K] → [T, H·V]. */
     default Tensor values(Tape tape, Tensor heads) { return heads; }
 
     Stream<Linear> linears();
@@ -42,7 +42,7 @@ sealed interface QkvProjection {
                 NormLayer.OfHeads.make(source, norms, spec), attention);
     }
 
-    /** One product for all three. */
+    /** One joint projection for queries, keys and values. */
     record Joint(Linear projection, Optional<NormLayer.OfHeads> headNorms, ModelSpec.Attention spec)
             implements
                 QkvProjection {
@@ -51,7 +51,7 @@ sealed interface QkvProjection {
             return headNorms.map(norms -> norms.apply(tape, qkv, spec)).orElse(qkv);
         }
 
-        /** That of this rank's heads. */
+        /** The projection for this rank's heads. */
         Joint part(TensorParallel split, ModelSpec.Attention own) {
             long queries = (long) spec.heads() * spec.headSize();
             long keys = (long) spec.keyHeads() * spec.headSize();
@@ -66,10 +66,11 @@ sealed interface QkvProjection {
     }
 
     /**
-     * Through short rows ({@link ModelSpec.Latent}). A head's columns that turn are put first, those that do not
-     * behind.
+     * Projections through low-rank rows ({@link ModelSpec.Latent}). In each head, the columns with rotary positions
+     * come first.
      *
-     * @param queries the way to queries: one projection, or into a short row, its norm, and out of it
+     * @param queries one direct projection, or two: to a low-rank row, which is then normalised, and from it to the
+     *     queries
      */
     record Latent(ModelSpec.Attention attention, ModelSpec.Latent spec, List<Linear> queries,
             Optional<NormLayer> queryNorm, Linear into, NormLayer norm, Linear outOf) implements QkvProjection {

@@ -27,10 +27,10 @@ import dev.hone.tensor.recurrent.MatrixRecurrence;
 import dev.hone.tensor.recurrent.Recurrence;
 
 /**
- * Layers that look back through a state of constant size (RWKV).
+ * Layers that read earlier tokens through a state of constant size (RWKV).
  *
- * <p>Where later layers read the values of the first one (RWKV 7), these stand beside the hidden states from the first
- * layer on to the last: rows between them are [T, 2·D].
+ * <p>In RWKV 7, later layers also read the values of the first layer. These values are appended to the hidden states,
+ * so rows between layers have the shape [T, 2·D].
  */
 final class RecurrentStack implements LayerStack {
     private final ModelSpec spec;
@@ -58,7 +58,7 @@ final class RecurrentStack implements LayerStack {
         return recurrence.state(spec.size().hidden());
     }
 
-    /** Numbers that a sequence leaves in all layers. */
+    /** The number of state values that a sequence has in all layers. */
     static long stateCount(ModelSpec spec, Recurrent recurrent) {
         return spec.size().layers()
                 * (LongStream.of(state(spec, recurrent)).reduce(1, (a, b) -> a * b) + 2L * spec.size().hidden());
@@ -131,7 +131,11 @@ final class RecurrentStack implements LayerStack {
                         all.count()))));
     }
 
-    @Override public Step step(DecodeCache cache) {
+    @Override public Pass longer(Tape tape, TokenBatch rows, DecodeCache cache, int slot, int past) {
+        return pass(new Past.Longer(LayerStack.own(StateCache.class, cache), slot));
+    }
+
+    @Override public Step step(DecodeCache cache, Tensor positions) {
         StateCache own = LayerStack.own(StateCache.class, cache);
         return (first, rows) -> pass(new Past.Newest(own, first, rows));
     }

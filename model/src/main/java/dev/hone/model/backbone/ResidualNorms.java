@@ -9,7 +9,7 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Ops;
 import dev.hone.tensor.autograd.Tape;
 
-/** The norms around one half of a layer, as {@link TensorNames.Norms} has them, and the residual connection. */
+/** The residual connection of one half of a layer, with the norms that {@link TensorNames.Norms} names. */
 record ResidualNorms(Optional<NormLayer> ofInput, Optional<NormLayer> ofOutput, Optional<NormLayer> ofSum) {
     static ResidualNorms make(ParameterSource source, String prefix, TensorNames.Norms names, ModelSpec spec) {
         Function<String, NormLayer> norm = name -> NormLayer.make(source, prefix + name, spec.size().hidden(),
@@ -17,10 +17,13 @@ record ResidualNorms(Optional<NormLayer> ofInput, Optional<NormLayer> ofOutput, 
         return new ResidualNorms(names.before().map(norm), names.after().map(norm), names.ofSum().map(norm));
     }
 
-    /** What the half reads. */
+    /** The input of this half of the layer, normalised if there is an input norm. */
     Tensor input(Tape tape, Tensor x) { return ofInput.map(norm -> norm.apply(tape, x)).orElse(x); }
 
-    /** The gradient of a sum and of a product does not read what was added. */
+    /**
+     * Adds the output of this half to the residual stream. {@code scaled} is freed early, because backward does not
+     * read it.
+     */
     Tensor add(Tape tape, Tensor x, Tensor change, ModelSpec spec) {
         Tensor normed = ofOutput.map(norm -> norm.apply(tape, change)).orElse(change);
         Tensor scaled = Ops.scale(tape, normed, spec.multipliers().residual());

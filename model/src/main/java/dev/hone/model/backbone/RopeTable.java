@@ -10,7 +10,7 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.kernel.Rotation;
 
-/** Cosines and sines of rotary positions, kept per model and grown when a longer sequence comes. */
+/** Cosines and sines of rotary positions. The table grows when a longer sequence arrives. */
 final class RopeTable implements AutoCloseable {
     private final RopeSpec spec;
     private final DType dtype;
@@ -26,7 +26,7 @@ final class RopeTable implements AutoCloseable {
     /**
      * The angles of packed rows.
      *
-     * @throws IllegalArgumentException for branches longer than the window of angles that depend on the length
+     * @throws IllegalArgumentException for branched rows, if the angles depend on the length of the sequence
      */
     Rotation of(TokenBatch rows) {
         if (!spec.dependsOnLength(rows.longest())) { return at(rows.positions(), rows.longest()); }
@@ -42,16 +42,18 @@ final class RopeTable implements AutoCloseable {
         return each(positions, lengths);
     }
 
-    /** The angles of the newest token of sequences, one row each. */
-    Rotation newest(int[] positions) {
+    /**
+     * The angles of the newest token of each sequence, one row per sequence.
+     *
+     * @param there the positions on the device, int64
+     */
+    Rotation newest(int[] positions, Tensor there) {
         int longest = IntStream.of(positions).max().orElse(0) + 1;
-        if (!spec.dependsOnLength(longest)) { return at(Tensors.indices(positions).to(device), longest); }
+        if (!spec.dependsOnLength(longest)) { return at(there, longest); }
         return each(positions, IntStream.of(positions).map(position -> position + 1).toArray());
     }
 
-    /**
-     * Makes the table long enough for sequences of this length: afterwards threads may ask for their angles at once.
-     */
+    /** Extends the table to sequences of this length. Afterwards, several threads can read it at the same time. */
     void reserve(int length) { known(length); }
 
     private Rotation known(int end) {
@@ -78,7 +80,7 @@ final class RopeTable implements AutoCloseable {
         return Scope.tidy(() -> Tensors.of(values, rows, spec.columns() / 2).to(dtype).to(device));
     }
 
-    /** Of rows at positions in sequences of given lengths. */
+    /** The angles of rows at these positions, in sequences of these lengths. */
     private Rotation each(int[] positions, int[] lengths) {
         int half = spec.columns() / 2;
         float[] cosines = new float[positions.length * half];
@@ -87,7 +89,7 @@ final class RopeTable implements AutoCloseable {
         for (int row = 0; row < positions.length; row++) {
             if (row == 0 || lengths[row] != lengths[row - 1]) { frequencies = spec.frequencies(lengths[row]); }
             for (int i = 0; i < half; i++) {
-                // the angle in float32, as the checkpoints were trained
+                // float32 angles, as in the training of the checkpoints
                 float angle = (float) positions[row] * (float) frequencies[i];
                 cosines[row * half + i] = (float) (Math.cos(angle) * spec.length());
                 sines[row * half + i] = (float) (Math.sin(angle) * spec.length());

@@ -6,7 +6,7 @@ import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.kernel.Rotation;
 
-/** The rotary positions of all layers; those that turn alike share a table. */
+/** The rotary positions of all layers. Layers with equal angles share a table. */
 final class RopeTables implements AutoCloseable {
     private final List<Optional<RopeTable>> kinds;
     private final int[] ofLayer;
@@ -17,12 +17,12 @@ final class RopeTables implements AutoCloseable {
         this.ofLayer = layers.stream().mapToInt(distinct::indexOf).toArray();
     }
 
-    /** The angles of each kind. */
+    /** The angles of each distinct table. */
     List<Optional<Rotation>> angles(Function<RopeTable, Rotation> of) {
         return kinds.stream().map(kind -> kind.map(of)).toList();
     }
 
-    /** What is made once of the angles of each kind, by layer. */
+    /** Makes one object from the angles of each distinct table. The result returns the object for a layer. */
     <T> IntFunction<T> byLayer(List<Optional<Rotation>> angles, Function<Optional<Rotation>, T> make) {
         List<T> made = angles.stream().map(make).toList();
         return layer -> made.get(ofLayer[layer]);

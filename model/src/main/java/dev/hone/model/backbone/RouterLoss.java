@@ -9,35 +9,82 @@ import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.Tape;
 
 /**
- * The auxiliary loss that keeps the experts of a mixture equally busy (Switch Transformer, arXiv 2101.03961, equation
- * 4, over all layers as transformers has it): E · Σ f·p over the experts, f being how many of them a token takes on
- * average, p the mean of the router's probabilities. Its gradient goes into the model as backward passes the routers.
+ * The auxiliary loss that balances the load of experts (Switch Transformer, arXiv 2101.03961, equation 4, computed over
+ * all layers as in transformers). It is E · Σ f·p over the experts: f is the average number of times that a token uses
+ * the expert, and p is the router's mean probability for it. The gradient is added when backward passes the routers.
  *
- * <p>One object serves a run: a pass forgets the one before. Layers that are computed again say the same again.
+ * <p>One object serves a whole run, and each pass replaces the data of the previous one. Recomputed layers record the
+ * same values again.
  */
 public final class RouterLoss {
     private final double coefficient;
+    private final Predicate<Tensor> onHost;
     private final Map<Integer, Load> layers = new ConcurrentSkipListMap<>();
+    /** The loads of layers on other devices than the CPU, [2, E]; the host reads only their sum, once per step. */
+    private final SortedMap<Integer, Tensor> there = new TreeMap<>();
+    private Optional<Tensor> sumThere = Optional.empty();
     private double tokensOfStep = 1;
     private int tokens;
     private double share;
     private double sum;
 
-    /** Of one layer: how many of each expert a token takes on average, and the router's mean probabilities. */
+    /**
+     * The load of one layer: for each expert, its average number of uses per token and the router's mean probability.
+     */
     private record Load(double[] taken, double[] probabilities) {}
 
-    /** @param coefficient of this loss beside that of the objective */
-    public RouterLoss(double coefficient) { this.coefficient = coefficient; }
+    /** @param coefficient the weight of this loss relative to the objective's loss */
+    public RouterLoss(double coefficient) { this(coefficient, logits -> logits.device().isCpu()); }
 
-    /** A step begins, whose micro-batches weigh as much as they have tokens. */
+    /** @param onHost whether the host adds up the load of a layer, by its logits */
+    RouterLoss(double coefficient, Predicate<Tensor> onHost) {
+        this.coefficient = coefficient;
+        this.onHost = onHost;
+    }
+
+    /** Begins a step. Its micro-batches are weighted by their number of tokens. */
     public void begin(double tokensInStep) {
         value();
         tokensOfStep = tokensInStep;
         sum = 0;
     }
 
-    /** What the step has come to, without the coefficient. */
+    /** The loss of the current step so far, without the coefficient. */
     public double value() {
+        settle();
+        sumThere.ifPresent(found -> {
+            sum += found.item();
+            found.close();
+        });
+        sumThere = Optional.empty();
+        return sum;
+    }
+
+    /** Discards what was recorded, without reading it. */
+    void forget() {
+        layers.clear();
+        there.values().forEach(Tensor::close);
+        there.clear();
+        sumThere.ifPresent(Tensor::close);
+        sumThere = Optional.empty();
+    }
+
+    /** Adds the loss of the last pass to the sum. */
+    private void settle() {
+        if (!there.isEmpty()) {
+            Tensor own = Scope.owned(() -> {
+                Tensor mean = meanThere();
+                return mean.select(0, 0).mul(mean.select(0, 1)).sum().mul(share * mean.size(1));
+            });
+            if (sumThere.isPresent()) {
+                sumThere.get().addInPlace(own);
+                own.close();
+            } else {
+                sumThere = Optional.of(own);
+            }
+            there.values().forEach(Tensor::close);
+            there.clear();
+        }
         if (!layers.isEmpty()) {
             double[] taken = mean(Load::taken);
             double[] probabilities = mean(Load::probabilities);
@@ -45,21 +92,40 @@ public final class RouterLoss {
             sum += share * taken.length * products;
             layers.clear();
         }
-        return sum;
     }
 
-    /** A pass begins; one without a gradient counts for nothing. */
+    /** Begins a pass. A pass without gradients does not count. */
     void pass(TokenBatch rows, boolean learns) {
-        value();
+        settle();
         tokens = rows.starts()[rows.given()];
         share = learns ? tokens / tokensOfStep : 0;
     }
 
     /**
+     * Records the experts that the tokens of a layer use.
+     *
      * @param logits [T, E] of the router
-     * @param chosen [T·k] the experts of each token
+     * @param chosen [T, k] the experts of each token
      */
-    void see(int layer, Tensor logits, long[] chosen) {
+    void see(int layer, Tensor logits, Tensor chosen) {
+        if (onHost.test(logits)) {
+            see(layer, logits, chosen.toLongs());
+        } else if (share > 0) {
+            Tensor load = Scope.owned(() -> load(logits, chosen));
+            Optional.ofNullable(there.put(layer, load)).ifPresent(Tensor::close);
+        }
+    }
+
+    private Tensor load(Tensor logits, Tensor chosen) {
+        Tensor ids = chosen.narrow(0, 0, tokens).reshape(-1);
+        Tensor taken = Tensors.zeros(DType.FLOAT32, logits.device(), logits.size(1));
+        taken.scatterAddInPlace(0, ids, Tensors.zeros(DType.FLOAT32, logits.device(), ids.count()).add(1));
+        return Tensors.stack(List.of(taken.div(tokens), probabilities(logits).mean(0, false)), 0);
+    }
+
+    private Tensor meanThere() { return Tensors.stack(List.copyOf(there.values()), 0).mean(0, false); }
+
+    private void see(int layer, Tensor logits, long[] chosen) {
         int experts = Math.toIntExact(logits.size(1));
         int each = chosen.length / Math.toIntExact(logits.size(0));
         double[] taken = new double[experts];
@@ -71,7 +137,7 @@ public final class RouterLoss {
 
     private Tensor probabilities(Tensor logits) { return logits.narrow(0, 0, tokens).to(DType.FLOAT32).softmax(-1); }
 
-    /** The logits, whose gradient gets that of this loss on the way back. */
+    /** Returns the logits. In backward, it adds the gradient of this loss to theirs. */
     Tensor passing(Tape tape, Tensor logits) {
         return tape.record(logits.view(logits.shape()), logits, gradient -> {
             tape.addGradient(logits, gradient.copy());
@@ -79,11 +145,12 @@ public final class RouterLoss {
         });
     }
 
-    /** That of a layer's logits, [T, E]. */
+    /** The gradient of this loss for a layer's logits, [T, E]. */
     private Tensor gradient(Tensor logits) {
-        double[] taken = mean(Load::taken);
-        double factor = coefficient * share * taken.length / layers.size() / tokens;
-        Tensor weights = Tensors.of(taken).to(DType.FLOAT32).to(logits.device()).mul(factor);
+        boolean here = onHost.test(logits);
+        double factor = coefficient * share * logits.size(1) / (here ? layers : there).size() / tokens;
+        Tensor taken = here ? Tensors.of(mean(Load::taken)).to(DType.FLOAT32) : meanThere().select(0, 0);
+        Tensor weights = taken.mul(factor);
         Tensor probabilities = probabilities(logits);
         Tensor along = probabilities.mul(weights).sum(-1, true);
         Tensor whole = Tensors.zerosLike(logits);

@@ -6,6 +6,8 @@ import dev.hone.model.TokenBatch;
 import dev.hone.model.layer.Linear;
 import dev.hone.model.layer.ModuleTree;
 import dev.hone.tensor.DType;
+import dev.hone.tensor.Device;
+import dev.hone.tensor.Machine;
 import dev.hone.tensor.RandomKey;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
@@ -16,12 +18,17 @@ import dev.hone.tensor.collective.Collective;
 import dev.hone.tensor.kernel.FusedCrossEntropy;
 
 /**
- * The language-model head: from hidden states to log-probabilities of tokens. They are taken in chunks of rows and only
- * where a token carries loss, so that [T, V] never exists.
+ * The language-model head, which computes log-probabilities of tokens from hidden states. It processes chunks of rows
+ * and only tokens with a loss, so the full scores [T, V] are never in memory.
  */
 public final class TokenHead {
-    /** Bytes of one chunk of scores at most: each chunk costs passes over the gradient of the whole table. */
+    /**
+     * Maximum bytes of one chunk of scores on a CPU. Chunks are large because each one adds passes over the gradient of
+     * the whole table.
+     */
     private static final long CHUNK = 160L << 20;
+    private static final int GPU_SHARE = 256;
+    private static final Map<Device, Long> CHUNKS = new ConcurrentHashMap<>();
     private static final long MOST_ROWS = 4096;
     private static final long ROUNDING = 64;
 
@@ -36,17 +43,17 @@ public final class TokenHead {
 
     Linear projection() { return projection; }
 
-    /** [V, D]; the embedding's where tied. */
+    /** The weight [V, D]. If tied, it is the embedding's. */
     public Parameter weight() { return projection.weight(); }
 
-    /** Scores of every token of the vocabulary, [R, V], for few rows [R, D]. */
+    /** Scores of all tokens in the vocabulary, [R, V], for a small number of rows [R, D]. */
     public Tensor logits(Tensor hidden) {
         Tensor scores = projection.pass(hidden, Optional.empty()).output();
         finish(scores, 1);
         return scores;
     }
 
-    /** From the projection to the scores that the family means, in place. */
+    /** Applies the family's factor and cap, and the temperature, to the output of the projection in place. */
     private void finish(Tensor scores, double temperature) {
         double cap = multipliers.logitCap();
         double factor = multipliers.logits() / (cap == 0 ? temperature : cap);
@@ -54,31 +61,32 @@ public final class TokenHead {
         if (cap != 0) { scores.copyFrom(Scope.tidy(() -> scores.tanh().mul(cap / temperature))); }
     }
 
-    /** A loss that is a sum over tokens, so that it can be taken chunk by chunk. */
+    /** A loss that is a sum over tokens, so that it can be computed chunk by chunk. */
     @FunctionalInterface
     public interface ChunkLoss {
         /**
-         * @param scores [R, V] of a chunk, and what they say
-         * @param first the place of its first token among all that carry loss
-         * @return the gradient by the scores, [R, V], which may lie in their place; looked at only where the tape records
+         * @param scores the scores of a chunk, [R, V], with their log-probabilities
+         * @param first the index of the chunk's first token among all tokens with a loss
+         * @return the gradient for the scores, [R, V], which may reuse their memory. It is ignored if the tape does not
+         *     record
          */
         Tensor of(FusedCrossEntropy scores, long first);
     }
 
     /**
-     * Forward and backward of the head at once, for a loss that is a sum over tokens: each chunk's scores become their
-     * own gradient in place, so the product with the vocabulary is made once and not again in backward.
+     * Runs forward and backward of the head together, for a loss that is a sum over tokens. The scores of each chunk
+     * are replaced with their gradient, so backward does not have to compute them again.
      *
-     * @param hidden [T, D]; its gradient is given to the tape, whose backward the caller then runs
+     * @param hidden [T, D]; the tape receives its gradient, and the caller then runs the tape's backward
      */
     public void sweep(Tape tape, Tensor hidden, TokenBatch rows, ChunkLoss loss) {
         sweep(tape, hidden, rows, (first, most) -> most, loss);
     }
 
     /**
-     * As {@link #sweep(Tape, Tensor, TokenBatch, ChunkLoss)} for a loss that looks at some tokens together.
+     * As {@link #sweep(Tape, Tensor, TokenBatch, ChunkLoss)}, for a loss that needs certain tokens in the same chunk.
      *
-     * @param together how many tokens are a chunk, given the first one and how many there should be at most
+     * @param together returns the number of tokens in a chunk, given its first token and the preferred maximum
      */
     public void sweep(Tape tape, Tensor hidden, TokenBatch rows, LongBinaryOperator together, ChunkLoss loss) {
         Tensor gradient = tape.isRecording() ? Tensors.zerosLike(hidden) : hidden;
@@ -98,15 +106,15 @@ public final class TokenHead {
         if (tape.isRecording()) { tape.addGradient(hidden, gradient); }
     }
 
-    /** {@link #readings} of which only log π is wanted, [P] float32. */
+    /** The log-probabilities of {@link #readings}, [P] float32. */
     public Tensor logProbs(Tape tape, Tensor hidden, TokenBatch rows) {
         return readings(tape, hidden, rows).logProbs();
     }
 
     /**
-     * What the scores say of every token that carries loss, for losses that need whole sequences; log π is
-     * differentiable.
-     * Where one chunk holds all scores it is kept and becomes its own gradient, else backward makes them again.
+     * Log-probabilities and other values of every token with a loss, for losses that need whole sequences. Only the
+     * log-probabilities are differentiable. If all scores fit into one chunk, they are saved and replaced with their
+     * gradient; otherwise, backward computes them again.
      *
      * @return all [P] float32
      */
@@ -115,11 +123,11 @@ public final class TokenHead {
     }
 
     /**
-     * How scores are read.
+     * Options for reading the scores.
      *
-     * @param temperature divides the scores, above 0: of the distribution from which tokens are sampled
-     * @param entropy whether entropy is differentiable, beside log π
-     * @param support which tokens could be sampled, where not all: of each token that carries loss, in their order
+     * @param temperature the sampling temperature, above 0, which divides the scores
+     * @param entropy whether the entropy is differentiable, in addition to the log-probabilities
+     * @param support the tokens that could be sampled, for each token with a loss; empty if all tokens could be
      */
     public record Reading(double temperature, boolean entropy, Optional<FusedCrossEntropy.Support> support) {
         static final Reading PLAIN = new Reading(1, false);
@@ -128,8 +136,8 @@ public final class TokenHead {
     }
 
     /**
-     * As {@link #readings(Tape, Tensor, TokenBatch)}; the caller gives the tape the gradient of entropy, where it is
-     * differentiable.
+     * As {@link #readings(Tape, Tensor, TokenBatch)}, with options. If the entropy is differentiable, the caller adds
+     * its gradient to the tape.
      */
     public FusedCrossEntropy.Readings readings(Tape tape, Tensor hidden, TokenBatch rows, Reading reading) {
         if (rows.predicted() == 0) {
@@ -181,9 +189,10 @@ public final class TokenHead {
     }
 
     /**
-     * The tokens that carry loss of which one rank takes the scores, where several have the hidden states of all.
+     * The tokens with a loss for which one rank computes the scores. This applies if several ranks have all hidden
+     * states.
      *
-     * @param most how many each rank takes
+     * @param most the maximum number of tokens per rank
      */
     private record Part(long from, long end, long most) {
         static Part of(TokenBatch rows, Collective ranks) { return of(rows, ranks.rank(), ranks.size()); }
@@ -199,13 +208,13 @@ public final class TokenHead {
         boolean has(long token) { return token >= from && token < end; }
     }
 
-    /** Of none of its rows, in the types that readings have. */
+    /** Empty readings in the usual types, for a rank without tokens. */
     private static FusedCrossEntropy.Readings nothing(Chunk chunk) {
         return FusedCrossEntropy.Readings
                 .of(chunk.scores().readings().all().stream().map(each -> each.narrow(0, 0, 0)).toList());
     }
 
-    /** [P] what each rank has made of its part. */
+    /** Gathers the results of all ranks, [P]. */
     private static Tensor everywhere(Tensor own, TokenBatch rows, Collective ranks) {
         if (ranks.size() == 1) { return own; }
         long[] counts = IntStream.range(0, ranks.size()).mapToLong(rank -> Part.of(rows, rank, ranks.size()).count())
@@ -215,15 +224,16 @@ public final class TokenHead {
         return all;
     }
 
-    /** A number for each row of scores, [R] from [R, V] float32, in plain ops that libtorch can differentiate. */
+    /** Computes a number for each row of scores, [R, V] float32 → [R], in plain ops that libtorch can differentiate. */
     @FunctionalInterface
     public interface Comparison {
-        /** @param first the place of the first row among all that carry loss */
+        /** @param first the index of the first row among all tokens with a loss */
         Tensor of(Tensor scores, long first);
     }
 
     /**
-     * What is made of the whole distribution at every token that carries loss, differentiable; backward makes the scores again.
+     * Applies a comparison to the full distribution at every token with a loss. The result is differentiable, and
+     * backward computes the scores again.
      *
      * @param temperature divides the scores
      * @return [P] float32
@@ -250,7 +260,7 @@ public final class TokenHead {
         });
     }
 
-    /** Scores that libtorch differentiates take about ten numbers each. */
+    /** Uses smaller chunks, because libtorch needs about ten values for each score that it differentiates. */
     private void eachPart(Part own, BiConsumer<Long, Long> part) {
         long most = Math.max(1, chunkRows() / 10);
         for (long first = own.from(); first < own.end(); first += most) {
@@ -258,7 +268,7 @@ public final class TokenHead {
         }
     }
 
-    /** The derivative of the cap, where there is one: 1 - tanh². */
+    /** The derivative of the logit cap, 1 - tanh²; empty without a cap. */
     private Optional<Tensor> slope(Tensor scores, double temperature) {
         double cap = multipliers.logitCap();
         return cap == 0
@@ -266,7 +276,7 @@ public final class TokenHead {
                 : Optional.of(Scope.tidy(() -> scores.mul(temperature / cap).square().neg().add(1)));
     }
 
-    /** @param byScores becomes the gradient of the projection in place */
+    /** @param byScores is overwritten with the gradient for the output of the projection */
     private void give(Tensor byHidden, TokenBatch rows, long first, Chunk chunk, Tensor byScores, double temperature) {
         double factor = multipliers.logits() / temperature;
         if (factor != 1) { byScores.mulInPlace(factor); }
@@ -275,7 +285,7 @@ public final class TokenHead {
                 chunk.pass().backward(byScores, true).orElseThrow());
     }
 
-    /** A row predicts one token, unless several branches begin behind it. */
+    /** Writes the gradients of the predicting rows. A row predicts one token, or several if branches begin after it. */
     public static void give(Tensor gradient, TokenBatch rows, Tensor predictors, Tensor byRows) {
         if (rows.packed().isBranched()) {
             gradient.indexAddInPlace(0, predictors, byRows);
@@ -284,7 +294,7 @@ public final class TokenHead {
         }
     }
 
-    /** Some rows, their scores, and what their gradient needs. */
+    /** Some rows, their scores, and the tensors that their gradient needs. */
     private record Chunk(Tensor rows, Linear.Pass pass, Optional<Tensor> slope, FusedCrossEntropy scores) {
         List<Tensor> owned() {
             return Stream.of(scores.owned().stream(), Stream.of(rows), pass.kept().stream(), slope.stream())
@@ -293,7 +303,7 @@ public final class TokenHead {
         }
     }
 
-    /** @param seed of an adapter's dropout, the same for all chunks */
+    /** @param seed for an adapter's dropout, the same for all chunks */
     private Chunk chunk(Tensor hidden, TokenBatch rows, long first, long count, OptionalLong seed, Reading reading) {
         Tensor chunk = hidden.indexSelect(0, rows.predictors().narrow(0, first, count)); // [R, D]
         Linear.Pass pass = projection.pass(chunk,
@@ -302,13 +312,13 @@ public final class TokenHead {
         finish(scores, reading.temperature());
         Optional<Tensor> slope = slope(scores, reading.temperature());
         Tensor targets = rows.targets().narrow(0, first, count);
-        return new Chunk(chunk, pass, slope, reading.support().map(all -> FusedCrossEntropy.within(scores, targets,
-                (row, counts) -> all.mark(first + row, counts)))
+        return new Chunk(chunk, pass, slope, reading.support()
+                .map(all -> FusedCrossEntropy.within(scores, targets, all.from(first)))
                 .orElseGet(() -> new FusedCrossEntropy(scores, targets)));
     }
 
     private OptionalLong seed(Tape tape) {
-        return tape.isTraining() && ModuleTree.drops(Stream.of(projection))
+        return tape.drops() && ModuleTree.drops(Stream.of(projection))
                 ? OptionalLong.of(tape.randomness().nextSeed())
                 : OptionalLong.empty();
     }
@@ -319,11 +329,24 @@ public final class TokenHead {
 
     private long chunkRows() {
         Tensor table = weight().value();
-        return chunkRows(table.size(0), table.dtype().bytes());
+        return chunkRows(table.size(0), table.dtype().bytes(), chunkBytes(table.device()));
     }
 
-    /** Rows whose scores are taken together. */
-    public static long chunkRows(long vocabulary, int bytes) {
-        return Math.clamp(CHUNK / bytes / vocabulary / ROUNDING * ROUNDING, ROUNDING, MOST_ROWS);
+    /** Maximum bytes of one chunk of scores on a device. It does not depend on free memory, so that sums are equal. */
+    public static long chunkBytes(Device device) {
+        return device.kind() == Device.Kind.CUDA
+                ? CHUNKS.computeIfAbsent(device, gpu -> chunkBytes(Machine.memory(gpu)))
+                : CHUNK;
+    }
+
+    /** @param memory of a GPU in bytes */
+    static long chunkBytes(long memory) { return Math.max(CHUNK, memory / GPU_SHARE); }
+
+    /** The number of rows whose scores are computed together on a CPU. */
+    public static long chunkRows(long vocabulary, int bytes) { return chunkRows(vocabulary, bytes, CHUNK); }
+
+    /** @param most as {@link #chunkBytes(Device)} */
+    public static long chunkRows(long vocabulary, int bytes, long most) {
+        return Math.clamp(most / bytes / vocabulary / ROUNDING * ROUNDING, ROUNDING, MOST_ROWS);
     }
 }

@@ -6,15 +6,17 @@ import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.kernel.KeysValues;
 
-/** Learned tokens before every sequence that a decoder reads, whose own tokens are counted on from them. */
+/**
+ * Learned tokens before every sequence that a decoder reads. The positions of the sequence's own tokens follow them.
+ */
 public interface TokenPrefix {
-    /** How many. */
+    /** The number of learned tokens. */
     int count();
 
-    /** As rows of the embedding's width. */
+    /** Learned tokens as rows of the embedding's width. */
     interface Embedded extends TokenPrefix {
         /**
-         * Puts them in front of the embedded tokens of every sequence.
+         * Puts the learned rows before the embedded tokens of every sequence.
          *
          * @param tokens [T, D]
          * @return [T', D], the rows of {@code wide}
@@ -22,21 +24,21 @@ public interface TokenPrefix {
         Tensor before(Tape tape, Tensor tokens, VirtualRows wide);
     }
 
-    /** As keys and values of every layer. */
+    /** Learned tokens as keys and values of every layer. */
     interface PerLayer extends TokenPrefix {
         /** Begins a forward pass. */
         Pass pass(Tape tape);
 
-        /** What a layer computes with, beside what all layers share. */
+        /** The parameters of one layer, without the parameters that all layers share. */
         Stream<Parameter> layer(int index);
     }
 
     /** One forward pass and its backward. */
     interface Pass {
-        /** The keys and values of a layer, in the type that the decoder computes in. */
+        /** The keys and values of a layer, in the decoder's compute type. */
         KeysValues keys(int layer);
 
-        /** Takes in the gradient of the keys and values of a layer, summed over all sequences in float32. */
+        /** Adds the gradient of a layer's keys and values, summed over all sequences in float32. */
         void addGradient(int layer, KeysValues owed);
     }
 }

@@ -13,17 +13,17 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
 
-/** One layer: attention and feed-forward, each added to what came in. */
+/** A transformer layer: attention and feed-forward, each with a residual connection. */
 record TransformerLayer(int index, ModelSpec spec, ResidualNorms attentionNorms, QkvProjection projection,
         Linear output, ResidualNorms feedForwardNorms, Mlp mlp) implements Layer {
-    /** Which tensors there are, their names and shapes. */
+    /** Creates a layer. This method defines the names, shapes and initial values of its tensors. */
     static TransformerLayer make(int index, ModelSpec spec, TensorNames names, ParameterSource source) {
         ModelSpec.Attention attention = spec.attention();
         TensorNames.Layer layer = names.layer();
         String prefix = layer.prefix().formatted(index);
         long hidden = spec.size().hidden();
         Start start = Start.normal(spec.initialDeviation());
-        // GPT-2 starts the projections back into the residual stream smaller
+        // GPT-2 uses smaller initial values for projections into the residual stream
         Start back = spec.norm().rms() || !spec.norm().first()
                 ? start
                 : Start.normal(spec.initialDeviation() / Math.sqrt(2.0 * spec.size().layers()));
@@ -35,7 +35,7 @@ record TransformerLayer(int index, ModelSpec spec, ResidualNorms attentionNorms,
                 new Mlp.Making(source, prefix, spec, names.inOut(), start, back).mlp(layer.inner(), index));
     }
 
-    /** This rank's part of it, where {@link ModelSpec#splits} says that there is one. */
+    /** This rank's part of the layer. {@link ModelSpec#splits} must allow the split. */
     TransformerLayer part(TensorParallel split, ModelSpec own) {
         return new TransformerLayer(index, own, attentionNorms,
                 ((QkvProjection.Joint) projection).part(split, own.attention()),
@@ -48,7 +48,7 @@ record TransformerLayer(int index, ModelSpec spec, ResidualNorms attentionNorms,
         return forward(tape, x, attending, middle -> middle, options);
     }
 
-    /** @param between what comes between both halves of layers that are not parallel, [T, D] → [T, D] */
+    /** @param between runs between attention and feed-forward if they are not parallel, [T, D] → [T, D] */
     Tensor forward(Tape tape, Tensor x, Attending attending, UnaryOperator<Tensor> between, ForwardOptions options) {
         boolean parallel = spec.feedForward().parallel();
         Tensor read = attentionNorms.input(tape, x);
@@ -57,7 +57,7 @@ record TransformerLayer(int index, ModelSpec spec, ResidualNorms attentionNorms,
         tape.free(qkv);
         Tensor middle = between
                 .apply(attentionNorms.add(tape, x, output.apply(tape, projection.values(tape, heads)), spec));
-        // without a norm of its own the other half shares that of attention
+        // a parallel feed-forward without an input norm reads the normalised input of attention
         Tensor other = !parallel ? middle : feedForwardNorms.ofInput().isPresent() ? x : read;
         Tape.Piece inner = (on, rows) -> mlp.apply(on, feedForwardNorms.input(on, rows), options.routerLoss());
         Tensor change = options.recomputedInner() ? tape.checkpoint(other, inner) : inner.run(tape, other);

@@ -5,6 +5,7 @@ import dev.hone.model.ModelSpec;
 import dev.hone.model.TokenBatch;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
+import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.kernel.Attention;
@@ -12,10 +13,11 @@ import dev.hone.tensor.kernel.AttentionShape;
 import dev.hone.tensor.kernel.DecodeAttention;
 import dev.hone.tensor.kernel.DecodeCache;
 import dev.hone.tensor.kernel.Kernels;
+import dev.hone.tensor.kernel.KeysValues;
 import dev.hone.tensor.kernel.KvCache;
 import dev.hone.tensor.kernel.Rotation;
 
-/** Layers that look back by attention. */
+/** Layers that read earlier tokens through attention. */
 final class TransformerStack implements LayerStack {
     private final ModelSpec spec;
     private final List<TransformerLayer> layers;
@@ -52,12 +54,32 @@ final class TransformerStack implements LayerStack {
                 prefix.map(keys -> keys.pass(tape)), true), shape));
     }
 
-    @Override public Step step(DecodeCache cache) {
+    /** Passes the cached keys and values to attention like a learned prefix. */
+    @Override public Pass longer(Tape tape, TokenBatch rows, DecodeCache cache, int slot, int past) {
         KvCache own = LayerStack.own(KvCache.class, cache);
-        List<Optional<Rotation>> angles = ropes.angles(table -> table.newest(own.newest()));
+        return pass(Attending.of(ropes.byLayer(ropes.angles(table -> table.of(rows)),
+                angles -> Kernels.of(device)
+                        .attention(new Attention.Plan(spec.attention().shape(), dtype, rows.starts(),
+                                rows.packed().parents(), rows.packed().shared(), past, true, 0, angles,
+                                Optional.of(new Attention.Slots(own, slot, 1))))),
+                Optional.of(new TokenPrefix.Pass() {
+                    @Override
+                    public KeysValues keys(int layer) { return own.seen(layer, slot, past); }
+
+                    @Override
+                    public void addGradient(int layer, KeysValues owed) {
+                        throw new IllegalStateException(
+                                "the gradient of a step with a cache: expected whole sequences");
+                    }
+                }), true));
+    }
+
+    @Override public Step step(DecodeCache cache, Tensor newest) {
+        KvCache own = LayerStack.own(KvCache.class, cache);
+        List<Optional<Rotation>> angles = ropes.angles(table -> table.newest(own.newest(), newest));
         return (first, rows) -> {
             IntFunction<DecodeAttention> attention = ropes.byLayer(angles, turn -> Kernels.of(device)
-                    .decodeAttention(own, first, rows, turn.map(all -> all.rows(first, rows))));
+                    .decodeAttention(own, first, rows, turn.map(all -> all.rows(first, rows)), newest));
             return pass((tape, qkv, layer) -> attention.apply(layer).attend(qkv, layer));
         };
     }
@@ -76,7 +98,7 @@ final class TransformerStack implements LayerStack {
                 .noneMatch(angles -> angles.dependsOnLength(Integer.MAX_VALUE));
     }
 
-    /** Each needs a key head; learned keys and the balance of experts are those of all tokens. */
+    /** Each rank needs at least one key head. Learned keys and the balance of experts need all tokens on one rank. */
     @Override public int contextRanks() {
         return prefix.isPresent() || spec.feedForward().experts().isPresent() ? 1 : spec.attention().keyHeads();
     }

@@ -9,16 +9,16 @@ import dev.hone.tensor.autograd.Tape;
 import dev.hone.text.encode.Packed;
 
 /**
- * Packed rows with learned ones in front of every sequence. A branch shares those of its parent.
+ * Packed rows with learned rows before every sequence. A branch shares the learned rows of its parent.
  *
- * @param rows all of them, T' in number, with positions counted from the first learned one
- * @param sources [T'] int64: which of the T given rows each is, or T and more for a learned one
- * @param given [T] int64, where the given rows stand
- * @param learned [N·n] int64, where the learned rows stand
- * @param numbers [N·n] int64, which of the n each of them is
+ * @param rows all T' rows, with positions that count from the first learned row
+ * @param sources [T'] int64, the index of each row among the T given rows, or at least T for a learned row
+ * @param given [T] int64, the indices of the given rows
+ * @param learned [N·n] int64, the indices of the learned rows
+ * @param numbers [N·n] int64, the index of each learned row within its sequence, from 0 to n-1
  */
 public record VirtualRows(TokenBatch rows, Tensor sources, Tensor given, Tensor learned, Tensor numbers) {
-    /** Puts that many rows in front of every sequence but those that only fill up a shape. */
+    /** Puts {@code count} learned rows before every sequence, except for padding. */
     static VirtualRows of(TokenBatch given, int count, int vocabulary) {
         Packed packed = given.packed();
         int[] starts = new int[packed.sequences() + 1];
@@ -47,6 +47,6 @@ public record VirtualRows(TokenBatch rows, Tensor sources, Tensor given, Tensor 
                 TokenBatch.index(learned, device), TokenBatch.index(numbers, device));
     }
 
-    /** The given rows of [T', D] alone, [T, D]. */
+    /** Selects the given rows, [T', D] → [T, D]. */
     Tensor own(Tape tape, Tensor hidden) { return Ops.rows(tape, hidden, given); }
 }

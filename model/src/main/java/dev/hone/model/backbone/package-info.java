@@ -1,4 +1,4 @@
-/** Tokens to hidden states: decoders and encoders. */
+/** Decoders and encoders, which turn tokens into hidden states. */
 @NullMarked
 package dev.hone.model.backbone;
 

@@ -12,9 +12,9 @@ import dev.hone.model.RopeSpec;
 import dev.hone.tensor.autograd.Activation;
 
 /**
- * The model families, each what its configuration means beyond what all have in common ({@link SpecBuilder}), and the
- * names of its tensors. A new family is one entry here and, where its tensors have other names, one
- * {@link TensorNames}.
+ * The supported model families. Each entry defines how a family's configuration differs from the defaults in
+ * {@link SpecBuilder}, and the names of its tensors. To add a family, add an entry here, and a {@link TensorNames}
+ * constant if no existing one fits.
  */
 public final class Families {
     private static final Map<String, Function<HubConfig, Family>> DECODERS = new TreeMap<>(Map.ofEntries(
@@ -186,17 +186,20 @@ public final class Families {
 
     private Families() {}
 
-    /** One family; the names of Hugging Face's classes begin with its label. */
+    /**
+     * One model family.
+     *
+     * @param label prefix of its class names in transformers
+     */
     public record Family(Function<HubConfig, ModelSpec> spec, TensorNames names, String label,
             Function<HubConfig, HeadPlan> head) {}
 
-    /** The {@code model_type}s of decoders. */
+    /** The {@code model_type}s of the supported decoders. */
     public static Set<String> decoders() { return DECODERS.keySet(); }
 
-    /** The {@code model_type}s of encoders. */
+    /** The {@code model_type}s of the supported encoders. */
     public static Set<String> encoders() { return ENCODERS.keySet(); }
 
-    /** The family of a configuration. */
     public static Family of(HubConfig config) {
         Map<String, Function<HubConfig, Family>> all = new TreeMap<>(DECODERS);
         all.putAll(ENCODERS);
@@ -204,11 +207,11 @@ public final class Families {
     }
 
     /**
-     * The longest row that a model can read: its table of learned positions ends there, or an encoder's tokenizer says so
-     * ({@code model_max_length}).
+     * The maximum length of a row. A model with learned positions is limited by its position table, and an encoder also
+     * by its tokenizer's {@code model_max_length}.
      *
-     * @param folder of a model; one without a configuration of a known family sets no limit
-     * @param wanted what is taken if the model can read as much
+     * @param folder of a model; a folder without a supported configuration has no limit
+     * @param wanted the requested length, returned if the model supports it
      */
     public static int window(Path folder, int wanted) {
         if (!Files.isRegularFile(folder.resolve("config.json"))) { return wanted; }
@@ -220,14 +223,14 @@ public final class Families {
         int window = Math.min(wanted, spec.size().positions() - spec.embedding().firstPosition());
         Path tokenizer = folder.resolve("tokenizer_config.json");
         if (!ENCODERS.containsKey(type) || !Files.isRegularFile(tokenizer)) { return window; }
-        // transformers writes a huge number for none
+        // transformers writes a huge number if there is no limit
         return (int) Math.min(window, Math.max(2, HubConfig.readFile(tokenizer).number("model_max_length", window)));
     }
 
-    /** Refuses a folder whose {@code config.json} names no family that is known. */
+    /** Throws an exception if the family of the model folder is not supported. */
     public static void requireKnown(Path folder) { of(HubConfig.read(folder)); }
 
-    /** The family of a configuration, which must be one of decoders. */
+    /** The family of a configuration; throws an exception if it is not a decoder. */
     public static Family decoder(HubConfig config) { return find(DECODERS, config); }
 
     private static Family find(Map<String, Function<HubConfig, Family>> known, HubConfig config) {
@@ -268,7 +271,7 @@ public final class Families {
         spec.windows(layer -> slides && layer >= full ? spec.window() : 0);
     }
 
-    /** What Gemma 2 and 3 have in common (arXiv 2408.00118). */
+    /** Settings shared by Gemma 1, 2 and 3 (arXiv 2408.00118). */
     private static void gemma(SpecBuilder spec) {
         spec.activation = spec.activation(Activation.GELU_TANH);
         spec.normConstant = 1;
@@ -290,7 +293,7 @@ public final class Families {
         spec.ropes = spec.each(layer -> Optional.of(spec.windows.get(layer) == 0 ? full : near));
     }
 
-    /** One norm for both halves of a layer and no biases, as PaLM has it (arXiv 2204.02311, section 2). */
+    /** One norm for both halves of a layer and no biases, like PaLM (arXiv 2204.02311, section 2). */
     private static void cohere(SpecBuilder spec) {
         spec.rotary().layerNorm();
         spec.adjacentPairs();
@@ -315,7 +318,10 @@ public final class Families {
         spec.tiedHead = spec.config.flag("tie_word_embeddings", true);
     }
 
-    /** The older form, or 1.1 with gates and a head of its own (Flan-T5 too), whose files may say that it is tied. */
+    /**
+     * T5 1.0, or 1.1 with gated feed-forward networks and a separate head (also Flan-T5). Some configurations of 1.1
+     * declare a tied head; {@code scale_decoder_outputs} identifies them.
+     */
     private static Family t5(HubConfig config) {
         String inner = config.text("feed_forward_proj").orElse("relu");
         boolean gated = inner.startsWith("gated-");
@@ -335,7 +341,7 @@ public final class Families {
                     boolean scaled = config.flag("scale_decoder_outputs", tied);
                     spec.tiedHead = tied && scaled;
                     spec.logitFactor = scaled ? 1 / Math.sqrt(spec.hidden) : 1;
-                    spec.positions = 2 * config.count("n_positions", 512); // what it reads and what it writes
+                    spec.positions = 2 * config.count("n_positions", 512); // encoder and decoder positions
                     double dropout = config.probability("dropout_rate", 0.1);
                     spec.dropout = new Dropout(dropout, dropout, dropout);
                     int encoder = spec.layers;
@@ -348,7 +354,10 @@ public final class Families {
                 });
     }
 
-    /** Three architectures under one name: one norm for both halves of a layer, two, or the halves one after the other. */
+    /**
+     * Falcon has three architectures: parallel halves of a layer with one norm, parallel halves with two norms, or
+     * sequential halves.
+     */
     private static Family falcon(HubConfig config) {
         boolean grouped = config.flag("new_decoder_architecture", false);
         boolean parallel = grouped || config.flag("parallel_attn", true);
@@ -417,7 +426,7 @@ public final class Families {
         return hidden / size;
     }
 
-    /** RWKV 5 and 6, whose thin matrices are wider in models of 4096 columns. */
+    /** RWKV 5 and 6. Models with 4096 columns have low-rank matrices of twice the rank. */
     private static void rwkv(SpecBuilder spec, Memory memory) {
         int wider = spec.hidden == 4096 ? 2 : 1;
         spec.architecture = new Recurrent(memory,
@@ -462,7 +471,7 @@ public final class Families {
         return config.probability("classifier_dropout", config.probability("hidden_dropout_prob", 0.1));
     }
 
-    /** Positions are counted from the row after the padding token's. */
+    /** Positions start at the row after the padding token's. */
     private static SpecBuilder roberta(HubConfig config) {
         return bert(config, config.tokenIds("pad_token_id").stream().findFirst().orElse(1) + 1);
     }

@@ -4,29 +4,29 @@ import module java.base;
 import dev.hone.tensor.autograd.Activation;
 
 /**
- * A head that gives scores, as data.
+ * Describes a score head as data.
  *
- * @param dense a projection before the last one, D → D or wider
- * @param output the name of the last projection, which gives the labels
- * @param dropout probability while training, before the last projection
+ * @param dense an optional projection before the output projection, from D to D or wider
+ * @param output name of the output projection, which computes one score per label
+ * @param dropout dropout probability before the output projection while training
  */
 public record HeadPlan(Optional<Dense> dense, String output, boolean bias, double dropout) {
-    /** Of a decoder that was made to classify. */
+    /** The head of a decoder for sequence classification. */
     public static final HeadPlan SCORE = new HeadPlan(Optional.empty(), "score", false, 0);
 
-    /** Of a critic on a policy's own hidden states. */
+    /** The head of a critic that reads the policy's hidden states. */
     public static final HeadPlan VALUE = new HeadPlan(Optional.empty(), "value_head", true, 0);
 
-    /** Of what says what a state is worth beside heads for Q, as trlX has it. */
+    /** The V head of ILQL, in trlX's format. */
     public static final HeadPlan STATE_VALUE = new HeadPlan(
             Optional.of(new Dense("v_head.0", Activation.RELU, false, 2)), "v_head.2", true, 0);
 
     /**
-     * The projection before the last.
+     * The projection before the output projection.
      *
-     * @param name its tensors, without endings
-     * @param dropoutBefore whether dropout applies to its input too
-     * @param widening how many times D it gives
+     * @param name prefix of its tensors
+     * @param dropoutBefore whether to apply dropout to its input, too
+     * @param widening ratio of its output width to D
      */
     public record Dense(String name, Activation activation, boolean dropoutBefore, int widening) {}
 

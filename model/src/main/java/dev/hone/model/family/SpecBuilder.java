@@ -16,8 +16,8 @@ import dev.hone.tensor.autograd.Activation;
 import dev.hone.tensor.kernel.AttentionShape.Scores;
 
 /**
- * A {@link ModelSpec} in the making. It begins as what its configuration says and most decoders are: Llama. A family
- * changes what it has otherwise.
+ * Builds a {@link ModelSpec} from a configuration. The defaults are Llama's architecture; each family overrides the
+ * values that differ.
  */
 final class SpecBuilder {
     final HubConfig config;
@@ -37,7 +37,7 @@ final class SpecBuilder {
     Optional<ModelSpec.Latent> latent = Optional.empty();
     double scoreFactor;
     double scoreCap;
-    /** What ALiBi's slopes are multiplied by; 0 = no slopes. */
+    /** Factor on ALiBi's slopes; 0 = no ALiBi. */
     double alibi;
     List<Optional<RopeSpec>> ropes = List.of();
     List<Integer> windows;
@@ -68,7 +68,7 @@ final class SpecBuilder {
         this(config, config.count(config.named("num_attention_heads", "n_head", "n_heads", "num_heads")));
     }
 
-    /** @param heads H, where the configuration says it in another way */
+    /** @param heads H, for configurations that do not contain it directly */
     SpecBuilder(HubConfig config, int heads) {
         this.config = config;
         String ofHidden = config.named("hidden_size", "n_embd", "n_embed", "dim", "d_model");
@@ -95,30 +95,31 @@ final class SpecBuilder {
                 residual);
     }
 
-    /** The same for every layer. */
+    /** A list with the same value for every layer. */
     <T> List<T> everywhere(T value) { return Collections.nCopies(layers, value); }
 
     <T> List<T> each(IntFunction<T> ofLayer) { return IntStream.range(0, layers).mapToObj(ofLayer).toList(); }
 
-    /** Rotary positions in every layer, unless a family has set its own. */
+    /** Sets rotary positions in every layer. */
     SpecBuilder rotary() { return rotary(1); }
 
-    /** @param share of a head's columns that turn, where the configuration does not say */
+    /** @param share default for the share of a head's columns that are rotated */
     SpecBuilder rotary(double share) {
         ropes = everywhere(Optional.of(config.rope(headSize, positions, share)));
         return this;
     }
 
-    /** Pairs of neighbouring columns. */
+    /** Rotates pairs of adjacent columns. */
     void adjacentPairs() {
         ropes = ropes.stream().map(
                 rope -> rope.map(one -> new RopeSpec(one.base(), one.columns(), true, one.scaling()))).toList();
     }
 
     /**
-     * A mixture of experts in some layers.
+     * Adds a mixture of experts to some layers.
      *
-     * @param inner the key of their inner columns
+     * @param inner configuration key of the experts' inner width
+     * @param normalised default for {@code norm_topk_prob}
      */
     void experts(String inner, boolean normalised) {
         List<Integer> dense = config.numbers("mlp_only_layers");
@@ -132,14 +133,14 @@ final class SpecBuilder {
                 config.number("router_aux_loss_coef", 0.001), Optional.empty()));
     }
 
-    /** Layer norms, whose weights come with a bias. */
+    /** Uses layer norms with a bias. */
     SpecBuilder layerNorm() {
         rms = false;
         normBias = true;
         return this;
     }
 
-    /** Biases in every projection of a layer. */
+    /** Enables or disables the biases of all projections in a layer. */
     SpecBuilder biased(boolean everywhere) {
         bias = everywhere;
         outputBias = everywhere;
@@ -147,7 +148,7 @@ final class SpecBuilder {
         return this;
     }
 
-    /** One inner projection and the activation that the configuration names. */
+    /** Uses a feed-forward network without a gate, with the activation from the configuration. */
     SpecBuilder plainInner(Activation otherwise) {
         gated = false;
         activation = activation(otherwise);
@@ -165,7 +166,10 @@ final class SpecBuilder {
         }).orElse(otherwise);
     }
 
-    /** Per layer from {@code layer_types} where there is one, else by the family's older rule. */
+    /**
+     * Sets each layer's sliding window from {@code layer_types}, or from the family's older rule if that key is
+     * missing.
+     */
     void windows(IntUnaryOperator older) {
         List<String> types = config.texts("layer_types");
         if (!types.isEmpty() && types.size() != layers) {
@@ -198,7 +202,10 @@ final class SpecBuilder {
                 config.positive(config.named("initializer_range", "init_std"), 0.02));
     }
 
-    /** Of ALiBi (arXiv 2108.12409): 2^(-8/n), its powers, and for what exceeds a power of two those between. */
+    /**
+     * ALiBi's slopes (arXiv 2108.12409): the powers of 2^(-8/n), with n the largest power of two up to H. The remaining
+     * heads get values between them.
+     */
     private List<Double> slopes() {
         int whole = Integer.highestOneBit(heads);
         return IntStream.range(0, heads).mapToObj(head -> head < whole

@@ -3,15 +3,15 @@ package dev.hone.model.family;
 import module java.base;
 
 /**
- * What a family calls its tensors.
+ * The tensor names of a model family.
  *
- * @param stored how folders may spell them
- * @param words the table of tokens
- * @param wordsNorm without ending: of embedded tokens, where a decoder normalises them
- * @param norm without ending: after the last layer, or of an encoder's embedding
- * @param head of a decoder's scores, also where it is the table of words
- * @param inOut whether matrices are stored [in, out]
- * @param encoder of an encoder-decoder, whose other layers are the decoder's
+ * @param stored alternative names in model folders
+ * @param words the token embedding
+ * @param wordsNorm norm of the token embeddings, without the ending, if the decoder has one
+ * @param norm the norm after the last layer, or after an encoder's embedding, without the ending
+ * @param head the decoder's output head, even if it shares the embedding's table
+ * @param inOut whether matrices are stored as [in, out]
+ * @param encoder the encoder of an encoder-decoder; {@code layer} is then the decoder's
  */
 public record TensorNames(StoredNames stored, String words, Optional<String> wordsNorm, Optional<String> positions,
         Optional<String> types, String norm, Optional<String> head, Layer layer, boolean inOut,
@@ -29,24 +29,28 @@ public record TensorNames(StoredNames stored, String words, Optional<String> wor
     }
 
     /**
-     * What an encoder-decoder has beside its decoder's layers.
+     * The additional tensors of an encoder-decoder.
      *
-     * @param norm without ending: after the encoder's last layer
-     * @param distances in the first layer of each side: the table of learned numbers for distances
-     * @param reading how a layer of the decoder looks at what the encoder gives
+     * @param norm the norm after the encoder's last layer, without the ending
+     * @param distances the table of relative position biases, in the first layer of encoder and decoder
+     * @param reading the decoder's cross-attention
      */
     public record Encoder(Layer layer, String norm, String distances, Reading reading) {}
 
-    /** @param projections queries, keys and values */
+    /**
+     * Cross-attention.
+     *
+     * @param projections queries, keys and values
+     */
     public record Reading(Norms norms, List<String> projections, String output) {}
 
     /**
-     * A layer's tensors, without the ending {@code .weight} or {@code .bias}.
+     * The tensors of a layer, without the ending {@code .weight} or {@code .bias}.
      *
-     * @param prefix of all of them, with {@code %d} for the layer
-     * @param projections queries, keys and values, one name each or one for all three; with latent rows the way into
-     *     that of queries and out of it, and the same of keys and values
-     * @param headNorms of queries and of keys
+     * @param prefix of all names, with {@code %d} for the layer index
+     * @param projections queries, keys and values: one name each, or one joint projection. Latent attention has a down-
+     *     and an up-projection for queries, then the same for keys and values
+     * @param headNorms norms of queries and keys
      * @param output the projection after attention
      */
     public record Layer(String prefix, Norms attention, List<String> projections, List<String> headNorms, String output,
@@ -65,9 +69,9 @@ public record TensorNames(StoredNames stored, String words, Optional<String> wor
     }
 
     /**
-     * A feed-forward.
+     * A feed-forward network.
      *
-     * @param in gate and up, one name each or one for both, or the one inner projection
+     * @param in gate and up projection, with separate names or one joint name; or the only inner projection
      */
     public record Inner(List<String> in, String out, Optional<Experts> experts) {
         Inner(List<String> in, String out) { this(in, out, Optional.empty()); }
@@ -78,13 +82,13 @@ public record TensorNames(StoredNames stored, String words, Optional<String> wor
     /**
      * A mixture of experts.
      *
-     * @param each one of them, with {@code %d} for its number
-     * @param shared the one that every token takes
-     * @param sharedGate empty where nothing weighs it
+     * @param each one expert, with {@code %d} for its index
+     * @param shared the expert for all tokens
+     * @param sharedGate gate of the shared expert; empty if it has no gate
      */
     public record Experts(String router, Inner each, Inner shared, String sharedGate) {}
 
-    /** The norms around one half of a layer: of what it reads, of what it gives, and of the sum with the residual. */
+    /** The norms of one half of a layer: on its input, on its output, and on the sum with the residual. */
     public record Norms(Optional<String> before, Optional<String> after, Optional<String> ofSum) {
         static final Norms NONE = new Norms(Optional.empty(), Optional.empty(), Optional.empty());
 
@@ -112,7 +116,7 @@ public record TensorNames(StoredNames stored, String words, Optional<String> wor
                     "mlp.shared_expert.down_proj"),
             "mlp.shared_expert_gate"));
     static final TensorNames DEEPSEEK = deepseek("self_attn.q_a_proj");
-    /** Queries made of the hidden state itself. */
+    /** DeepSeek models that compute queries directly from the hidden state. */
     static final TensorNames DEEPSEEK_PLAIN = deepseek("self_attn.q_proj");
     static final TensorNames GEMMA = LLAMA.with(layer -> layer.norms(
             Norms.around("input_layernorm", "post_attention_layernorm"),
@@ -183,7 +187,7 @@ public record TensorNames(StoredNames stored, String words, Optional<String> wor
 
     private TensorNames with(UnaryOperator<Layer> change) { return with(change.apply(layer)); }
 
-    /** With other layers. */
+    /** A copy with other layer names. */
     public TensorNames with(Layer other) {
         return new TensorNames(stored, words, wordsNorm, positions, types, norm, head, other, inOut, encoder);
     }
@@ -210,7 +214,7 @@ public record TensorNames(StoredNames stored, String words, Optional<String> wor
         return Stream.of("q", "k", "v").map(attention::concat).toList();
     }
 
-    /** Embedded tokens are normalised. */
+    /** Adds a norm on the token embeddings. */
     private static TensorNames recurrent(TensorNames names, String wordsNorm) {
         return new TensorNames(names.stored, names.words, Optional.of(wordsNorm), names.positions, names.types,
                 names.norm, names.head, names.layer, names.inOut, names.encoder);
@@ -238,7 +242,7 @@ public record TensorNames(StoredNames stored, String words, Optional<String> wor
                 ".attention.masked_bias", "rotary_emb.inv_freq"), Map.of());
     }
 
-    /** A decoder without learned positions, all of whose tensors but the head's begin with the root. */
+    /** A decoder without learned positions. The names of all tensors except the head's start with {@code root}. */
     private static TensorNames decoder(String root, String words, String norm, String head, Layer layer) {
         return new TensorNames(stored(root, head), root + words + ".weight", Optional.empty(), Optional.empty(),
                 Optional.empty(), root + norm, Optional.of(head),
@@ -247,14 +251,14 @@ public record TensorNames(StoredNames stored, String words, Optional<String> wor
                 false);
     }
 
-    /** GPT-2's tables. */
+    /** A decoder with GPT-2's names for token and position embeddings. */
     private static TensorNames positioned(Layer layer, boolean inOut) {
         return new TensorNames(stored("transformer.", HEAD), "transformer.wte.weight", Optional.empty(),
                 Optional.of("transformer.wpe.weight"), Optional.empty(), "transformer.ln_f", Optional.of(HEAD), layer,
                 inOut);
     }
 
-    /** One projection to queries, keys and values. */
+    /** A layer with one joint projection for queries, keys and values. */
     private static Layer joint(String prefix, Norms first, String attention, Norms second) {
         return new Layer(prefix, first, List.of(attention + ".query_key_value"), List.of(), attention + ".dense",
                 second, new Inner("mlp.dense_h_to_4h", "mlp.dense_4h_to_h"));

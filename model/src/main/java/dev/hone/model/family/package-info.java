@@ -1,4 +1,4 @@
-/** What a model family computes and how its tensors are called. */
+/** Configurations and tensor names of the supported model families. */
 @NullMarked
 package dev.hone.model.family;
 

@@ -13,8 +13,8 @@ import dev.hone.tensor.autograd.Tape;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * A policy and the critics that judge its states while it learns from rewards: one for rewards, one more for costs, or
- * none. It owns them and is saved as what it is made of.
+ * A policy with its critics for reinforcement learning: one for rewards, optionally a second for costs, or no critic.
+ * It owns these models. Saving writes each model separately.
  */
 public record ActorCritic(Decoder policy, List<Critic> critics) implements Model {
     public ActorCritic {
@@ -22,7 +22,7 @@ public record ActorCritic(Decoder policy, List<Critic> critics) implements Model
         for (Critic critic : critics) { critic.parameters().forEach(parameter -> parameter.role(critic.role() + ".")); }
     }
 
-    /** The policy's hidden states [T, D] of some rows, followed by those that each critic reads. */
+    /** The policy's hidden states [T, D], followed by the hidden states that each critic reads. */
     public List<Tensor> hidden(Tape tape, TokenBatch rows, ForwardOptions options) {
         List<Decoder> branches = critics.stream().flatMap(critic -> critic.branch().stream()).toList();
         List<Tensor> computed = policy.hidden(tape, rows, options, branches);

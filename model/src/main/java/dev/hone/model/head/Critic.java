@@ -11,26 +11,26 @@ import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
 
 /**
- * What says how much reward a state still has to expect: one number at every token, or the logits of a number's bins.
+ * Predicts the expected future reward of a state: one value at every token, or the logits of the value's bins.
  *
- * @param role what it is called among the models of a run: {@code critic}, {@code cost_critic}
- * @param model whose head it is, saved beside the policy; empty for a head on the policy's own hidden states, whose
- *     gradient reaches the policy
- * @param branch layers of its own between those hidden states and the head, as trlX has them; empty for none
+ * @param role its name among the models of a run: {@code critic} or {@code cost_critic}
+ * @param model a separate critic model, saved next to the policy; empty for a head on the policy's hidden states, whose
+ *     gradient also trains the policy
+ * @param branch separate layers between the policy's hidden states and the head, like trlX; empty for a direct head
  */
 public record Critic(String role, ScalarHead head, Optional<RewardModel> model,
         Optional<Decoder> branch) implements AutoCloseable {
-    /** A model of its own, which may begin as a reward model. */
+    /** A critic with a separate model, which can be initialised from a reward model. */
     public static Critic separate(String role, RewardModel model) {
         return new Critic(role, model.head(), Optional.of(model), Optional.empty());
     }
 
     /**
-     * A fresh head on a policy's hidden states, whose outputs start near 0.
+     * A new head on the policy's hidden states. Its initial outputs are close to 0.
      *
-     * @param outputs numbers for each state
-     * @param layers copies of the policy's top ones that the critic has for itself; 0 = none
-     * @throws dev.hone.model.ModelException as {@link Decoder#branch}
+     * @param outputs number of values for each state
+     * @param layers number of the policy's top layers to copy for the critic; 0 = no copies
+     * @throws dev.hone.model.ModelException like {@link Decoder#branch}
      */
     public static Critic shared(String role, Decoder policy, int outputs, int layers, long seed) {
         Optional<Decoder> branch = layers == 0 ? Optional.empty() : Optional.of(policy.branch(layers));
@@ -40,10 +40,10 @@ public record Critic(String role, ScalarHead head, Optional<RewardModel> model,
     }
 
     /**
-     * What is said of all rows.
+     * The predicted values of all rows.
      *
-     * @param hidden the states that it reads of the same rows, [T, D]: those of its branch, else the policy's
-     * @return [T, outputs] float32; row i is of the state after token i
+     * @param hidden the critic's input for the same rows, [T, D]: the hidden states of its branch, or the policy's
+     * @return [T, outputs] float32; row i belongs to the state after token i
      */
     public Tensor values(Tape tape, TokenBatch rows, Tensor hidden, ForwardOptions options) {
         return model.map(own -> own.tokenScores(tape, rows, options)).orElseGet(() -> head.scores(tape, hidden));

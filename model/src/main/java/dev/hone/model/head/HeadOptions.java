@@ -3,16 +3,16 @@ package dev.hone.model.head;
 import module java.base;
 
 /**
- * What a model gets when it is to give scores.
+ * Options for the score head of a model.
  *
- * @param labels how many numbers for each sequence; 1 for a reward
- * @param pooling which hidden state is scored; empty for the usual one: what a saved model says, else the last token of
- *         a decoder and the first of an encoder
- * @param padToken the tokenizer's padding token, for the saved configuration: other tools pad and look for its place;
- *         empty to keep the one in config.json
- * @param meaning of the numbers; empty for what a saved model says
- * @param roleEmbeddings whether the tokens of prompt and answer get a learned vector each; a saved model with them keeps
- *         them
+ * @param labels number of scores for each sequence; 1 for a reward
+ * @param pooling selects the hidden state to score. If empty: the saved model's pooling, else the last token for
+ *     decoders and the first token for encoders
+ * @param padToken the tokenizer's padding token for the saved configuration, because other tools use it to find the
+ *     last token; empty to keep the one in config.json
+ * @param meaning of the scores; empty to keep the saved model's
+ * @param roleEmbeddings whether to add learned vectors to the tokens of prompt and answer. A saved model with role
+ *     embeddings always keeps them
  */
 public record HeadOptions(int labels, Optional<Pooling> pooling, OptionalInt padToken, Optional<ScoreMeaning> meaning,
         long seed, boolean roleEmbeddings) {
@@ -20,13 +20,13 @@ public record HeadOptions(int labels, Optional<Pooling> pooling, OptionalInt pad
         if (labels < 1) { throw new IllegalArgumentException("labels is " + labels + ": expected at least 1"); }
     }
 
-    /** Without role embeddings but those of a saved model. */
+    /** Options without new role embeddings. */
     public HeadOptions(int labels, Optional<Pooling> pooling, OptionalInt padToken, Optional<ScoreMeaning> meaning,
             long seed) {
         this(labels, pooling, padToken, meaning, seed, false);
     }
 
-    /** One number for each sequence. */
+    /** Options for one score per sequence. */
     public static HeadOptions reward(long seed) {
         return new HeadOptions(1, Optional.empty(), OptionalInt.empty(), Optional.empty(), seed);
     }

@@ -9,10 +9,7 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Parameter;
 import tools.jackson.databind.node.ObjectNode;
 
-/**
- * A policy and the heads on its hidden states that say what states and tokens are worth. It owns both, and they are
- * saved into one folder.
- */
+/** A policy with ILQL's Q and V heads on its hidden states. It owns both and saves them in one folder. */
 public record IlqlModel(Decoder policy, QValueHeads actionValues) implements Model {
     @Override public Backbone backbone() { return policy; }
 

@@ -3,14 +3,14 @@ package dev.hone.model.head;
 import module java.base;
 import dev.hone.text.encode.Encoded;
 
-/** Lets rows go through a model packed, many of like length at once: attention is then one product for all of them. */
+/** Groups rows of similar length into packed batches, so that attention needs only one product per batch. */
 final class LengthBatches {
     private LengthBatches() {}
 
     /**
-     * What {@code read} makes of each row, in the order of the rows.
+     * Applies {@code read} to all rows in batches. The results have the order of the rows.
      *
-     * @param most tokens of a batch; a longer row goes alone
+     * @param most maximum tokens in a batch; a longer row gets a separate batch
      */
     static <R> List<R> read(List<Encoded> rows, int most, Function<List<Encoded>, List<R>> read) {
         Map<Integer, R> answers = new TreeMap<>();
@@ -21,7 +21,7 @@ final class LengthBatches {
         return List.copyOf(answers.values());
     }
 
-    /** Row numbers, batch by batch. */
+    /** The row indices of each batch. */
     private static List<List<Integer>> of(List<Encoded> rows, int most) {
         List<Integer> byLength = IntStream.range(0, rows.size()).boxed()
                 .sorted(Comparator.comparingInt(row -> rows.get(row).length())).toList();

@@ -10,28 +10,28 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.Tape;
 
-/** Which row of hidden states stands for a sequence. Sequences are packed, so no padding takes part. */
+/** Selects the hidden state that represents a sequence. Sequences are packed, so padding has no influence. */
 public enum Pooling {
-    /** The last token, which alone has seen all others in a decoder. */
+    /** The last token. In a decoder, only this token attends to the whole sequence. */
     LAST,
-    /** The first token, which stands for the whole in an encoder. */
+    /** The first token, the usual choice for encoders. */
     FIRST,
     /** The mean over all tokens. */
     MEAN;
 
-    /** What Hugging Face scores. */
+    /** The pooling of the family's model in transformers. */
     static Pooling usual(HubConfig config) {
         return Families.encoders().contains(config.modelType()) ? FIRST : LAST;
     }
 
     /**
-     * One row per sequence.
+     * Computes one row per sequence.
      *
-     * @param hidden [T, D]; sequences after the last of {@code starts} are left out
+     * @param hidden [T, D]; sequences after the last entry of {@code starts} are ignored
      * @param starts [N+1]
      * @return [N, D]
      */
-    Tensor pool(Tape tape, Tensor hidden, int[] starts) {
+    public Tensor pool(Tape tape, Tensor hidden, int[] starts) {
         requireTokens(starts);
         if (this == MEAN) { return means(tape, hidden, starts); }
         int[] rows = IntStream.range(0, starts.length - 1).map(n -> this == LAST ? starts[n + 1] - 1 : starts[n])

@@ -13,9 +13,9 @@ import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.kernel.FusedCrossEntropy;
 
 /**
- * A head for Q: what every next token is worth in the state that a hidden state stands for. Two projections with a ReLU
- * between them, D → 2D → V, as trlX has them, computed in float32 whatever the type of the hidden states. As with the
- * {@link TokenHead}, [T, V] never exists.
+ * A Q head: predicts the value of every possible next token from a hidden state. Like trlX, it has two projections with
+ * a ReLU between them, D → 2D → V. It always computes in float32 or wider. Like {@link TokenHead}, it works in chunks
+ * and never creates the whole [T, V] tensor.
  */
 public record QHead(Linear dense, Linear output) {
     private static final int WIDENING = 2;
@@ -31,17 +31,17 @@ public record QHead(Linear dense, Linear output) {
     }
 
     /**
-     * What the head says of tokens, all [P] float32 (float64 for hidden states of that type).
+     * The results for the target tokens, all [P] float32 (float64 for float64 hidden states).
      *
-     * @param values Q of the token that came
-     * @param crossEntropies −log softmax of Q over the vocabulary, at that token
+     * @param values Q of the target token
+     * @param crossEntropies −log softmax of Q over the vocabulary, at the target token
      */
     public record Readings(Tensor values, Tensor crossEntropies) {}
 
     /**
-     * What the head says of every token that carries loss; both are differentiable, and the caller gives the tape the
-     * gradients of both. Where one chunk holds all scores it is kept and becomes its own gradient, else backward makes
-     * them again.
+     * Computes Q and the cross-entropy of every token that carries loss. Both are differentiable, and the caller must
+     * set the tape's gradient for both. If all scores fit into one chunk, they are kept and overwritten by their
+     * gradient; otherwise the backward pass recomputes them.
      */
     public Readings readings(Tape tape, Tensor hidden, TokenBatch rows) {
         boolean keeps = tape.isRecording() && rows.predicted() <= chunkRows();
@@ -65,7 +65,7 @@ public record QHead(Linear dense, Linear output) {
         }
         Tensor all = joined(values);
         Tensor crossEntropies = tape.track(joined(logProbs).neg());
-        double share = 1.0 / tape.context().size(); // ranks that take the same rows together all compute the same
+        double share = 1.0 / tape.context().size(); // ranks that share the same rows all compute the same gradient
         tape.record(all, byAllValues -> {
             Tensor byValues = byAllValues.mul(share);
             Tensor byCrossEntropies = tape.gradient(crossEntropies).mul(share);
@@ -91,14 +91,17 @@ public record QHead(Linear dense, Linear output) {
         return new Readings(all, crossEntropies);
     }
 
-    /** Q of every token of the vocabulary, [R, V], for few rows [R, D]; not differentiable. */
+    /** Q of every token in the vocabulary, [R, V], for a few hidden states [R, D]. Not differentiable. */
     Tensor scores(Tensor rows) { return output.affine(inner(rows.to(rows.dtype().wide()))); }
 
     private static Tensor joined(List<Tensor> parts) {
         return parts.size() == 1 ? parts.getFirst() : Tensors.cat(parts, 0);
     }
 
-    /** Some rows, what stands between the projections, the scores, and those of the tokens that came. */
+    /**
+     * A chunk of rows: their hidden states, the activations between the projections, all scores, and the targets'
+     * scores.
+     */
     private record Chunk(Tensor rows, Tensor inner, FusedCrossEntropy scores, Tensor values) {
         List<Tensor> owned() { return Stream.concat(scores.owned().stream(), Stream.of(rows, inner)).toList(); }
     }
@@ -126,7 +129,10 @@ public record QHead(Linear dense, Linear output) {
 
     private long count(TokenBatch rows, long first) { return Math.min(chunkRows(), rows.predicted() - first); }
 
-    private long chunkRows() { return TokenHead.chunkRows(output.outputs(), output.weight().value().dtype().bytes()); }
+    private long chunkRows() {
+        Tensor table = output.weight().value();
+        return TokenHead.chunkRows(output.outputs(), table.dtype().bytes(), TokenHead.chunkBytes(table.device()));
+    }
 
     Stream<Parameter> parameters() { return Stream.of(dense, output).flatMap(Linear::parameters); }
 }

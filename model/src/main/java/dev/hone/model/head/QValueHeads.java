@@ -16,17 +16,16 @@ import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.safetensors.SafetensorsWriter;
 
 /**
- * Heads that say what states and tokens are worth, on a policy's own hidden states: one for V, one or two for Q, and a
- * copy of each Q head that follows it slowly (implicit language Q-learning, arXiv 2206.11871 §4). Their weights are
- * float32, since a slow copy moves by less than a bf16 number can tell. They lie beside the weights of the policy,
- * under the names that trlX gives them.
+ * ILQL's heads on the policy's hidden states (implicit language Q-learning, arXiv 2206.11871 §4): one V head, one or
+ * two Q heads, and a slowly updated target copy of each Q head. The weights are float32, because bf16 would round the
+ * small target updates away. They are saved next to the policy's weights with trlX's tensor names.
  *
- * @param value of V
- * @param heads of Q, those that learn
- * @param targets the slow copies, which are frozen
+ * @param value the V head
+ * @param heads the trained Q heads
+ * @param targets the target copies, which are frozen
  */
 public record QValueHeads(ScalarHead value, List<QHead> heads, List<QHead> targets) implements AutoCloseable {
-    /** The file in a model's folder. */
+    /** The file name in a model folder. */
     public static final String FILE = "ilql_heads.safetensors";
     private static final String Q = "q_heads.";
     private static final String TARGET = "target_q_heads.";
@@ -38,9 +37,9 @@ public record QValueHeads(ScalarHead value, List<QHead> heads, List<QHead> targe
     }
 
     /**
-     * Fresh heads, whose slow copies equal them.
+     * Creates new heads. The target copies are identical to the Q heads.
      *
-     * @param count of Q heads, at least 1
+     * @param count number of Q heads, at least 1
      */
     public static QValueHeads fresh(Decoder policy, int count, long seed) {
         QValueHeads made = make(policy, count, count,
@@ -49,9 +48,12 @@ public record QValueHeads(ScalarHead value, List<QHead> heads, List<QHead> targe
         return made;
     }
 
-    /** @param learning how many Q heads learn, beside the slow copies */
+    /**
+     * @param learning number of trained Q heads
+     * @param slow number of target copies
+     */
     private static QValueHeads make(Decoder policy, int learning, int slow, ParameterSource source) {
-        double deviation = 1 / Math.sqrt(3.0 * policy.width()); // of PyTorch's uniform start
+        double deviation = 1 / Math.sqrt(3.0 * policy.width()); // as in PyTorch's default initialisation
         return new QValueHeads(ScalarHead.make(HeadPlan.STATE_VALUE, policy.width(), 1, source, deviation),
                 heads(Q, policy, learning, source), heads(TARGET, policy, slow, source));
     }
@@ -63,10 +65,10 @@ public record QValueHeads(ScalarHead value, List<QHead> heads, List<QHead> targe
 
     public static boolean areIn(Path folder) { return Files.isRegularFile(folder.resolve(FILE)); }
 
-    /** @throws ModelException where no heads lie beside a policy's weights, or those of another model */
+    /** @throws ModelException if the folder has no heads, or if they do not fit the policy */
     public static QValueHeads load(Path folder, Decoder policy) { return load(folder, policy, true); }
 
-    /** As {@link #load} without the Q heads that learn, of which {@link #advantages} need only the slow copies. */
+    /** Like {@link #load}, but without the trained Q heads. {@link #advantages} only needs the target copies. */
     public static QValueHeads forWriting(Path folder, Decoder policy) { return load(folder, policy, false); }
 
     private static QValueHeads load(Path folder, Decoder policy, boolean learning) {
@@ -77,7 +79,7 @@ public record QValueHeads(ScalarHead value, List<QHead> heads, List<QHead> targe
         }
         try (CheckpointSource source = CheckpointSource.beside(folder.resolve(FILE),
                 learning ? List.of() : List.of(Q), policy.dtype().wide(), policy.device())) {
-            int count = 1; // of a file without any, the first is told to be missing
+            int count = 1; // if the file has no heads, the error message names the first one
             while (source.shape(TARGET + count + ".0.weight").isPresent()) { count++; }
             QValueHeads loaded = make(policy, learning ? count : 0, count, source);
             source.finish();
@@ -85,7 +87,7 @@ public record QValueHeads(ScalarHead value, List<QHead> heads, List<QHead> targe
         }
     }
 
-    /** Writes the heads into a folder, with the values that {@code weights} gives. */
+    /** Writes the heads into a folder, with the value that {@code weights} returns for each parameter. */
     public void save(Path folder, Function<Parameter, Tensor> weights) {
         HubFolder.create(folder);
         SafetensorsWriter.write(folder.resolve(FILE), parameters().map(parameter -> HubFolder.entry(
@@ -96,12 +98,12 @@ public record QValueHeads(ScalarHead value, List<QHead> heads, List<QHead> targe
     /** V of the state after every token, [T, 1] float32, from hidden states [T, D]. */
     public Tensor values(Tape tape, Tensor hidden) { return value.scores(tape, hidden); }
 
-    /** The smallest of the slow Qs of every token that carries loss, [P]; not differentiable. */
+    /** The minimum of the target Qs for every token that carries loss, [P]. Not differentiable. */
     public Tensor targets(Tensor hidden, TokenBatch rows) {
         return Scope.tidy(() -> least(head -> head.readings(Tape.inference(), hidden, rows).values()));
     }
 
-    /** How much better each token is than its state, slow Q − V, for few states: [R, D] to [R, V]. */
+    /** The advantage of each possible next token, target Q − V, for a few hidden states: [R, D] to [R, V]. */
     public Tensor advantages(Tensor hidden) {
         return Scope.tidy(() -> least(head -> head.scores(hidden)).sub(values(Tape.inference(), hidden)));
     }
@@ -110,7 +112,7 @@ public record QValueHeads(ScalarHead value, List<QHead> heads, List<QHead> targe
         return targets.stream().map(said).reduce(Tensor::minimum).orElseThrow();
     }
 
-    /** Moves the slow copies: α·Q + (1−α)·copy, with α in (0, 1]. */
+    /** Updates the target copies: α·Q + (1−α)·copy, with α in (0, 1]. */
     public void follow(double alpha) {
         List<Parameter> leaders = heads.stream().flatMap(QHead::parameters).toList();
         List<Parameter> followers = followers();
@@ -123,10 +125,10 @@ public record QValueHeads(ScalarHead value, List<QHead> heads, List<QHead> targe
         }
     }
 
-    /** The slow copies' parameters, which are frozen. */
+    /** The parameters of the target copies, which are frozen. */
     public List<Parameter> followers() { return targets.stream().flatMap(QHead::parameters).toList(); }
 
-    /** All parameters, those of V first, those of the slow copies last. */
+    /** All parameters in the order V head, Q heads, target copies. */
     public Stream<Parameter> parameters() {
         return Stream.of(value.parameters(), heads.stream().flatMap(QHead::parameters), followers().stream())
                 .flatMap(stream -> stream);

@@ -24,12 +24,12 @@ import tools.jackson.databind.node.ObjectNode;
 import dev.hone.text.encode.Packed;
 
 /**
- * A backbone with a head that gives numbers: rewards, costs, values, classes. It lies in a folder as Hugging Face's
- * {@code …ForSequenceClassification} does, without a language-model head. A sequence is scored at its own last token
- * (or first, or mean), wherever it lies in a batch.
+ * A backbone with a head that predicts scores: rewards, costs, values or classes. Its folder has the format of Hugging
+ * Face's {@code …ForSequenceClassification}. The score is computed from the sequence's last token, first token, or
+ * mean, and does not depend on the batch.
  *
- * <p>It may have two vectors that are added to embedded tokens, one for those of the prompt and one for those of the answer
- * (role embeddings, as PaLM-rlhf-pytorch has them). They begin as 0.
+ * <p>The model can add a learned vector to the embeddings of all prompt tokens and another to those in the answer (role
+ * embeddings, like PaLM-rlhf-pytorch). Both are initialised to 0.
  */
 public final class RewardModel implements Model {
     private static final String ROLES = "role_embeddings.weight";
@@ -45,7 +45,7 @@ public final class RewardModel implements Model {
     private final ModuleTree modules;
     private Optional<ScoreNormaliser> normaliser = Optional.empty();
 
-    /** @param stored whether a folder has a tensor of a name */
+    /** @param stored whether the model folder has a tensor of this name */
     private RewardModel(Backbone backbone, HeadOptions options, ParameterSource source, Predicate<String> stored) {
         HubConfig config = backbone.config();
         this.family = Families.of(config);
@@ -67,16 +67,16 @@ public final class RewardModel implements Model {
                 head.linears().toList(), Stream.concat(backbone.parameters().stream(), added()).toList());
     }
 
-    /** What it has beside the backbone's. */
+    /** The parameters of the head and the role embeddings. */
     private Stream<Parameter> added() {
         return Stream.concat(head.parameters(), roles.stream().map(table -> table.held().own()));
     }
 
     /**
-     * Opens a saved reward model; its head must be there. {@code Models} opens the folder of an adapter, too.
+     * Opens a saved reward model, which must have a score head. To open an adapter, use {@code Models}.
      *
-     * @param dtype the type to compute the backbone in, whatever the files hold
-     * @throws ModelException when files are missing or config and tensors disagree
+     * @param dtype compute type of the backbone, independent of the type in the files
+     * @throws ModelException if files are missing, or if the configuration does not match the tensors
      */
     public static RewardModel load(Path folder, DType dtype, Device device) {
         HubConfig config = HubConfig.read(folder);
@@ -96,24 +96,25 @@ public final class RewardModel implements Model {
     }
 
     /**
-     * Makes a reward model of any folder: a causal or base model gets a fresh head ({@link #fresh} says so), a reward
-     * model keeps its own, but not its normaliser: training changes the scores.
+     * Opens any model folder for reward training. A causal or base model gets a new head, see {@link #fresh}. A reward
+     * model keeps its head but loses its normaliser, because training changes the scores.
      *
-     * @throws ModelException when files are missing, config and tensors disagree, or there is a head of other labels
+     * @throws ModelException if files are missing, if the configuration does not match the tensors, or if the existing
+     *     head has a different number of labels
      */
     public static RewardModel start(Path folder, HeadOptions options, DType dtype, Device device) {
         return start(folder, options, dtype, device, Quantisation.NONE);
     }
 
-    /** As {@link #start(Path, HeadOptions, DType, Device)} with quantised layers, but not the head. */
+    /** Like {@link #start(Path, HeadOptions, DType, Device)}, with quantised layers. The head is not quantised. */
     public static RewardModel start(Path folder, HeadOptions options, DType dtype, Device device,
             Quantisation quantisation) {
         return start(folder, options, dtype, device, quantisation, Optional.empty());
     }
 
     /**
-     * As {@link #start(Path, HeadOptions, DType, Device)} beside a language model of the same folder: what is frozen there
-     * is not read again, stays the other's, and has to outlive this one.
+     * Like {@link #start(Path, HeadOptions, DType, Device)}, but shares the frozen weights of a language model from the
+     * same folder instead of reading them again. The language model still owns them and must be closed last.
      */
     public static RewardModel sharing(Path folder, HeadOptions options, Decoder other) {
         return start(folder, options, other.dtype(), other.device(), Quantisation.NONE, Optional.of(other));
@@ -137,7 +138,7 @@ public final class RewardModel implements Model {
         }
     }
 
-    /** A model with fresh weights. */
+    /** Creates a model with random weights. */
     public static RewardModel random(HubConfig config, HeadOptions options, DType dtype, Device device) {
         requirePadToken(config, options);
         ParameterSource source = ParameterSource.random(options.seed(), dtype, device);
@@ -179,7 +180,7 @@ public final class RewardModel implements Model {
 
     @Override public ModuleTree modules() { return modules; }
 
-    /** The head's own and what trains in their place. */
+    /** The head's parameters and the adapter's trainable copies of them. */
     @Override public List<Parameter> heads() {
         List<Parameter> own = head.parameters().toList();
         Stream<Parameter> copies = modules.active().stream().flatMap(adapter -> adapter.parameters().stream())
@@ -202,12 +203,12 @@ public final class RewardModel implements Model {
     public ScoreMeaning meaning() { return meaning; }
 
     /**
-     * The tensors that the folder lacked, so that they start from chance unless an adapter brings them; none of a
-     * trained reward model.
+     * Names of the tensors that the folder did not contain. They have random initial values unless an adapter provides
+     * them. Empty for a trained reward model.
      */
     public List<String> fresh() { return fresh; }
 
-    /** What a user should know of this model before it is trained or given away, in words. */
+    /** Warnings for users about this model's compatibility with transformers. */
     public List<String> notes() {
         List<String> notes = new ArrayList<>();
         if (pooling == Pooling.LAST) { padNote().ifPresent(notes::add); }
@@ -233,10 +234,10 @@ public final class RewardModel implements Model {
                 : Optional.empty();
     }
 
-    /** Of scores; empty where none is kept. */
+    /** The normaliser of the scores, if the model has one. */
     public Optional<ScoreNormaliser> normaliser() { return normaliser; }
 
-    /** Keeps a normaliser, which is saved with the model and applied by {@link RewardScorer}. */
+    /** Sets the normaliser. It is saved with the model and applied by {@link RewardScorer}. */
     public void normaliser(ScoreNormaliser given) {
         if (given.labels() != labels()) {
             throw new IllegalArgumentException("a normaliser of " + given.labels() + " labels for a model of "
@@ -245,12 +246,12 @@ public final class RewardModel implements Model {
         normaliser = Optional.of(given);
     }
 
-    /** Whether sequences that share their first tokens get the scores that they would get written out. */
-    public boolean sharesPrefixes(boolean training) {
-        return pooling == Pooling.LAST && backbone.sharesPrefixes(training);
+    /** Whether sequences with a shared prefix get the same scores as separate sequences. */
+    public boolean sharesPrefixes(boolean dropout) {
+        return pooling == Pooling.LAST && backbone.sharesPrefixes(dropout);
     }
 
-    /** The raw scores of every sequence, [N, labels] float32. */
+    /** The raw scores of all sequences, [N, labels] float32. */
     public Tensor scores(Tape tape, TokenBatch rows) {
         return scores(tape, rows, ForwardOptions.PLAIN, rows.sequences());
     }
@@ -258,7 +259,7 @@ public final class RewardModel implements Model {
     /**
      * The raw scores of the first sequences.
      *
-     * @param sequences how many; those that {@link TokenBatch#rounded} fills up with come after
+     * @param sequences number of sequences to score; {@link TokenBatch#rounded} puts padding after them
      * @return [sequences, labels] float32
      */
     public Tensor scores(Tape tape, TokenBatch rows, ForwardOptions options, int sequences) {
@@ -269,7 +270,7 @@ public final class RewardModel implements Model {
                 Arrays.copyOf(rows.starts(), sequences + 1)));
     }
 
-    /** The raw scores at every token, [T, labels] float32: values, rewards of steps, token-wise losses. */
+    /** The raw scores at every token, [T, labels] float32, for values, step rewards and token-level losses. */
     public Tensor tokenScores(Tape tape, TokenBatch rows, ForwardOptions options) {
         return head.scores(tape, hidden(tape, rows, options));
     }
@@ -283,7 +284,10 @@ public final class RewardModel implements Model {
                         : backbone.hidden(tape, rows, embedded);
     }
 
-    /** 1 for an answer behind a question, 0 for the question and for a text of its own, which follows one token. */
+    /**
+     * Token type ids: 1 for an answer after a question, 0 for the question and for a single text. In a single text, the
+     * answer starts at the second token.
+     */
     private static int[] types(Packed packed) {
         int[] types = roles(packed);
         for (int n = 0; n < packed.sequences(); n++) {
@@ -294,7 +298,7 @@ public final class RewardModel implements Model {
         return types;
     }
 
-    /** 0 for a prompt's token, 1 from the first one of an answer on: that is the first with a weight. */
+    /** 0 for the tokens of a prompt, 1 from the first token of the answer, which is the first token with a weight. */
     private static int[] roles(Packed packed) {
         int[] before = packed.predecessors();
         int[] roles = new int[before.length];
@@ -304,7 +308,7 @@ public final class RewardModel implements Model {
         return roles;
     }
 
-    /** Every parameter once, the head's after the backbone's, and those of the adapter that is on. */
+    /** All parameters without duplicates: the backbone's, the head's, and the active adapter's. */
     @Override public List<Parameter> parameters() { return modules.all(); }
 
     @Override public ObjectNode savedConfig() {

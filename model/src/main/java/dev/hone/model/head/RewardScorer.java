@@ -13,19 +13,20 @@ import dev.hone.text.encode.Example;
 import dev.hone.text.encode.Packer;
 
 /**
- * The scores that a reward model gives to texts, normalised where it keeps a normaliser. Texts never see each other: a
- * score does not depend on its batch.
+ * Scores texts with a reward model and applies its normaliser, if it has one. The score of a text does not depend on
+ * the other texts in its batch.
  *
- * @param microbatchTokens tokens that go through the model together; a longer row goes alone
+ * @param microbatchTokens maximum tokens in a forward pass; a longer row gets a separate pass
  */
 public record RewardScorer(RewardModel model, int microbatchTokens) {
     public ScoreMeaning meaning() { return model.meaning(); }
 
     /**
-     * One score per label of each row.
+     * Scores each row.
      *
-     * @return in the order of the rows, each [labels]
-     * @throws ModelException for a row without tokens, a token that the model does not know, or a row too long for it
+     * @return one array [labels] per row, in the same order
+     * @throws ModelException if a row is empty or too long for the model, or if it contains a token outside the
+     *     vocabulary
      */
     public List<double[]> score(List<Encoded> rows) {
         for (int row = 0; row < rows.size(); row++) {
@@ -39,11 +40,11 @@ public record RewardScorer(RewardModel model, int microbatchTokens) {
     }
 
     /**
-     * How probably each step of an answer is right.
+     * Computes the probability that each step of an answer is correct.
      *
      * @param rows encoded as {@link dev.hone.text.data.DataKind#STEPS}
-     * @return in the order of the rows, each [steps]
-     * @throws ModelException as {@link #score}
+     * @return one array [steps] per row, in the same order
+     * @throws ModelException like {@link #score}
      */
     public List<double[]> steps(List<Example> rows) {
         List<List<double[]>> tokens = LengthBatches.read(rows.stream().map(row -> row.sequence(0)).toList(),

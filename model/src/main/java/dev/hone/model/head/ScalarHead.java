@@ -11,8 +11,8 @@ import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
 
 /**
- * A head that gives numbers instead of tokens: one per label. It computes in float32 whatever the type of the hidden
- * states and of its weights, because bf16 has only 8 bits and would make ties of scores that differ.
+ * A head that computes one score per label. It always computes in float32 or wider, because bf16 has only 8 significant
+ * bits and would round different scores to the same value.
  */
 public record ScalarHead(HeadPlan plan, Optional<Linear> dense, Linear output) {
     static ScalarHead make(HeadPlan plan, long width, int labels, ParameterSource source, double deviation) {
@@ -24,14 +24,13 @@ public record ScalarHead(HeadPlan plan, Optional<Linear> dense, Linear output) {
                 Linear.make(source, Linear.Shape.of(plan.output(), labels, inner, plan.bias()), start));
     }
 
-    /** How many numbers each row gets. */
     public int labels() { return (int) output.outputs(); }
 
     /**
-     * The scores of rows.
+     * Computes the scores of hidden states.
      *
      * @param rows [R, D] hidden states: one pooled row per sequence, or every token
-     * @return [R, labels] float32 (float64 for rows of that type)
+     * @return [R, labels] float32 (float64 for float64 rows)
      */
     public Tensor scores(Tape tape, Tensor rows) {
         Tensor x = widened(tape, rows);
@@ -43,7 +42,9 @@ public record ScalarHead(HeadPlan plan, Optional<Linear> dense, Linear output) {
         return shared(tape, output.widened(tape, Ops.dropout(tape, x, plan.dropout())));
     }
 
-    /** Ranks that take the same rows together all have the same scores, so each has its share of their gradient. */
+    /**
+     * Divides the gradient by the number of ranks, because all ranks that share the same rows compute the same scores.
+     */
     private static Tensor shared(Tape tape, Tensor scores) {
         int ranks = tape.context().size();
         return ranks == 1

@@ -9,9 +9,15 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * What {@code config.json} says of a score head: Hugging Face's keys, and some of our own that its libraries pass over:
- * {@code score_pooling} (where it is not the family's usual one), {@code score_normaliser}, and what the labels mean,
- * {@code score_kind} (bins or steps) with {@code score_bins} or {@code step_separator}, and {@code role_embeddings}.
+ * Reads and writes the score head's settings in {@code config.json}. In addition to Hugging Face's keys, Hone uses the
+ * following ones, which other libraries ignore:
+ *
+ * <ul>
+ *   <li>{@code score_pooling}, if it differs from the family's default
+ *   <li>{@code score_normaliser}
+ *   <li>{@code score_kind}: {@code bins} with {@code score_bins}, or {@code steps} with {@code step_separator}
+ *   <li>{@code role_embeddings}
+ * </ul>
  */
 public final class ScoreConfig {
     private static final String SCORES = "ForSequenceClassification";
@@ -24,14 +30,13 @@ public final class ScoreConfig {
     private static final String ROLES = "role_embeddings";
     private static final String PAD = "pad_token_id";
     private static final String PROBLEM = "problem_type";
-    /** What Hugging Face takes where a configuration says nothing. */
+    /** Hugging Face's default number of labels. */
     private static final int USUAL_LABELS = 2;
 
     private ScoreConfig() {}
 
     /**
-     * @throws ModelException where a folder holds a model, or an adapter of one, that scores texts instead of
-     *     writing them
+     * @throws ModelException if the folder contains a model or adapter with a score head instead of a language model
      */
     public static void requireNone(Path folder) {
         boolean scores = AdapterFolder.isAdapter(folder)
@@ -44,12 +49,14 @@ public final class ScoreConfig {
         }
     }
 
-    /** Whether a configuration is that of a model with a score head. */
+    /** Whether the configuration belongs to a model with a score head. */
     public static boolean scores(HubConfig config) {
         return config.texts("architectures").stream().anyMatch(name -> name.endsWith(SCORES));
     }
 
-    /** Whether it is a cross-encoder of sentence-transformers, which reads question and answer as two texts. */
+    /**
+     * Whether the model is a cross-encoder of sentence-transformers, which reads question and answer as separate texts.
+     */
     static boolean readsPairs(HubConfig config) {
         return config.json().has("sentence_transformers") || config.json().has("sbert_ce_default_activation_function");
     }
@@ -62,7 +69,8 @@ public final class ScoreConfig {
     }
 
     /**
-     * The name of each label, from its number in {@code id2label}; Hugging Face's usual one where that says nothing.
+     * The label names from {@code id2label}, or Hugging Face's default names {@code LABEL_0}, {@code LABEL_1} and so
+     * on.
      */
     static List<String> names(HubConfig config, int labels) {
         JsonNode names = config.json().path(LABELS);
@@ -87,15 +95,15 @@ public final class ScoreConfig {
         }).orElse(ScoreMeaning.LABELS);
     }
 
-    /** Whether prompt and answer have a learned vector each. */
+    /** Whether the model has role embeddings for prompt and answer. */
     public static boolean roleEmbeddings(HubConfig config) { return config.json().path(ROLES).asBoolean(false); }
 
     public static OptionalInt padToken(HubConfig config) {
-        boolean none = config.json().path(PAD).asInt(0) < 0; // as first LLaMA models say it
+        boolean none = config.json().path(PAD).asInt(0) < 0; // the first LLaMA models use -1
         return none ? OptionalInt.empty() : config.tokenIds(PAD).stream().mapToInt(Integer::intValue).findFirst();
     }
 
-    /** That of so many labels, where one is kept. */
+    /** The saved normaliser, if there is one for this number of labels. */
     public static Optional<ScoreNormaliser> normaliser(HubConfig config, int labels) {
         JsonNode found = config.json().path(NORMALISER);
         if (!found.isObject()) { return Optional.empty(); }
@@ -111,7 +119,7 @@ public final class ScoreConfig {
         return found.path(key).valueStream().map(node -> node.isNumber() ? node.doubleValue() : Double.NaN).toList();
     }
 
-    /** The configuration to save. */
+    /** The configuration to save with the model. */
     static ObjectNode saved(HubConfig config, int labels, Pooling pooling, OptionalInt padToken,
             ScoreMeaning meaning, Optional<ScoreNormaliser> normaliser, boolean roleEmbeddings) {
         ObjectNode json = config.json();

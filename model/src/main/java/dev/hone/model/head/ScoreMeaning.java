@@ -3,24 +3,24 @@ package dev.hone.model.head;
 import module java.base;
 
 /**
- * What the numbers of a score head stand for. A saved model says so in its {@code config.json}.
+ * Describes how to interpret the outputs of a score head. It is saved in {@code config.json}.
  *
- * @param stepSeparator what ends each step of an answer, where steps are judged; else empty
- * @param lowest the score that the first bin stands for
- * @param width from one bin to the next
+ * @param stepSeparator text at the end of each step of an answer, for models that score steps; else empty
+ * @param lowest score of the first bin
+ * @param width distance between the scores of adjacent bins
  */
 public record ScoreMeaning(Kind kind, String stepSeparator, double lowest, double width) {
-    /** A score, or one for each label that has nothing to do with the others. */
+    /** One score, or an independent score for each label. */
     public static final ScoreMeaning LABELS = new ScoreMeaning(Kind.LABELS, "", 0, 1);
     /** Label k is the logit of the score k. */
     public static final ScoreMeaning BINS = bins(0, 1);
 
-    /** What a label is. */
+    /** The type of the outputs. */
     public enum Kind {
         LABELS, BINS, STEPS
     }
 
-    /** At the last token of a step the logits of wrong and right. */
+    /** Two logits at the last token of each step: wrong and correct. */
     public static ScoreMeaning steps(String separator) { return new ScoreMeaning(Kind.STEPS, separator, 0, 1); }
 
     /** Label k is the logit of the score lowest + k·width. */
@@ -28,10 +28,10 @@ public record ScoreMeaning(Kind kind, String stepSeparator, double lowest, doubl
         return new ScoreMeaning(Kind.BINS, "", lowest, width);
     }
 
-    /** The number of an answer by which it is compared with others. */
+    /** A single score for comparing answers: the expected score of bins, else the first label's score. */
     public double number(double[] scores) { return kind == Kind.BINS ? mean(scores) : scores[0]; }
 
-    /** What so many numbers are, in words. */
+    /** A short description for messages, such as "5 labels". */
     public String describe(int labels) {
         return kind == Kind.BINS
                 ? String.format(Locale.ROOT, "%d bins from %.4g to %.4g", labels, lowest - width / 2,
@@ -42,7 +42,7 @@ public record ScoreMeaning(Kind kind, String stepSeparator, double lowest, doubl
     /** The expected score of bins. */
     public double mean(double[] scores) { return lowest + width * expected(scores); }
 
-    /** Σ_k k·softmax(z)_k; of two labels the probability of the second. */
+    /** Σ_k k·softmax(z)_k; for two labels, this is the probability of the second. */
     public static double expected(double[] scores) {
         double most = Arrays.stream(scores).max().orElseThrow();
         double sum = 0;

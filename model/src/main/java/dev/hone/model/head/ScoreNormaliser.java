@@ -4,10 +4,10 @@ import module java.base;
 import dev.hone.tensor.RunningMeanStd;
 
 /**
- * The mean and standard deviation of scores, per label: scores of different reward models, or of one model at different
- * times of its training, become comparable once they are normalised.
+ * The mean and standard deviation of each label's scores. Normalising makes the scores of different reward models or
+ * checkpoints comparable.
  *
- * @param deviations of each label, with count - 1 in the divisor; 0 before the second row
+ * @param deviations one per label, with count - 1 in the divisor; 0 for fewer than two rows
  */
 public record ScoreNormaliser(long count, List<Double> means, List<Double> deviations) {
     private static final double LEAST_DEVIATION = 1e-8;
@@ -25,7 +25,7 @@ public record ScoreNormaliser(long count, List<Double> means, List<Double> devia
         }
     }
 
-    /** One that has seen nothing, and leaves scores as they are. */
+    /** A normaliser without data, which leaves scores unchanged. */
     public static ScoreNormaliser empty(int labels) {
         return new ScoreNormaliser(0, Collections.nCopies(labels, 0.0), Collections.nCopies(labels, 0.0));
     }
@@ -33,7 +33,7 @@ public record ScoreNormaliser(long count, List<Double> means, List<Double> devia
     public int labels() { return means.size(); }
 
     /**
-     * Of these scores.
+     * Computes the statistics of scores.
      *
      * @param scores [rows][labels], at least one row
      */
@@ -45,7 +45,7 @@ public record ScoreNormaliser(long count, List<Double> means, List<Double> devia
                 labels.stream().map(RunningMeanStd::standardDeviation).toList());
     }
 
-    /** (score - mean) / deviation of each label; only centred where the deviation is 0. */
+    /** (score - mean) / deviation for each label. If the deviation is 0, only subtracts the mean. */
     public double[] apply(double[] scores) {
         double[] normalised = new double[scores.length];
         for (int label = 0; label < scores.length; label++) {

@@ -10,28 +10,28 @@ import dev.hone.text.encode.Encoded;
 import dev.hone.text.encode.Packer;
 
 /**
- * What a model makes of texts that are already there: the log-probability of each of their tokens that has a weight.
+ * Computes a language model's log-probabilities for the tokens of given texts. Only tokens with a weight are scored.
  *
- * @param microbatchTokens tokens that go through the model together; a longer row goes alone
+ * @param microbatchTokens maximum tokens in a forward pass; a longer row gets a separate pass
  */
 public record Scorer(Decoder model, int microbatchTokens) {
     /**
-     * What the model makes of one row.
+     * The scores of one row.
      *
-     * @param positions where in the row the scored tokens stand: those with a weight, but never the first of a row
-     * @param logProbs log π(token | all before it) of each of them, in nats
+     * @param positions indices of the scored tokens: all tokens with a weight except the first token of the row
+     * @param logProbs log π(token | all tokens before it) in nats
      */
     public record Score(int[] positions, float[] logProbs) {
         public int tokens() { return positions.length; }
 
-        /** log π of all scored tokens together, in nats. */
+        /** The sum of the log-probabilities, in nats. */
         public double total() {
             double total = 0;
             for (float logProb : logProbs) { total += logProb; }
             return total;
         }
 
-        /** exp of the mean negative log-probability; empty where no token is scored. */
+        /** exp of the mean negative log-probability; empty if no token was scored. */
         public Optional<Double> perplexity() {
             return positions.length == 0 ? Optional.empty() : Optional.of(Math.exp(-total() / positions.length));
         }
@@ -40,8 +40,8 @@ public record Scorer(Decoder model, int microbatchTokens) {
     /**
      * Scores rows.
      *
-     * @return one score for each row, in their order
-     * @throws ModelException for a token that the model does not know, or a row longer than its learned positions
+     * @return one score per row, in the same order
+     * @throws ModelException if a row contains a token outside the vocabulary or is longer than the learned positions
      */
     public List<Score> score(List<Encoded> rows) {
         return LengthBatches.read(rows, microbatchTokens, batch -> {

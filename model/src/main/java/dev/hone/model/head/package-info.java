@@ -1,4 +1,4 @@
-/** Hidden states to scores, values and Q. */
+/** Heads that compute scores, values and Q from hidden states. */
 @NullMarked
 package dev.hone.model.head;
 

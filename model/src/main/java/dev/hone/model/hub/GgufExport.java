@@ -27,28 +27,33 @@ import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.tokenizer.Tokenizer;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Writes a model as one GGUF file, with its tokenizer and chat template, and reads it again to compare. */
+/**
+ * Exports a model with its tokenizer and chat template to one GGUF file. Then reads the file and compares the outputs.
+ */
 public final class GgufExport {
     private static final String WORDS = "token_embd.weight";
     private static final String HEAD = "output.weight";
-    /** Read by both models: prose, code, numbers, and letters that a small vocabulary has only as bytes. */
+    /** Test texts for the comparison: prose, code, numbers, and letters that small vocabularies encode as bytes. */
     private static final List<String> TEXTS = List.of(
             "The capital of France is Paris, and the river that runs through it is the Seine.",
             "for (int i = 0; i < 10; i++) {\n    System.out.println(i * i);\n}",
             "In 1969, 2 people walked on the moon; 3 + 4 = 7.", "Größe, naïve, 東京 and Москва.");
     private static final int LONGEST = 64;
-    /** Of a specification: what a file need not say. */
+    /** Parts of a specification that only matter for training and are not in GGUF files. */
     private static final Set<String> TRAINING = Set.of("dropout", "initialDeviation");
-    /** A file has its numbers in float32. */
+    /** Tolerance for comparing numbers, because GGUF stores them in float32. */
     private static final double ROUNDING = 1e-5;
 
-    /** What the matrices of a file are kept as. */
+    /** The number format of matrices in the file. */
     public enum Kind {
-        /** 16 bits a number. */
+        /** 16 bits per weight. */
         F16(GgmlType.F16, 1, 0.02),
-        /** 8.5 bits. */
+        /** 8.5 bits per weight. */
         Q8_0(GgmlType.Q8_0, 7, 0.3),
-        /** 4.5 bits; the table of tokens and the head, which decide a token, are kept as Q8_0. */
+        /**
+         * 4.5 bits per weight. Embedding and head use Q8_0, because they have the largest influence on the selected
+         * token.
+         */
         Q4_K(GgmlType.Q4_K, 14, 1);
 
         private final GgmlType type;
@@ -57,9 +62,9 @@ public final class GgufExport {
 
         /**
          * @param fileType its number in {@code general.file_type}
-         * @param bound of the mean difference of log-probs, in nats. With the rows of queries and keys in the wrong order it is
-         *     1.2 (SmolLM2-135M) to 2.3; what rounding alone makes is at most 0.004 with F16, 0.1 with Q8_0, and with Q4_K
-         *     0.08 for SmolLM2-135M and 0.8 for random weights
+         * @param bound maximum mean difference of the log-probs in nats. Rounding causes at most 0.004 with F16 and 0.1
+         *     with Q8_0; with Q4_K it causes 0.08 for SmolLM2-135M and 0.8 for random weights. A wrong row order of
+         *     queries and keys causes 1.2 (SmolLM2-135M) to 2.3
          */
         Kind(GgmlType type, int fileType, double bound) {
             this.type = type;
@@ -67,7 +72,10 @@ public final class GgufExport {
             this.bound = bound;
         }
 
-        /** Vectors stay as they are; rows that are not whole blocks take the next type whose blocks fit. */
+        /**
+         * The type of one tensor. Vectors are stored in float32. If the row length is not a multiple of the block size,
+         * the next larger type with a fitting block size is used.
+         */
         GgmlType of(String name, long[] shape) {
             if (shape.length < 2) { return GgmlType.F32; }
             boolean decides = name.equals(WORDS) || name.equals(HEAD);
@@ -77,21 +85,22 @@ public final class GgufExport {
     }
 
     /**
-     * What was written.
+     * The result of an export.
      *
-     * @param difference of the log-probs of tokens between the file and the model, on average, in nats
+     * @param difference mean absolute difference between the log-probs of the file and the model, in nats
      */
     public record Written(long bytes, double difference) {}
 
     private GgufExport() {}
 
     /**
-     * Writes a file beside its place, compares, and moves it there. An adapter is merged.
+     * Exports a model. An active adapter is merged. The file is written under a temporary name and renamed after the
+     * comparison.
      *
      * @param folder of a language model or an adapter
-     * @throws ModelException for a model that llama.cpp does not compute, before anything is written; and where the file
-     *         does not say what the model does
-     * @throws dev.hone.text.DataException for a tokenizer that llama.cpp has no name for
+     * @throws ModelException if llama.cpp does not support the model (before any file is written), or if the file's
+     *     outputs differ from the model's
+     * @throws dev.hone.text.DataException if llama.cpp does not support the tokenizer
      */
     public static Written write(Path folder, Path out, Kind kind) {
         HubConfig config = HubConfig.read(folder);
@@ -100,7 +109,7 @@ public final class GgufExport {
         Tokenizer tokenizer = Tokenizer.load(text);
         ObjectNode keys = GgufTokenizer.keys(text, config.count("vocab_size"));
         Path generation = text.resolve("generation_config.json");
-        if (Files.isRegularFile(generation)) { // a file has one token that ends a text, and one that ends a turn
+        if (Files.isRegularFile(generation)) { // GGUF has one end-of-text and one end-of-turn token
             HubConfig.readFile(generation).tokenIds("eos_token_id").stream()
                     .filter(id -> !tokenizer.vocabulary().eos().equals(OptionalInt.of(id))).findFirst()
                     .ifPresent(id -> keys.put("tokenizer.ggml.eot_token_id", id));
@@ -134,7 +143,7 @@ public final class GgufExport {
         }
     }
 
-    /** The tensors of a file, whose keys are completed by what the model computes. */
+    /** The tensors of the file. Adds the keys that describe the model's architecture. */
     private static List<GgufWriter.Entry> tensors(Decoder model, GgufArchitecture architecture, ObjectNode keys,
             Kind kind) {
         ObjectNode saved = model.savedConfig();
@@ -142,7 +151,7 @@ public final class GgufExport {
         HubConfig config = HubConfig.parse(saved.toString());
         ModelSpec spec = Families.decoder(config).spec().apply(config);
         ObjectNode tokenizer = keys.deepCopy();
-        keys.removeAll().setAll(architecture.keys(spec)); // first, for those who read no further
+        keys.removeAll().setAll(architecture.keys(spec)); // first, for readers that only parse the beginning
         keys.put("general.file_type", kind.fileType).put("general.quantization_version", 2).setAll(tokenizer);
         Map<String, List<Double>> factors = GgufArchitecture.factors(spec);
         List<GgufWriter.Entry> entries = new ArrayList<>();
@@ -166,7 +175,7 @@ public final class GgufExport {
         return entries;
     }
 
-    /** Refuses what a file has no words for, by reading what it would say. */
+    /** Throws an exception if the file's keys do not describe the same computation as the model. */
     private static void requireSame(ModelSpec spec, HubConfig read) {
         difference("model", spec, Families.decoder(read).spec().apply(read)).findFirst().ifPresent(difference -> {
             throw new ModelException(
@@ -229,7 +238,7 @@ public final class GgufExport {
         }).toList();
     }
 
-    /** Reads the file as any other and gives the mean difference of log-probs. */
+    /** Opens the written file like any other model and returns the mean difference of the log-probs. */
     private static double difference(Path file, List<Reading> expected) {
         Path folder = GgufFolder.of(file);
         try (Decoder model = Models.decoder(folder, DType.FLOAT32, Device.CPU)) {

@@ -15,7 +15,8 @@ import dev.hone.tensor.safetensors.SafetensorsWriter;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Writes a model as Hugging Face's {@code save_pretrained} does: config, generation defaults, weights in safetensors.
+ * Writes a model in the format of Hugging Face's {@code save_pretrained}: configuration, generation defaults and
+ * weights in safetensors.
  */
 public final class ModelFolder {
     private static final Set<String> OTHERS = Set.of("config.json", AdapterFolder.CONFIG, AdapterFolder.WEIGHTS,
@@ -25,13 +26,13 @@ public final class ModelFolder {
 
     private ModelFolder() {}
 
-    /** Whether a file is one of those that make a model's folder: what else lies there is somebody's own. */
+    /** Whether a file belongs to a saved model. All other files in the folder are the user's. */
     public static boolean isPart(String file) {
         String name = UNFINISHED.matcher(file).replaceFirst("");
         return HubFolder.companions().contains(name) || OTHERS.contains(name) || WEIGHTS.matcher(name).matches();
     }
 
-    /** How a model is written. */
+    /** The number type and maximum file size of the saved weights. */
     public record Format(DType dtype, long shardBytes) {
         public static Format of(DType dtype) { return new Format(dtype, SafetensorsWriter.DEFAULT_SHARD_BYTES); }
     }
@@ -39,12 +40,14 @@ public final class ModelFolder {
     public static void save(Model model, Path folder, Format format) { save(model, folder, format, Parameter::value); }
 
     /**
-     * Writes a model with the values that {@code weights} gives for each parameter (the float32 masters of a training
-     * run, say). A reward model becomes Hugging Face's {@code …ForSequenceClassification}. An adapter that is on is
-     * merged into what is written (a table that head and embedding share is written twice where it changes one of
-     * them); switch it off to write the model without it, and see {@link Adapter#save} for the adapter alone.
+     * Writes a model with the value that {@code weights} returns for each parameter, for example the float32 master
+     * weights of a training run. A reward model is saved as Hugging Face's {@code …ForSequenceClassification}.
      *
-     * @throws ModelException for a model whose layers are quantised, see {@link #saveDequantised}
+     * <p>An active adapter is merged into the saved weights. If embedding and head share a table and the adapter
+     * changes only one of them, both are saved separately. To save the model without the adapter, deactivate it first.
+     * To save only the adapter, use {@link Adapter#save}.
+     *
+     * @throws ModelException if the model's layers are quantised, see {@link #saveDequantised}
      */
     public static void save(Model model, Path folder, Format format, Function<Parameter, Tensor> weights) {
         if (!model.quantised().isEmpty()) {
@@ -57,9 +60,9 @@ public final class ModelFolder {
     }
 
     /**
-     * Writes a model whose layers may be quantised as a dense one, with the values that it computes with: those that an
-     * adapter was trained beside, which is merged where it is on. They differ from those of the folder it was opened
-     * from by the error of quantising. What runs as one product is dequantised at a time.
+     * Writes a model with quantised layers as a dense model. It saves the dequantised values, which differ from the
+     * original weights by the quantisation error. An active adapter was trained on these values and is merged into
+     * them. To save memory, matrices are dequantised one after the other.
      */
     public static void saveDequantised(Model model, Path folder, Format format, Function<Parameter, Tensor> weights) {
         HubFolder.create(folder);
@@ -71,9 +74,9 @@ public final class ModelFolder {
     }
 
     /**
-     * The tensors of a model to save, whose values are made when their turn comes.
+     * The tensors of a model to save. Their values are computed when they are written.
      *
-     * @param config is changed where a head is no longer its embedding
+     * @param config updated if the head no longer shares the embedding's table
      */
     static List<SafetensorsEntry> entries(Model model, ObjectNode config, DType dtype,
             Function<Parameter, Tensor> weights) {

@@ -23,27 +23,33 @@ import dev.hone.text.tokenizer.EndTokenFiles;
 import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.text.tokenizer.Vocabulary;
 
-/** Opens saved models, whole ones and adapters with their base. An adapter is then on, and closed with the model. */
+/**
+ * Opens saved models and adapters. For an adapter, it opens the base model and activates the adapter. Closing the model
+ * also closes the adapter.
+ */
 public final class Models {
     private Models() {}
 
-    /** The hub for settings that name models: of families that are known, and GGUF files as well as folders. */
+    /**
+     * The hub for settings that name a model. It rejects unsupported model families and accepts GGUF files as well as
+     * folders.
+     */
     public static Hub names(Consumer<String> lines) {
         return Hub.here(lines).looking(Families::requireKnown).opening(GgufFolder::of);
     }
 
     /**
-     * A language model.
+     * Opens a language model.
      *
-     * @param folder in Hugging Face format, or of an adapter ({@link AdapterFolder})
-     * @param dtype the type to compute in, whatever the files hold
-     * @throws ModelException when files are missing or config and tensors disagree
+     * @param folder a model folder in Hugging Face format, or an adapter's folder ({@link AdapterFolder})
+     * @param dtype compute type, independent of the type in the files
+     * @throws ModelException if files are missing, or if the configuration does not match the tensors
      */
     public static Decoder decoder(Path folder, DType dtype, Device device) {
         return decoder(folder, dtype, device, Quantisation.NONE);
     }
 
-    /** As {@link #decoder(Path, DType, Device)} with the matrices of the layers quantised. */
+    /** Like {@link #decoder(Path, DType, Device)}, with quantised layer matrices. */
     public static Decoder decoder(Path folder, DType dtype, Device device, Quantisation quantisation) {
         ScoreConfig.requireNone(folder);
         return AdapterFolder.isAdapter(folder)
@@ -53,9 +59,9 @@ public final class Models {
     }
 
     /**
-     * A model that scores; its head must be there, in the folder or in that of its adapter.
+     * Opens a model with a score head. The folder or its adapter must contain the head.
      *
-     * @throws ModelException as {@link #decoder(Path, DType, Device)}
+     * @throws ModelException like {@link #decoder(Path, DType, Device)}
      */
     public static RewardModel reward(Path folder, DType dtype, Device device) {
         return AdapterFolder.isAdapter(folder)
@@ -64,18 +70,21 @@ public final class Models {
     }
 
     /**
-     * A language model that is in memory, whose frozen weights adapters on the same base can stand on.
+     * A language model in memory whose frozen weights can be shared by adapters on the same base.
      *
-     * @param weights the folder that it was opened from
+     * @param weights the folder from which it was opened
      */
     public record Resident(Decoder model, Path weights) {
-        /** Whether what a folder names is an adapter on these weights, and they stay as they are. */
+        /** Whether the folder holds an adapter on these weights, and the weights are frozen. */
         public boolean carries(Path folder) {
             return model.adapter().isPresent() && AdapterFolder.standsOn(folder, weights);
         }
     }
 
-    /** A model that scores, an adapter that a language model {@linkplain Resident#carries carries}. */
+    /**
+     * Opens a model with a score head from an adapter, and shares the weights of a language model that
+     * {@linkplain Resident#carries carries} the adapter.
+     */
     public static RewardModel reward(Path adapter, Resident base) {
         return reward(adapter, base.weights, head -> RewardModel.sharing(base.weights, head, base.model));
     }
@@ -95,12 +104,12 @@ public final class Models {
     }
 
     /**
-     * Makes a whole model of a saved adapter and its base. The base is read as its files hold it, in float32, whatever
-     * the adapter was trained beside, and gets the rows of tokens that were added before training. Tokenizer and template
-     * travel along, those beside the adapter first.
+     * Merges a saved adapter into its base and saves the result as a model. The base is read without quantisation, in
+     * float32. It gets additional rows if tokens were added before training. The tokenizer and chat template are
+     * copied, too; the adapter's files take precedence over the base's.
      *
-     * @param out gets the model
-     * @throws ModelException where the adapter does not fit the base, or consists of virtual tokens
+     * @param out folder for the merged model
+     * @throws ModelException if the adapter does not fit the base or consists of virtual tokens
      */
     public static void merge(Path adapter, Path base, Path out, ModelFolder.Format format) {
         Adapter.requireMergeable(Adapter.spec(adapter));

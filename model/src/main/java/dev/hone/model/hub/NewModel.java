@@ -16,10 +16,10 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Models that nobody has trained yet, and trained ones with more tokens. */
+/** Creates models with random weights, and adds tokens to trained models. */
 public final class NewModel {
     private static final JsonMapper JSON = new JsonMapper();
-    /** Names that families have for one thing; the first is that of most. */
+    /** Groups of configuration keys with the same meaning in different families. The first one is the most common. */
     private static final List<List<String>> NAMES = List.of(
             List.of("hidden_size", "n_embd", "word_embed_proj_dim", "attention_hidden_size", "d_model"),
             List.of("num_hidden_layers", "n_layer", "num_layers", "num_decoder_layers"),
@@ -30,17 +30,16 @@ public final class NewModel {
             List.of("max_position_embeddings", "n_positions", "original_max_position_embeddings", "context_length"),
             List.of("head_dim", "query_pre_attn_scalar", "head_size", "d_kv"));
 
-    /** A family whose configuration must say which layers look how far. */
+    /** A family whose configuration must list the attention type of each layer. */
     private static final String ALTERNATING = "gpt_neo";
 
     private NewModel() {}
 
     /**
-     * Changes the sizes of a configuration.
+     * Changes the sizes in a configuration. Sizes that depend on them are adapted unless they are given, too.
      *
-     * @param sizes by the names that most families have, such as {@code hidden_size}; what follows from them and is not
-     *     given is made to fit
-     * @param others keys as they are, with JSON as their values
+     * @param sizes by their most common names, such as {@code hidden_size}
+     * @param others other configuration keys, with JSON values
      */
     public static HubConfig sized(ObjectNode config, Map<String, Integer> sizes, Map<String, String> others) {
         ObjectNode changed = config.deepCopy();
@@ -50,7 +49,7 @@ public final class NewModel {
         Map<String, Integer> fitting = new LinkedHashMap<>();
         if (sizes.containsKey("hidden_size")) {
             fitting.put("intermediate_size", 4 * hidden);
-            changed.remove("value_dim"); // of each layer, and the hidden size where nothing is said
+            changed.remove("value_dim"); // per layer; defaults to the hidden size
         }
         if (sizes.containsKey("num_attention_heads")) { fitting.put("num_key_value_heads", heads); }
         if (sizes.containsKey("hidden_size") || sizes.containsKey("num_attention_heads")) {
@@ -58,7 +57,7 @@ public final class NewModel {
         }
         fitting.keySet().removeAll(sizes.keySet());
         fitting.forEach((name, value) -> put(changed, name, value, false));
-        if (sizes.containsKey("num_hidden_layers")) { // lists with an entry for each layer
+        if (sizes.containsKey("num_hidden_layers")) { // lists with one entry per layer
             List.of("layer_types", "no_rope_layers", "attention_layers", "mlp_only_layers").forEach(changed::remove);
             if (changed.path("model_type").asString("").equals(ALTERNATING)) {
                 changed.set("attention_types", alternating(sizes.get("num_hidden_layers")));
@@ -81,7 +80,7 @@ public final class NewModel {
         }
     }
 
-    /** @param always whether it is put where the configuration has no such key, too */
+    /** @param always whether to add the key if the configuration does not have it */
     private static void put(ObjectNode config, String name, int value, boolean always) {
         List<String> names = NAMES.stream().filter(each -> each.getFirst().equals(name)).findFirst()
                 .orElse(List.of(name));
@@ -94,7 +93,7 @@ public final class NewModel {
                 .map(config::path).filter(JsonNode::isInt).findFirst().map(JsonNode::intValue).orElse(1);
     }
 
-    /** Writes a model with random weights. */
+    /** Writes a model with random weights and returns its number of parameters. */
     public static long write(HubConfig config, long seed, Path out, ModelFolder.Format format) {
         try (Decoder model = Decoder.random(config, seed, DType.FLOAT32, Device.CPU)) {
             ModelFolder.save(model, out, format);
@@ -103,20 +102,20 @@ public final class NewModel {
     }
 
     /**
-     * Writes a trained model with more tokens; each new row of the embedding and the head is the mean of those that are
-     * there, so that the new tokens are as likely as an average one and change nothing else.
+     * Writes a trained model with more tokens. Each new row of the embedding and the head is the mean of the existing
+     * rows, so a new token is initially as likely as an average one.
      *
-     * @param rows of the embedding then, at least those that it has
+     * @param rows new number of rows, at least the current one
      */
     public static void resize(Path model, int rows, Path out, ModelFolder.Format format) {
         resize(model, rows, Map.of(), out, format);
     }
 
     /**
-     * As {@link #resize(Path, int, Path, ModelFolder.Format)} with other values in the configuration.
+     * Like {@link #resize(Path, int, Path, ModelFolder.Format)}, and also changes other values in the configuration.
      *
-     * @param others keys as they are, with JSON as their values
-     * @throws dev.hone.model.ModelException if the weights do not fit them
+     * @param others configuration keys with JSON values
+     * @throws dev.hone.model.ModelException if the weights do not fit the new configuration
      */
     public static void resize(Path model, int rows, Map<String, String> others, Path out, ModelFolder.Format format) {
         HubConfig config = HubConfig.read(model);

@@ -17,14 +17,15 @@ import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.Parameter;
 
 /**
- * What a model is made of, counted from its configuration alone: no weight is read or made. Counts are numbers, not
- * bytes.
+ * Parameter counts of a model, computed from its configuration without reading or creating weights. All values are
+ * counts, not bytes.
  *
- * @param head a language-model head of its own; 0 where it is the embedding, or there is none
- * @param positions the longest sequence, 0 where the configuration does not say
- * @param cachedPerToken keys and values of all layers
- * @param parts among how many devices each layer can be {@linkplain dev.hone.model.ModelSpec#splits split} at most
- * @param above the numbers of each layer, the lowest first, then those of the last norm and a head of its own
+ * @param tables parameters of the embedding tables
+ * @param head parameters of a separate language-model head; 0 if it shares the embedding's table or does not exist
+ * @param positions maximum sequence length; 0 if the configuration does not contain it
+ * @param cachedPerToken number of key and value elements per token in all layers
+ * @param parts maximum number of devices for {@linkplain dev.hone.model.ModelSpec#splits tensor parallelism}
+ * @param above parameters of each layer from bottom to top, followed by the final norm with a separate head
  */
 public record ParameterCount(long tables, long head, List<Projection> projections, long rest, TokenCost load,
         int vocabulary, int positions, long cachedPerToken, int parts, List<Long> above) {
@@ -39,17 +40,17 @@ public record ParameterCount(long tables, long head, List<Projection> projection
     /**
      * A matrix of a layer.
      *
-     * @param joint whether it reads its rows together with the one before it
-     * @param share of the tokens that go through it: less than 1 in a mixture of experts
+     * @param joint whether it is computed as one product with the previous matrix
+     * @param share of the tokens that use it; less than 1 in a mixture of experts
      */
     public record Projection(String name, long outputs, long inputs, boolean joint, double share) {
         public long count() { return outputs * inputs; }
     }
 
     /**
-     * Counts a causal language model, or an encoder's backbone.
+     * Counts the parameters of a causal language model or of an encoder's backbone.
      *
-     * @throws ModelException for a family that is not known, or a configuration that lacks what its family needs
+     * @throws ModelException if the family is not supported or its configuration is incomplete
      */
     public static ParameterCount of(HubConfig config) {
         Counting counting = new Counting(Families.of(config).spec().apply(config).feedForward().experts()
@@ -72,13 +73,13 @@ public record ParameterCount(long tables, long head, List<Projection> projection
 
     public long parameters() { return tables + head + projected() + rest; }
 
-    /** Those in matrices of layers that a token is multiplied by. */
+    /** The average number of matrix parameters that are used for one token. */
     public double worked() { return projections.stream().mapToDouble(each -> each.share() * each.count()).sum(); }
 
-    /** In matrices of layers. */
+    /** The number of parameters in the layers' matrices. */
     public long projected() { return projections.stream().mapToLong(Projection::count).sum(); }
 
-    /** Numbers of the matrices of layers as they are kept: those that read their rows together are one. */
+    /** Parameters of each stored matrix. Matrices that are computed as one product count as one. */
     public List<Long> matrices() {
         List<Long> matrices = new ArrayList<>();
         for (Projection each : projections) {
@@ -89,25 +90,26 @@ public record ParameterCount(long tables, long head, List<Projection> projection
     }
 
     /**
-     * Numbers of the top layers, with the last norm and a head of its own: those that train where all below is frozen.
+     * Parameters of the top layers, the final norm and a separate head. These are trained if all lower layers are
+     * frozen.
      */
     public long top(int layers) {
         int first = Math.max(0, above.size() - 1 - layers);
         return above.subList(first, above.size()).stream().mapToLong(Long::longValue).sum();
     }
 
-    /** Numbers of a LoRA adapter of rank r on every matrix of the layers. */
+    /** Parameters of a LoRA adapter with rank r on every matrix of the layers. */
     public long adapter(int r) {
         return projections.stream().mapToLong(each -> r * (each.outputs() + each.inputs())).sum();
     }
 
-    /** Numbers that a LoRA adapter on every matrix makes a token keep in all layers. */
+    /** Values per token that a LoRA adapter on every matrix stores for the backward pass, in all layers. */
     public long adapterActivations(int r, boolean dropout) {
         long masks = projections.stream().filter(each -> !each.joint()).mapToLong(Projection::inputs).sum();
         return (long) r * projections.size() + (dropout ? masks : 0);
     }
 
-    /** The same model with a score head of one label in place of the language-model head. */
+    /** The counts for the same model with a score head of one label instead of the language-model head. */
     public ParameterCount scoring() {
         long scores = load.hidden() + 1L;
         List<Long> others = new ArrayList<>(above);
@@ -116,9 +118,9 @@ public record ParameterCount(long tables, long head, List<Projection> projection
                 parts, others);
     }
 
-    /** Notes what is asked for and gives placeholders of one number. */
+    /** Records the requested shapes and returns placeholders with one element. */
     private static final class Counting implements ParameterSource {
-        /** For what lies above the last layer. */
+        /** Key for the parameters outside the layers, such as the final norm. */
         private static final int ABOVE = Integer.MAX_VALUE;
 
         private final List<Projection> projections = new ArrayList<>();
@@ -140,7 +142,7 @@ public record ParameterCount(long tables, long head, List<Projection> projection
 
         private static long count(Part part) { return Arrays.stream(part.shape()).reduce(1, (a, b) -> a * b); }
 
-        /** Its number, or {@link #ABOVE}. */
+        /** The layer index of a tensor, or {@link #ABOVE}. */
         private static int layer(Part part) {
             Matcher layer = LAYER.matcher(part.name());
             return layer.find() ? Integer.parseInt(layer.group(1)) : ABOVE;

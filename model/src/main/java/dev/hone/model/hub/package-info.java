@@ -1,4 +1,4 @@
-/** Model folders in and out. */
+/** Opens, creates, merges and saves model folders. */
 @NullMarked
 package dev.hone.model.hub;
 

@@ -14,16 +14,16 @@ import dev.hone.tensor.safetensors.SafetensorsFile;
 import dev.hone.tensor.safetensors.TensorInfo;
 
 /**
- * Parameters from the weights in a folder, copied once from the mapped file into the type and device of the model. What
- * was read of a file is given back at once, so that a model is in memory once and not twice while it loads. What is
- * missing, has another shape or is left over is collected and reported together. Of a model that several ranks will
- * share the matrices of the layers can be {@linkplain #leaving left} in the file.
+ * Reads parameters from the weights in a folder. Each tensor is copied once from the mapped file to the model's type
+ * and device. The file's memory is released immediately, so that a loading model is never in memory twice. Missing
+ * tensors, wrong shapes and unused tensors are collected and reported together. If several ranks will share the model,
+ * the layers' matrices can {@linkplain #leaving stay} in the file.
  */
 public final class CheckpointSource implements ParameterSource, AutoCloseable {
     private static final int SHOWN = 12;
-    /** Numbers that are copied before what was read of them is given back. */
+    /** The number of values to copy before their file memory is released. */
     private static final long PIECE = 16L << 20;
-    /** Where matrices are noted that were left in their files. */
+    /** Collects the matrices that stay in their files. */
     private static final ScopedValue<List<Tensor>> LEFT = ScopedValue.newInstance();
 
     private final Path where;
@@ -34,13 +34,13 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
     private final Device device;
     private final Quantisation quantisation;
     private final List<String> problems = new ArrayList<>();
-    /** Tensors with NaN or infinite numbers: whatever is computed with them is NaN, too. */
+    /** Tensors with NaN or infinite values, which would turn the model's results into NaN. */
     private final List<String> broken = new ArrayList<>();
     private final Set<String> used = new HashSet<>();
-    /** What frees everything that was made. */
+    /** Frees all parameters that this source has created. */
     private final List<Runnable> made = new ArrayList<>();
 
-    /** Whose the tensors are, and how it is said that they do not fit. */
+    /** The owner of the tensors, with the texts for its error messages. */
     private enum Owner {
         MODEL("config.json says", "config.json and the weights in %s disagree",
                 "Check that both come from the same model and that the family in config.json is the right one."), ADAPTER(
@@ -71,9 +71,10 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
     }
 
     /**
-     * The weights of a model folder.
+     * Opens the weights of a model folder.
      *
-     * @param quantisation of the matrices that are asked for by {@link #weight}; {@code source::make} gives dense ones
+     * @param quantisation applies to matrices requested through {@link #weight}; {@code source::make} returns dense
+     *     ones
      */
     public static CheckpointSource open(Path folder, StoredNames names, DType dtype, Device device,
             Quantisation quantisation) {
@@ -82,9 +83,9 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
     }
 
     /**
-     * The tensors of one file beside the weights of a model.
+     * Opens a separate file of tensors in a model folder.
      *
-     * @param unread prefixes of names that nobody will ask for
+     * @param unread name prefixes of tensors that the caller will not request
      */
     public static CheckpointSource beside(Path file, List<String> unread, DType dtype, Device device) {
         return new CheckpointSource(file, new StoredTensors.Safetensors(SafetensorsFile.open(file)),
@@ -92,7 +93,7 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
                 device, Quantisation.NONE);
     }
 
-    /** The tensors of a saved adapter; {@code unread} as for {@link #beside}. */
+    /** Opens the tensors of a saved adapter; {@code unread} as for {@link #beside}. */
     public static CheckpointSource adapter(Path folder, List<String> unread, DType dtype, Device device) {
         return new CheckpointSource(folder,
                 new StoredTensors.Safetensors(SafetensorsFile.open(folder.resolve(AdapterFolder.WEIGHTS))),
@@ -100,11 +101,11 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
     }
 
     /**
-     * Runs what opens models of which this process will keep a part. The dense matrices of their layers are
-     * {@linkplain Tensor#isSharded sharded}: each is read from its file whenever it is needed, until it gets another source
-     * or is {@linkplain Tensor#keep kept}. The file must stay as long.
+     * Opens models of which this process will hold only a part. The dense matrices of their layers are
+     * {@linkplain Tensor#isSharded sharded}: each is read from its file whenever it is needed, until it gets another
+     * source or is {@linkplain Tensor#keep kept}. The file must exist until then.
      *
-     * @param left gets them
+     * @param left receives these matrices
      */
     public static <T> T leaving(List<Tensor> left, Supplier<T> open) {
         return ScopedValue.where(LEFT, left).call(open::get);
@@ -123,7 +124,7 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
         }
     }
 
-    /** A matrix that is read when it is needed. */
+    /** Creates a matrix that is read from its file when it is needed. */
     private Parameter left(List<Part> parts) {
         if (!areUsable(parts)) { return placeholder(parts, dtype); }
         long[] shape = ParameterSource.joined(parts);
@@ -151,14 +152,14 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
         try (Scope scope = Scope.open()) {
             String spelled = storedName(name).orElseThrow();
             copy(stored.read(spelled), to, () -> stored.giveBack(spelled));
-            // a number that is not finite shows in the least or the greatest
+            // NaN and infinite values show in the minimum or the maximum
             if (to.count() > 0 && !(Double.isFinite(to.max().item()) && Double.isFinite(to.min().item()))) {
                 broken.add(name);
             }
         }
     }
 
-    /** In pieces, for a table of words can be a good part of a model. */
+    /** Copies a tensor in pieces, because an embedding can be a large part of a model. */
     private static void copy(Tensor from, Tensor to, Runnable afterEach) {
         long rows = from.rank() == 0 ? 1 : from.size(0);
         long step = Math.max(1, rows * PIECE / Math.max(1, from.count()));
@@ -174,7 +175,7 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
 
     @Override public WeightStorage weight(List<Part> parts, Start start, boolean inOut) {
         if (quantisation.kind() == Quantisation.Kind.NONE) {
-            boolean leaves = LEFT.isBound() && owner == Owner.MODEL && Files.isDirectory(where); // not a file beside one
+            boolean leaves = LEFT.isBound() && owner == Owner.MODEL && Files.isDirectory(where); // not a separate file
             return leaves ? new WeightStorage.Dense(left(parts)) : ParameterSource.super.weight(parts, start, inOut);
         }
         if (!areUsable(parts)) { return new WeightStorage.Dense(placeholder(parts, dtype)); }
@@ -208,7 +209,10 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
         return weight;
     }
 
-    /** {@link #finish} will refuse a model anyway, so one element is enough; an adapter's tensors are worked on. */
+    /**
+     * Replaces an unusable tensor until {@link #finish} rejects the model. One element is enough for a model, but
+     * callers compute with an adapter's tensors before that, so these get their full shape.
+     */
     private Parameter placeholder(List<Part> parts, DType type) {
         Parameter parameter = owner == Owner.ADAPTER
                 ? ParameterSource.assemble(parts,
@@ -218,7 +222,7 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
         return parameter;
     }
 
-    /** Looks at every part, so that all problems are told. */
+    /** Checks every part, so that all problems are reported. */
     private boolean areUsable(List<Part> parts) {
         return parts.stream().filter(this::isUsable).count() == parts.size();
     }
@@ -247,7 +251,10 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
 
     public Optional<long[]> shape(String name) { return storedName(name).map(spelled -> stored.info(spelled).shape()); }
 
-    /** This source, but for what is frozen in another model of the same folder: that gives its weights. */
+    /**
+     * Returns a source that shares the frozen weights of another model from the same folder. It reads all other weights
+     * from this source.
+     */
     public ParameterSource sharing(List<Parameter> others, List<QuantisedWeight> codes) {
         Map<List<String>, WeightStorage> frozen = WeightStorage
                 .byNames(others.stream().filter(parameter -> !parameter.trainable()), codes.stream());
@@ -268,7 +275,7 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
         };
     }
 
-    /** This source, and another one for what it lacks. */
+    /** Returns a source that uses {@code other} for parameters that this source lacks. */
     public ParameterSource orElse(ParameterSource other) {
         return (parts, start) -> {
             if (parts.stream().anyMatch(part -> shape(part.name()).isPresent())) { return make(parts, start); }
@@ -278,7 +285,7 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
         };
     }
 
-    /** Passes over a tensor that only repeats one of the model's own. */
+    /** Marks a stored tensor as used if it only duplicates one of the model's tensors. */
     public void skip(String name, Tensor own) {
         if (stored.contains(name) && Arrays.equals(stored.info(name).shape(), own.shape())
                 && stored.read(name).to(own.dtype()).to(own.device()).sub(own).abs().max().item() == 0) {
@@ -287,9 +294,9 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
     }
 
     /**
-     * Called when every parameter was asked for; where anything was wrong, frees them all.
+     * Completes loading after the caller has requested every parameter. If there are problems, it frees all parameters.
      *
-     * @throws ModelException that says everything at once
+     * @throws ModelException with a list of all problems
      */
     public void finish() {
         for (String name : stored.names()) {

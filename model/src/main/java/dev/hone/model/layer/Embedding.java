@@ -7,7 +7,8 @@ import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
 
 /**
- * A table of rows by id: tokens, positions or token types. An adapter may stand beside it or put a copy in its place.
+ * A table of rows by id: tokens, positions or token types. An adapter can compute the rows instead, or replace the
+ * table with a copy.
  */
 public final class Embedding {
     private final ModuleWeight table;
@@ -18,7 +19,7 @@ public final class Embedding {
 
     public ModuleWeight held() { return table; }
 
-    /** What stands beside a table and gives its rows while it is on. */
+    /** An adapter that computes the rows of a table while it is active. */
     public interface Adapter {
         /** Rows [T, D] by int64 ids [T]. */
         Tensor rows(Tape tape, Tensor ids);

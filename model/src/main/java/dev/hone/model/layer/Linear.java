@@ -14,8 +14,9 @@ import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.prepacked.PrepackedMatrix;
 
 /**
- * A projection of rows, possibly of several named matrices that read the same rows and run as one product. The matrix
- * is dense or quantised. An adapter may stand beside it or put a dense copy in its place ({@link ModuleWeight}).
+ * A linear projection. It can combine several named matrices that read the same rows, and runs them as one product. The
+ * matrix is dense or quantised. An adapter can compute the result instead, or replace the matrix with a dense copy
+ * ({@link ModuleWeight}).
  */
 public final class Linear {
     private final ModuleWeight weight;
@@ -24,59 +25,65 @@ public final class Linear {
     private Optional<Adapter> adapter = Optional.empty();
     private Optional<PrepackedMatrix> steps = Optional.empty();
 
-    /** What stands beside a projection and computes in its place while it is on. */
+    /** An adapter that computes the result of a projection while it is active. */
     public interface Adapter {
-        /** @param dropout where its dropout draws; none is drawn where empty */
+        /** @param dropout the random key for the adapter's dropout; without one, there is no dropout */
         Pass pass(Tensor x, Optional<RandomKey> dropout);
 
-        /** The matrix with what this adds, as a checkpoint stores it; in the open scope. */
+        /** The matrix including the adapter's change, in the checkpoint's layout. It belongs to the open scope. */
         Tensor merged();
 
-        /** Probability on what it reads, while training. */
+        /** The dropout probability for the adapter's input in training. */
         double dropout();
 
-        /** What trains. */
+        /** The trainable parameters. */
         Stream<Parameter> parameters();
     }
 
-    /** A forward pass whose caller takes the gradient itself. */
+    /** A forward pass whose caller runs backward itself. */
     public interface Pass {
         /** [T, O]. */
         Tensor output();
 
         /**
-         * Lets the parameters collect their gradients.
+         * Accumulates the gradients of the parameters.
          *
          * @param gradient of the output, [T, O]
-         * @param wanted whether the gradient of the rows is
-         * @return that of the rows, [T, I], where it is wanted
+         * @param wanted whether to return the gradient of the rows
+         * @return the gradient of the rows, [T, I], if {@code wanted}
          */
         Optional<Tensor> backward(Tensor gradient, boolean wanted);
 
-        /** What backward reads, besides the rows and the output. */
+        /** The tensors that backward reads, other than the rows and the output. */
         List<Tensor> kept();
     }
 
-    /** @param weight [O, I], or [I, O] when {@code inOut} */
+    /** @param weight [O, I], or [I, O] if {@code inOut} */
     public Linear(ModuleWeight weight, Optional<ModuleWeight> bias, boolean inOut) {
         this.weight = weight;
         this.bias = bias;
         this.inOut = inOut;
     }
 
-    /** Of a projection that is never quantised, such as a head's. */
+    /** The weight of a projection that is never quantised, such as a head. */
     public Parameter weight() { return weight.now(); }
+
+    /** The matrix in use if it is dense. */
+    public Optional<Parameter> dense() {
+        return weight.codes().isPresent() ? Optional.empty() : Optional.of(weight());
+    }
 
     public Optional<Parameter> bias() { return bias.map(ModuleWeight::now); }
 
     Optional<ModuleWeight> heldBias() { return bias; }
 
     /**
-     * The matrix that it computes with, as a checkpoint stores it; in the open scope. Its own may be sharded.
+     * The matrix that this projection currently uses, in the checkpoint's layout. A dense matrix without an adapter is
+     * returned directly and may be sharded. Any other result belongs to the open scope.
      *
-     * @param dtype what codes become
+     * @param dtype the type for dequantised values
      */
-    Tensor merged(DType dtype) {
+    public Tensor merged(DType dtype) {
         if (adapter.isEmpty() && weight.codes().isEmpty()) { return weight().value(); }
         List<Tensor> kept = weight.tensors();
         kept.forEach(Tensor::unshard);
@@ -90,10 +97,10 @@ public final class Linear {
 
     public boolean inOut() { return inOut; }
 
-    /** I. */
+    /** I, the number of input columns. */
     public long inputs() { return weight.weight().shape()[inOut ? 0 : 1]; }
 
-    /** O. */
+    /** O, the number of output columns. */
     public long outputs() { return weight.weight().shape()[inOut ? 1 : 0]; }
 
     public ModuleWeight held() { return weight; }
@@ -102,12 +109,15 @@ public final class Linear {
 
     public void adapter(Optional<Adapter> beside) { adapter = beside; }
 
-    /** Bytes of what {@link #layOut} copies, at most. */
+    /** The maximum number of bytes that {@link #layOut} copies. */
     public long layoutBytes() {
         return inputs() * outputs() * weight.codes().map(codes -> 2).orElseGet(() -> weight().value().dtype().bytes());
     }
 
-    /** Copies the matrix for steps of few rows, where that serves; until {@link #forgetLayout} it must not change. */
+    /**
+     * Copies the matrix to a faster layout for steps with few rows, if there is one. The matrix must not change until
+     * {@link #forgetLayout}.
+     */
     public void layOut(long rows) {
         forgetLayout();
         try (Scope scope = Scope.open()) {
@@ -117,6 +127,12 @@ public final class Linear {
             });
         }
     }
+
+    /** The dense matrix that {@link #layOut} has made of a quantised one on a GPU. */
+    public Optional<Tensor> denseCopy() { return steps.flatMap(PrepackedMatrix::dense); }
+
+    /** As {@link PrepackedMatrix#widens}, for the copy of {@link #layOut}. */
+    public boolean widens() { return steps.filter(PrepackedMatrix::widens).isPresent(); }
 
     public boolean isLaidOut() { return steps.isPresent(); }
 
@@ -137,11 +153,11 @@ public final class Linear {
     }
 
     /**
-     * As {@link #apply}, computed in the type of the rows, whatever the weights have. Without an adapter only where W is
-     * stored [O, I].
+     * As {@link #apply}, but computes in the type of the rows instead of the weights' type. Without an adapter, W must
+     * be stored as [O, I].
      */
     public Tensor widened(Tape tape, Tensor x) {
-        Pass pass = pass(x, tape.isTraining() ? Optional.of(tape.randomness()) : Optional.empty());
+        Pass pass = pass(x, tape.drops() ? Optional.of(tape.randomness()) : Optional.empty());
         return tape.record(pass.output(), gradient -> {
             pass.backward(gradient, tape.requiresGrad(x)).ifPresent(byX -> tape.addGradient(x, byX));
             pass.kept().forEach(Tensor::close);
@@ -149,9 +165,9 @@ public final class Linear {
     }
 
     /**
-     * As {@link #widened} for a caller that takes the gradient itself.
+     * As {@link #widened}, for a caller that runs backward itself.
      *
-     * @param dropout of an adapter; none is drawn where empty
+     * @param dropout the random key for an adapter's dropout; without one, there is no dropout
      */
     public Pass pass(Tensor x, Optional<RandomKey> dropout) {
         return adapter.map(beside -> beside.pass(x, dropout)).orElseGet(() -> new Plain(this, x, affine(x)));
@@ -166,13 +182,17 @@ public final class Linear {
         @Override public List<Tensor> kept() { return List.of(); }
     }
 
-    /** Lets the weight, stored [O, I], and the bias collect their gradients from that of the output. */
+    /**
+     * Accumulates the gradients of the weight, stored as [O, I], and of the bias.
+     *
+     * @param gradient of the output
+     */
     public void accumulate(Tensor x, Tensor gradient) {
         if (weight().trainable()) { weight().accumulate(gradient.t().matmul(x)); }
         bias().filter(Parameter::trainable).ifPresent(shift -> shift.accumulate(gradient.sum(0, false)));
     }
 
-    /** x·Wᵀ without the bias, computed in the type of the rows; on no tape. */
+    /** Computes x·Wᵀ without the bias, in the type of the rows. It records no backward step. */
     public Tensor product(Tensor x) {
         Optional<PrepackedMatrix> step = step(x);
         if (step.isPresent()) { return step.get().product(x, Optional.empty()); }
@@ -180,7 +200,7 @@ public final class Linear {
                 .orElseGet(() -> x.matmul(matrix(x.dtype())));
     }
 
-    /** x·Wᵀ + bias, computed in the type of the rows; on no tape. */
+    /** Computes x·Wᵀ + bias in the type of the rows. It records no backward step. */
     public Tensor affine(Tensor x) {
         if (bias.isEmpty()) { return product(x); }
         Tensor shift = as(bias.get().now(), x.dtype());
@@ -192,7 +212,7 @@ public final class Linear {
         return y;
     }
 
-    /** The gradient of the rows from that of the product: g·W. */
+    /** Computes the gradient of the rows, g·W, from the gradient of the product. */
     public Tensor inputGradient(Tensor gradient) {
         return weight.codes().map(codes -> QuantisedOps.inputGradient(gradient, codes.matrices()))
                 .orElseGet(() -> gradient.matmul(matrix(gradient.dtype()).t()));
@@ -210,12 +230,16 @@ public final class Linear {
 
     Stream<ModuleWeight> helds() { return Stream.concat(Stream.of(weight), bias.stream()); }
 
-    /** The dense ones. */
+    /** The dense parameters. */
     public Stream<Parameter> parameters() { return helds().flatMap(ModuleWeight::parameters); }
 
-    /** What to make: names without endings, columns of each. */
+    /**
+     * The names and sizes of a projection's matrices. Names have no {@code .weight} or {@code .bias} ending.
+     *
+     * @param outputs the number of output columns of each matrix
+     */
     public record Shape(List<String> names, List<Long> outputs, long inputs, boolean bias, boolean inOut) {
-        /** Of one matrix that is stored [O, I]. */
+        /** The shape of a single matrix, stored as [O, I]. */
         public static Shape of(String name, long outputs, long inputs, boolean bias) {
             return new Shape(List.of(name), List.of(outputs), inputs, bias, false);
         }

@@ -3,16 +3,16 @@ package dev.hone.model.layer;
 import module java.base;
 import dev.hone.tensor.autograd.Parameter;
 
-/** The modules of a model by their names, and the adapter that is on. */
+/** The modules of a model by name, and the active adapter. */
 public final class ModuleTree {
     private final Body body;
     private final List<Linear> heads;
     private final List<Parameter> parameters;
     private Optional<ActiveAdapter> active = Optional.empty();
 
-    /** What a model knows of the adapter that is on. */
+    /** The active adapter, as the model sees it. */
     public interface ActiveAdapter extends AutoCloseable {
-        /** What trains. */
+        /** The trainable parameters. */
         List<Parameter> parameters();
 
         void off();
@@ -23,11 +23,11 @@ public final class ModuleTree {
     /**
      * The modules of a backbone.
      *
-     * @param routers those of the projections that only choose and weigh others
+     * @param routers the {@code linears} that only choose and weight experts
      */
     public record Body(List<Linear> linears, List<Embedding> embeddings, List<NormLayer> norms, List<Linear> routers) {}
 
-    /** @param heads the projections of the head, the last one last */
+    /** @param heads the projections of the head; {@link #output} returns the last one */
     public ModuleTree(Body body, List<Linear> heads, List<Parameter> parameters) {
         this.body = body;
         this.heads = heads;
@@ -42,13 +42,13 @@ public final class ModuleTree {
 
     public Optional<Linear> output() { return heads.isEmpty() ? Optional.empty() : Optional.of(heads.getLast()); }
 
-    /** The language-model head where it is the embedding table itself. */
+    /** The language-model head, if it shares the embedding table. */
     public Optional<Linear> tied() {
         return output()
                 .filter(head -> body.embeddings.stream().anyMatch(table -> table.held().own() == head.held().own()));
     }
 
-    /** Every tensor of every module. */
+    /** Every weight of every module. */
     public List<ModuleWeight> helds() {
         return Stream.of(body.embeddings.stream().map(Embedding::held), linears().stream().flatMap(Linear::helds),
                 body.norms.stream().flatMap(NormLayer::helds)).flatMap(stream -> stream).toList();
@@ -61,7 +61,7 @@ public final class ModuleTree {
     /** The model's own parameters. */
     public List<Parameter> own() { return parameters; }
 
-    /** The model's own parameters, then those of the adapter that is on. */
+    /** The model's own parameters, followed by the active adapter's. */
     public List<Parameter> all() {
         return active.map(adapter -> Stream.concat(parameters.stream(), adapter.parameters().stream()).toList())
                 .orElse(parameters);
@@ -72,7 +72,8 @@ public final class ModuleTree {
     public void active(Optional<ActiveAdapter> other) { active = other; }
 
     /**
-     * What modules compute with: their own tensors or the copies in their place, and what an adapter has beside them.
+     * The parameters that modules currently use. These are their own parameters or the copies that replace them, and an
+     * adapter's additional parameters.
      */
     public static Stream<Parameter> current(Stream<Linear> linears, Stream<NormLayer> norms) {
         return Stream.concat(linears.flatMap(linear -> Stream.concat(linear.helds().flatMap(ModuleWeight::current),
@@ -80,7 +81,7 @@ public final class ModuleTree {
                 norms.flatMap(NormLayer::helds).flatMap(ModuleWeight::current));
     }
 
-    /** Whether an adapter draws dropout while training. */
+    /** Whether an adapter uses dropout in training. */
     public static boolean drops(Stream<Linear> linears) {
         return linears.anyMatch(linear -> linear.adapter().filter(beside -> beside.dropout() > 0).isPresent());
     }

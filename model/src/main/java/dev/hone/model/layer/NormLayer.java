@@ -9,10 +9,10 @@ import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
 
 /**
- * A normalisation with its weights [D].
+ * A normalisation with weights [D].
  *
- * @param rms root-mean-square when true, else layer norm
- * @param constant what is added to the weights
+ * @param rms true for root-mean-square norm, false for layer norm
+ * @param constant is added to the weights
  */
 public record NormLayer(ModuleWeight weight, Optional<ModuleWeight> bias, boolean rms, double constant,
         double epsilon) {
@@ -36,7 +36,7 @@ public record NormLayer(ModuleWeight weight, Optional<ModuleWeight> bias, boolea
         return new ModuleWeight(source.make(List.of(new ParameterSource.Part(name, width)), Start.constant(start)));
     }
 
-    /** Norms of queries and keys, with weights [K] for every head by itself, else for all heads as one row. */
+    /** Norms of queries and keys. They normalise each head separately, with weights [K], or all heads as one row. */
     public record OfHeads(NormLayer queries, NormLayer keys) {
         public static Optional<OfHeads> make(ParameterSource source, List<String> names, ModelSpec spec) {
             ModelSpec.Attention attention = spec.attention();
@@ -55,7 +55,7 @@ public record NormLayer(ModuleWeight weight, Optional<ModuleWeight> bias, boolea
                     NormLayer.make(source, names.getLast(), keys, norm));
         }
 
-        /** The joint projection [T, (H + 2·Hkv)·K] with its query and key columns normalised. */
+        /** Normalises the query and key columns of the joint projection, [T, (H + 2·Hkv)·K]. */
         public Tensor apply(Tape tape, Tensor qkv, ModelSpec.Attention spec) {
             Tape inner = tape.inner();
             long rows = qkv.size(0);

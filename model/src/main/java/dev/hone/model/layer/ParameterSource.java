@@ -9,25 +9,25 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.Parameter;
 
-/** Where a model's parameters come from: a checkpoint, or chance. */
+/** Creates the parameters of a model, from a checkpoint or with random values. */
 @FunctionalInterface
 public interface ParameterSource {
-    /** One parameter from its parts, joined along the first axis. */
+    /** Creates one parameter from its parts, joined along the first axis. */
     Parameter make(List<Part> parts, Start start);
 
     /**
-     * The matrix of a projection; a source that quantises gives codes.
+     * Creates the matrix of a projection. A quantising source returns a quantised matrix.
      *
-     * @param inOut whether it is stored as [I, O]
+     * @param inOut whether the matrix is stored as [I, O]
      */
     default WeightStorage weight(List<Part> parts, Start start, boolean inOut) {
         return new WeightStorage.Dense(make(parts, start));
     }
 
-    /** A part by its name and shape in a checkpoint. */
+    /** The name and shape of a part in a checkpoint. */
     record Part(String name, long... shape) {}
 
-    /** How a fresh parameter starts. */
+    /** Sets the initial values of a new parameter. */
     @FunctionalInterface
     interface Start {
         void fill(Tensor values, RandomKey random);
@@ -37,13 +37,13 @@ public interface ParameterSource {
                     .copyFrom(random.normal(deviation, DType.FLOAT32, Device.CPU, values.shape()));
         }
 
-        /** Between ±bound. */
+        /** Draws values between -bound and bound. */
         static Start uniform(double bound) {
             return (values, random) -> values
                     .copyFrom(random.uniform(-bound, bound, DType.FLOAT32, Device.CPU, values.shape()));
         }
 
-        /** Each number by its place among all. */
+        /** Computes each value from its index among all values. */
         static Start each(IntToDoubleFunction value) {
             return (values, random) -> values.copyFrom(Tensors
                     .of(IntStream.range(0, Math.toIntExact(values.count())).mapToDouble(value).toArray())
@@ -69,7 +69,10 @@ public interface ParameterSource {
         return shape;
     }
 
-    /** Fresh weights; each part depends on the seed and its own name only, so models that share parts share values. */
+    /**
+     * Creates random weights. The values of a part depend only on the seed and the part's name, so models with common
+     * parts get equal values for them.
+     */
     static ParameterSource random(long seed, DType dtype, Device device) {
         return (parts, start) -> {
             try (Scope scope = Scope.open()) {

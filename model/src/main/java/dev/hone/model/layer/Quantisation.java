@@ -8,36 +8,36 @@ import dev.hone.tensor.quantised.Int8Matrix;
 import dev.hone.tensor.quantised.QuantisedMatrix;
 
 /**
- * How the matrices of a model's layers are kept while they are frozen. Embeddings, norms, biases and heads stay dense
- * in any case: they are small, or read by rows, or decide a token.
+ * The storage format of the frozen matrices in a model's layers. Embeddings, norms, biases and heads always stay dense,
+ * because they are small, are read row by row, or determine the next token directly.
  *
- * @param block numbers that share a scale, of NF4
- * @param nested whether scales are quantised too, of NF4
+ * @param block the number of values that share a scale, for NF4
+ * @param nested whether scales are quantised too, for NF4
  */
 public record Quantisation(Kind kind, int block, boolean nested) {
-    /** What a number becomes. */
+    /** The format of the values. */
     public enum Kind {
-        /** Itself. */
+        /** Dense, without quantisation. */
         NONE,
         /** 4-bit NormalFloat (QLoRA, arXiv 2305.14314). */
         NF4,
         /** 8 bits, with a scale for each row. */
         INT8,
-        /** As a GGUF file has it. */
+        /** The format that a GGUF file uses. */
         STORED
     }
 
     /** Dense weights. */
     public static final Quantisation NONE = new Quantisation(Kind.NONE, 0, false);
-    /** QLoRA's: blocks of 64 and double quantisation, 4.127 bits a number. */
+    /** The settings of QLoRA: blocks of 64 and double quantisation, 4.127 bits per value. */
     public static final Quantisation NF4 = new Quantisation(Kind.NF4, 64, true);
-    /** 8 bits a number and 4 bytes a row. */
+    /** 8 bits per value and 4 bytes per row. */
     public static final Quantisation INT8 = new Quantisation(Kind.INT8, 0, false);
 
-    /** The blocks of a GGUF file, on the CPU; what no such file has in blocks is dense. */
+    /** The blocks of a GGUF file, on the CPU. Tensors that are not stored in blocks are dense. */
     public static final Quantisation STORED = new Quantisation(Kind.STORED, 0, false);
 
-    /** @throws ModelException for a block size that NF4 does not have */
+    /** @throws ModelException for a block size that NF4 does not support */
     public Quantisation {
         if (kind == Kind.NF4 && (block < 32 || block > 4096 || Integer.bitCount(block) != 1)) {
             throw new ModelException("NF4 in blocks of " + block + ": expected a power of two from 32 to 4096. QLoRA's"
@@ -45,7 +45,7 @@ public record Quantisation(Kind kind, int block, boolean nested) {
         }
     }
 
-    /** A quantised copy of a matrix [rows, columns]. */
+    /** Creates a quantised copy of a matrix [rows, columns]. */
     QuantisedMatrix quantise(Tensor values, Device device) {
         return switch (kind) {
             case NONE, STORED -> throw new IllegalStateException(kind + " is no way to quantise numbers");

@@ -10,25 +10,25 @@ import dev.hone.tensor.autograd.QuantisedOps;
 import dev.hone.tensor.quantised.QuantisedMatrix;
 
 /**
- * The frozen matrices of a projection, owned: those that read the same rows (query, key and value; gate and up) run as
- * one product, and each is quantised by itself, so that its codes do not depend on its neighbours.
+ * The frozen matrices of a projection, which this object owns. Matrices that read the same rows (query, key and value;
+ * gate and up) run as one product. Each is quantised separately, so its values do not depend on the other matrices.
  */
 public record QuantisedWeight(List<Part> parts) implements WeightStorage, AutoCloseable {
     public QuantisedWeight { parts = List.copyOf(parts); }
 
     /**
-     * One of them.
+     * One matrix of the projection.
      *
-     * @param matrix [O, I], whatever the checkpoint's order is
-     * @param inOut whether the checkpoint has it as [I, O]
+     * @param matrix [O, I], independent of the checkpoint's layout
+     * @param inOut whether the checkpoint stores it as [I, O]
      */
     public record Part(String name, QuantisedMatrix matrix, boolean inOut) {
-        /** Its shape in a checkpoint. */
+        /** The shape in a checkpoint. */
         public long[] storedShape() {
             return inOut ? new long[]{matrix.columns(), matrix.rows()} : new long[]{matrix.rows(), matrix.columns()};
         }
 
-        /** Dense and in the checkpoint's order, in the open scope. */
+        /** The dense matrix in the checkpoint's layout. It belongs to the open scope. */
         public Tensor stored(DType dtype) {
             return Scope.tidy(() -> {
                 Tensor dense = QuantisedOps.dequantised(matrix, dtype);

@@ -14,7 +14,7 @@ import dev.hone.tensor.quantised.QuantisedMatrix;
 import dev.hone.tensor.safetensors.SafetensorsFile;
 import dev.hone.tensor.safetensors.TensorInfo;
 
-/** The tensors of a file or a folder by the names that Hugging Face has for them. */
+/** The tensors of a file or a folder, by their Hugging Face names. */
 public interface StoredTensors extends AutoCloseable {
     Collection<String> names();
 
@@ -22,24 +22,24 @@ public interface StoredTensors extends AutoCloseable {
 
     TensorInfo info(String name);
 
-    /** In the open scope; may be a view of the file. */
+    /** Reads a tensor into the open scope. The result may be a view of the file. */
     Tensor read(String name);
 
-    /** A matrix in the blocks that the file has it in, owned by the caller; empty for any other tensor. */
+    /** Reads a matrix in the file's block format. The caller owns it. The result is empty for all other tensors. */
     default Optional<QuantisedMatrix> blocks(String name) { return Optional.empty(); }
 
-    /** Gives back the memory that reading a tensor took. */
+    /** Releases the memory that was used to read a tensor. */
     void giveBack(String name);
 
     @Override void close();
 
-    /** The weights of a model's folder. */
+    /** Opens the weights of a model folder. */
     static StoredTensors ofModel(Path folder) {
         return GgufFolder.weights(folder).<StoredTensors>map(file -> new Gguf(HubConfig.read(folder),
                 GgufFile.open(file))).orElseGet(() -> new Safetensors(SafetensorsFile.ofModel(folder)));
     }
 
-    /** One file, or the shards of a model. */
+    /** One safetensors file, or the shards of a model. */
     record Safetensors(SafetensorsFile file) implements StoredTensors {
         @Override public Collection<String> names() { return file.names(); }
 
@@ -61,7 +61,7 @@ public interface StoredTensors extends AutoCloseable {
         @Override public void close() { file.close(); }
     }
 
-    /** A GGUF file, whose blocks become float32 when they are read. */
+    /** A GGUF file. Its blocks are converted to float32 when they are read. */
     record Gguf(HubConfig config, GgufFile file, GgufArchitecture architecture,
             Map<String, GgufFile.Entry> entries) implements StoredTensors {
         Gguf(HubConfig config, GgufFile file) {
@@ -91,7 +91,7 @@ public interface StoredTensors extends AutoCloseable {
                     file.blocks(entry.name()), config))));
         }
 
-        @Override public void giveBack(String name) {} // what it was read into is the scope's
+        @Override public void giveBack(String name) {} // the open scope owns the tensor
 
         @Override public void close() { file.close(); }
     }

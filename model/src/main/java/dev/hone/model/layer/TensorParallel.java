@@ -10,26 +10,27 @@ import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.collective.Collective;
 
 /**
- * Projections of which each of several ranks has a part, as in Megatron-LM (arXiv 1909.08053, section 3): a first one makes
- * some columns of a row on each, a second one reads these, and what the ranks make of them is added up. Parts are dense
- * copies with what an adapter adds, as it is when they are made.
+ * Splits projections across ranks, as in Megatron-LM (arXiv 1909.08053, section 3). The first projection computes some
+ * columns on each rank. The second one reads these columns, and the results of all ranks are summed. The parts are
+ * dense copies that include an adapter's change at the time of the copy.
  *
- * @param ranks who compute together
+ * @param ranks the ranks that compute together
  * @param dtype of the copies
  */
 public record TensorParallel(Collective ranks, DType dtype) {
     /**
-     * The part of a projection that makes this rank's columns.
+     * The part of a projection that computes this rank's columns.
      *
-     * @param units that are not torn apart, such as heads; of each block a rank has some
-     * @param blocks widths of what stands side by side in a row
+     * @param units the number of indivisible units, such as heads, in each block. Each rank gets some units of every
+     *     block
+     * @param blocks the widths of the blocks that are joined in a row
      */
     public Linear columns(Linear whole, int units, long... blocks) {
         return new Linear(part(whole.held(), whole.inOut() ? 1 : 0, () -> whole.merged(dtype), units, blocks),
                 whole.heldBias().map(bias -> part(bias, 0, () -> bias.now().value(), units, blocks)), whole.inOut());
     }
 
-    /** The part of a projection that reads this rank's columns; its result is that of all parts. */
+    /** The part of a projection that reads this rank's columns. Its result is the sum over all ranks. */
     public Linear rows(Linear whole, int units) {
         Linear part = new Linear(
                 part(whole.held(), whole.inOut() ? 0 : 1, () -> whole.merged(dtype), units, whole.inputs()),
@@ -38,7 +39,7 @@ public record TensorParallel(Collective ranks, DType dtype) {
         return part;
     }
 
-    /** Other ranks may keep the numbers: of a matrix as it is, no more is fetched than this one's part. */
+    /** Copies this rank's part of a weight. If the weight is sharded and has no adapter, only this part is fetched. */
     private ModuleWeight part(ModuleWeight whole, int axis, Supplier<Tensor> numbers, int units, long... blocks) {
         int first = units * ranks.rank() / ranks.size();
         int count = units * (ranks.rank() + 1) / ranks.size() - first;
@@ -56,7 +57,7 @@ public record TensorParallel(Collective ranks, DType dtype) {
         return new ModuleWeight(own);
     }
 
-    /** Adds up what the ranks make of their parts of a row; the bias comes once. */
+    /** Sums the results of all ranks, and adds the bias once. */
     private record Sum(Linear part, Collective ranks) implements Linear.Adapter {
         @Override public Linear.Pass pass(Tensor x, Optional<RandomKey> dropout) {
             Tensor y = part.product(x);

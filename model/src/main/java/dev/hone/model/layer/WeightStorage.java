@@ -5,35 +5,36 @@ import dev.hone.tensor.DType;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Parameter;
 
-/** The numbers of a {@link ModuleWeight}: dense, which can train, or quantised, which are frozen. */
+/** The values of a {@link ModuleWeight}. Dense values can train; quantised values are frozen. */
 public sealed interface WeightStorage permits WeightStorage.Dense, QuantisedWeight {
-    /** The checkpoint name of each part and the rows that it has here. */
+    /** The checkpoint name of each part, and its rows in this weight. */
     List<Parameter.Slice> slices();
 
-    /** As stored in a checkpoint, of all parts. */
+    /** The shape of all joined parts, in the checkpoint's layout. */
     long[] shape();
 
     /**
-     * The numbers of one part as a checkpoint has them, for a short use: those of codes are made by each call.
+     * The values of one part in the checkpoint's layout. Use the result only briefly, because each call dequantises the
+     * part again.
      *
-     * @param dtype what codes become; dense numbers keep their type
+     * @param dtype the type for dequantised values; dense values keep their type
      */
     Tensor part(int which, DType dtype);
 
     /**
-     * As {@link #part} of all parts, joined.
+     * As {@link #part}, for all parts joined.
      *
-     * @param weights the value of each parameter
+     * @param weights returns the value of each parameter
      */
     Tensor whole(Function<Parameter, Tensor> weights, DType dtype);
 
-    /** By the checkpoint names of their parts. */
+    /** Maps weights by the checkpoint names of their parts. */
     static Map<List<String>, WeightStorage> byNames(Stream<Parameter> dense, Stream<QuantisedWeight> codes) {
         return Stream.concat(dense.map(Dense::new), codes).collect(
                 Collectors.toMap(each -> each.slices().stream().map(Parameter.Slice::name).toList(), each -> each));
     }
 
-    /** Numbers of the compute type, in the checkpoint's order. */
+    /** Values in the compute type and the checkpoint's layout. */
     record Dense(Parameter parameter) implements WeightStorage {
         @Override public List<Parameter.Slice> slices() { return parameter.slices(); }
 

@@ -1,4 +1,4 @@
-/** Projections, tables and norms, and where their weights come from. */
+/** Projections, tables and norms, and the sources of their weights. */
 @NullMarked
 package dev.hone.model.layer;
 

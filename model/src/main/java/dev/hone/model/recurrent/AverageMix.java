@@ -9,7 +9,7 @@ import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.recurrent.AverageRecurrence;
 
-/** RWKV 4 (arXiv 2305.13048, equations 11 to 17). */
+/** Time mixing of RWKV 4 (arXiv 2305.13048, equations 11 to 17). */
 final class AverageMix extends TimeMix {
     private final Parameter decay;
     private final Parameter bonus;

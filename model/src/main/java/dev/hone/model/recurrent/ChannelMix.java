@@ -9,9 +9,10 @@ import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
 
 /**
- * The second half of a recurrent layer: max(key, 0)² between two projections (arXiv 2305.13048, equations 18 to 20).
+ * The feed-forward half of a recurrent layer: max(key, 0)² between two projections (arXiv 2305.13048, equations 18 to
+ * 20).
  *
- * @param gate of what it gives; RWKV 7 has none
+ * @param gate scales the output; RWKV 7 does not use it
  */
 public record ChannelMix(int index, List<Parameter> parameters, Linear key, Linear value, Optional<Linear> gate,
         boolean other) {

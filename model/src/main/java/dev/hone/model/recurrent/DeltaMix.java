@@ -10,14 +10,14 @@ import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.recurrent.MatrixRecurrence;
 
-/** RWKV 7 (arXiv 2503.14456, section 4). Projections: receptance, key, value. */
+/** Time mixing of RWKV 7 (arXiv 2503.14456, section 4). Its projections are receptance, key and value. */
 final class DeltaMix extends TimeMix {
     private final MatrixRecurrence recurrence;
-    /** Of receptance, key, value, decay, forgetting and gate. */
+    /** The mixing shares of receptance, key, value, decay, forgetting and gate. */
     private final List<Parameter> shares;
     private final List<Parameter> decay;
     private final List<Parameter> forgetting;
-    /** How much of the first layer's values a token takes; empty in that layer. */
+    /** Low-rank parameters for the share of the first layer's values in each token; empty in the first layer. */
     private final List<Parameter> values;
     private final List<Parameter> gate;
     private final List<Parameter> keys;
@@ -62,12 +62,15 @@ final class DeltaMix extends TimeMix {
                 Stream.of(own.make(name + ".lora.2.bias", Start.each(bias), own.width()))).toList();
     }
 
-    /** A share, then what makes something of the rows mixed by it. */
+    /** Joins a mixing share with the low-rank parameters that read the mixed rows. */
     private List<Parameter> with(int share, List<Parameter> thin) {
         return Stream.concat(Stream.of(shares.get(share)), thin.stream()).toList();
     }
 
-    /** f(mixed·Aᵀ)·Bᵀ of rows, their change and what {@link #with} gives, the latter from {@code at} on. */
+    /**
+     * Computes f(mixed·Aᵀ)·Bᵀ. {@code given} holds the rows, their change and, from index {@code at}, the result of
+     * {@link #with}.
+     */
     private static Tensor thin(List<Tensor> given, int at, UnaryOperator<Tensor> inner) {
         Tensor mixed = Shifted.between(given.get(0), given.get(1), given.get(at), true);
         return inner.apply(mixed.matmul(given.get(at + 1).t())).matmul(given.get(at + 2).t());
@@ -98,7 +101,10 @@ final class DeltaMix extends TimeMix {
         return new Mixed(output(tape, gated), Optional.of(first.orElse(projected.get(2))));
     }
 
-    /** What the state reads of a token: it forgets along the key's direction, by a share for each column. */
+    /**
+     * The input of the state update. The state forgets along the key's direction, with a separate share for each
+     * column.
+     */
     private Tensor rows(List<Tensor> given, Tensor key, Tensor share) {
         Tensor scaled = byHead(key.mul(given.get(5)));
         Tensor direction = scaled.div(scaled.square().sum(-1, true).sqrt().clampMin(1e-12)).view(key.shape())

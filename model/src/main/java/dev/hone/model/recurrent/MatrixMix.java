@@ -11,7 +11,7 @@ import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.recurrent.MatrixRecurrence;
 
-/** RWKV 5 and 6 (arXiv 2404.05892, section 4). Projections: receptance, key, value, gate. */
+/** Time mixing of RWKV 5 and 6 (arXiv 2404.05892, section 4). Its projections are receptance, key, value and gate. */
 final class MatrixMix extends TimeMix {
     private static final List<String> MIXED = List.of("receptance", "key", "value", "gate");
 
@@ -23,17 +23,17 @@ final class MatrixMix extends TimeMix {
     private final Optional<ByToken> byToken;
 
     /**
-     * What depends on the token in RWKV 6.
+     * Parameters of RWKV 6 that make the mixing and the decay depend on the token.
      *
-     * @param shared the share with which rows are read that say how the others are mixed
+     * @param shared the mixing share of the rows that determine the other mixing shares
      * @param inner [D, 5·r]
      * @param outer [5, r, D], for decay, key, value, receptance, gate
-     * @param decayShare of the rows that say how the state decays
+     * @param decayShare the mixing share of the rows that determine the decay of the state
      * @param decays [D, s] and [s, D]
      */
     private record ByToken(Parameter shared, Parameter inner, Parameter outer, Parameter decayShare,
             List<Parameter> decays) {
-        /** Where each projection's part stands in {@code outer}. */
+        /** The index of each projection in {@code outer}. */
         private static final int[] PLACES = {3, 1, 2, 4};
 
         static ByToken make(OwnParameters own, int mixing, int decaying) {
@@ -45,7 +45,10 @@ final class MatrixMix extends TimeMix {
                             own.make("time_decay_w2", Start.uniform(0.01), decaying, width)));
         }
 
-        /** x + change·(share + a thin matrix of the inner rows), of these in this order. */
+        /**
+         * Computes x + change·(share + inner·outer). {@code given} holds x, change, inner, share and outer in this
+         * order.
+         */
         static Tensor between(List<Tensor> given, int place) {
             Tensor outer = given.get(4);
             long rank = outer.size(1);

@@ -7,9 +7,9 @@ import dev.hone.model.layer.ParameterSource.Start;
 import dev.hone.tensor.autograd.Parameter;
 
 /**
- * The parameters of a part of a layer that are no projections: how it mixes, decays and forgets.
+ * The parameters of one half of a layer that are not projections, such as mixing shares and decays.
  *
- * @param place how the layer stands among all, from 0 for the first to 1 for the last
+ * @param place the relative position of the layer, from 0 for the first to 1 for the last
  * @param width D
  */
 record OwnParameters(ParameterSource source, String prefix, double place, int width, List<Parameter> all) {
@@ -24,10 +24,10 @@ record OwnParameters(ParameterSource source, String prefix, double place, int wi
     }
 
     /**
-     * How much of each column comes from the token itself: more in later columns and layers.
+     * Creates the share of each column that comes from the token itself. It is larger in later columns and layers.
      *
-     * @param power below 1 for more of it
-     * @param other whether the share of the token before is kept instead
+     * @param power values below 1 increase the share
+     * @param other whether to store the share of the previous token instead
      */
     Parameter share(String name, double power, boolean other) {
         return make(name, shares(power, other), 1, 1, width);
@@ -40,7 +40,7 @@ record OwnParameters(ParameterSource source, String prefix, double place, int wi
         });
     }
 
-    /** log(−log w) of each column's decay w, from slow to fast. */
+    /** Initial values log(−log w) for the decay w of each column, from slow to fast. */
     Start decay(double slowest, double fastest) {
         return Start.each(i -> slowest
                 + (fastest - slowest) * Math.pow(i / Math.max(1, width - 1.0), 0.7 + 1.3 * place));

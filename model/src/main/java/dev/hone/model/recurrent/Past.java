@@ -10,29 +10,31 @@ import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.kernel.Kernels;
 import dev.hone.tensor.recurrent.Recurrence;
 
-/** What stood before the rows of a pass. */
+/** The rows and states that precede the rows of a pass. */
 public interface Past {
     /**
-     * The row before each, [T, D]; zeros before a sequence's first.
+     * The previous row of each row, [T, D]; zeros for the first row of a sequence.
      *
-     * @param half of the layer that reads them: 0 or 1
+     * @param half the half of the layer that reads the rows: 0 or 1
      */
     Tensor before(Tensor x, int layer, int half);
 
-    /** The gradient of the rows from that of {@link #before}. */
+    /** Computes the gradient of the rows from the gradient of {@link #before}. */
     Tensor after(Tensor gradient);
 
-    /** Is given the rows that a half of a layer has read. */
+    /** Receives the rows that a half of a layer has read, so that a cache can save the last ones. */
     void remember(Tensor x, int layer, int half);
 
-    /** [n, T, D] → [T, D]. */
+    /** Runs a recurrence over the rows, [n, T, D] → [T, D]. */
     Tensor recur(Tape tape, Recurrence recurrence, Tensor rows, int layer);
 
     /**
-     * Packed sequences. Branches go through the recurrence written out, since it costs little beside the projections.
+     * Packed sequences. Branches run through the recurrence as full sequences, which costs little compared with the
+     * projections.
      *
-     * @param previous [T] the row before each, any for a first one; none where that is the one above
-     * @param inner [T, 1], 0 for a first row and else 1
+     * @param previous [T] the index of each row's predecessor, arbitrary for a first row. Empty if each row directly
+     *     follows its predecessor
+     * @param inner [T, 1], 0 for the first row of a sequence and 1 for all others
      */
     record Packed(int[] starts, Optional<Tensor> previous, Tensor inner, Optional<Branches> branches,
             Optional<Slots> slots)
@@ -61,7 +63,7 @@ public interface Past {
             if (previous.isEmpty()) {
                 return Tensors.cat(List.of(own.narrow(0, 1, own.size(0) - 1), own.narrow(0, 0, 1)), 0);
             }
-            Tensor sum = Tensors.zeros(own.dtype().wide(), own.device(), own.shape()); // branches may be many
+            Tensor sum = Tensors.zeros(own.dtype().wide(), own.device(), own.shape()); // sums many branches
             sum.indexAddInPlace(0, previous.get(), own.to(sum.dtype()));
             return sum.to(own.dtype());
         }
@@ -84,10 +86,10 @@ public interface Past {
     }
 
     /**
-     * Sequences of which some share their first rows, written out.
+     * Branched sequences, written out as full sequences.
      *
-     * @param reading the row that stands at each place
-     * @param own [T] the place of each row in its own sequence
+     * @param reading the index of the row at each position of the full sequences
+     * @param own [T] the position of each row in the full sequences
      */
     record Branches(int[] starts, Tensor reading, Tensor own) {
         static Branches of(dev.hone.text.encode.Packed rows, Device device) {
@@ -122,10 +124,34 @@ public interface Past {
         }
     }
 
-    /** Slots that take in what the first sequences leave. */
+    /** Cache slots for the final states of the first {@code count} sequences. */
     record Slots(StateCache cache, int first, int count) {}
 
-    /** One new token of some slots. */
+    /** Several new tokens in one slot. */
+    record Longer(StateCache cache, int slot) implements Past {
+        @Override public Tensor before(Tensor x, int layer, int half) {
+            Tensor last = cache.rows(layer, half, slot, 1);
+            return x.size(0) == 1 ? last.copy() : Tensors.cat(List.of(last, x.narrow(0, 0, x.size(0) - 1)), 0);
+        }
+
+        @Override public Tensor after(Tensor gradient) {
+            throw new IllegalStateException("the gradient of a step with a cache: expected whole sequences");
+        }
+
+        @Override public void remember(Tensor x, int layer, int half) {
+            cache.fillRows(layer, half, slot, x.narrow(0, x.size(0) - 1, 1));
+        }
+
+        @Override public Tensor recur(Tape tape, Recurrence recurrence, Tensor rows, int layer) {
+            Tensor states = cache.states(layer, slot, 1).copy();
+            Tensor result = recurrence.apply(rows, new int[]{0, (int) rows.size(1)}, Optional.of(states),
+                    Optional.of(states)).value();
+            cache.fillStates(layer, slot, states);
+            return result;
+        }
+    }
+
+    /** One new token in each of several slots. */
     record Newest(StateCache cache, int first, int count) implements Past {
         @Override
         public Tensor before(Tensor x, int layer, int half) { return cache.rows(layer, half, first, count); }

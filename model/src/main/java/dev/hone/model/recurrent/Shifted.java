@@ -7,10 +7,11 @@ import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
 
 /**
- * Rows and the way from each to the one before it, between which a layer reads (arXiv 2305.13048, section 3.1.1).
+ * Rows and their difference from the previous rows. A layer reads a mix of each row and the previous one (arXiv
+ * 2305.13048, section 3.1.1).
  *
  * @param x [T, D]
- * @param change [T, D], what the row before has more
+ * @param change [T, D], the previous row minus the row itself
  */
 record Shifted(Tensor x, Tensor change) {
     static Shifted of(Tape tape, Tensor x, Past past, int layer, int half) {
@@ -21,9 +22,9 @@ record Shifted(Tensor x, Tensor change) {
     }
 
     /**
-     * x + change · share, [T, D].
+     * Mixes each row with the previous one: x + change · s, [T, D]. Here s is the share of the previous row.
      *
-     * @param other whether the share is that of the row before, else the row's own
+     * @param other whether {@code share} is s; otherwise it is 1 - s
      */
     Tensor mixed(Tape tape, Parameter share, boolean other) {
         Tensor y = between(x, change, share.value(), other);
@@ -40,7 +41,7 @@ record Shifted(Tensor x, Tensor change) {
         });
     }
 
-    /** The same in plain ops. */
+    /** As {@link #mixed}, in plain ops. */
     static Tensor between(Tensor x, Tensor change, Tensor share, boolean other) {
         return Scope.tidy(() -> x.add(change.mul(ofOther(share, other))));
     }

@@ -9,9 +9,9 @@ import dev.hone.tensor.Tensors;
 import dev.hone.tensor.kernel.DecodeCache;
 
 /**
- * What recurrent layers remember of sequences that are being continued: per layer the state [slots, …] in float32 and the
- * rows of the newest token that both halves of the layer read, [slots, 2, D]. All of it is kept as it was after the
- * prompt too, from which other samples may start.
+ * The states of recurrent layers, for sequences that are being continued. Each layer has a state [slots, …] in float32,
+ * and the newest token's input rows for both halves of the layer, [slots, 2, D]. The cache also keeps a copy from the
+ * end of the prompt, from which other samples can start.
  */
 public final class StateCache extends DecodeCache {
     private final List<Kept> newest;
@@ -29,49 +29,91 @@ public final class StateCache extends DecodeCache {
             target.rows.narrow(0, to, count).copyFrom(rows.narrow(0, from, 1));
         }
 
+        /** Returns a copy with another number of slots, and closes this object. Slots that do not fit are dropped. */
+        Kept resized(int slots) {
+            Kept other = new Kept(resized(states, slots), resized(rows, slots));
+            close();
+            return other;
+        }
+
+        private static Tensor resized(Tensor old, int slots) {
+            return Scope.owned(() -> {
+                long[] shape = old.shape().clone();
+                long kept = Math.min(slots, shape[0]);
+                shape[0] = slots;
+                Tensor other = Tensors.zeros(old.dtype(), old.device(), shape);
+                other.narrow(0, 0, kept).copyFrom(old.narrow(0, 0, kept));
+                return other;
+            });
+        }
+
         void close() {
             states.close();
             rows.close();
         }
     }
 
-    /** @param state the axes of one state of one layer */
+    /** @param state the shape of one sequence's state in one layer */
     public StateCache(int layers, int slots, int capacity, int before, long[] state, long width, DType dtype,
             Device device) {
         super(slots, capacity, before);
         Supplier<List<Kept>> all = () -> IntStream.range(0, layers)
                 .mapToObj(layer -> Kept.make(slots, state, width, dtype, device)).toList();
-        this.newest = all.get();
-        this.prompts = all.get();
+        this.newest = new ArrayList<>(all.get());
+        this.prompts = new ArrayList<>(all.get());
     }
 
-    /** The size of one slot, whatever its length. */
+    /** The bytes of one slot. They do not depend on the length of the sequence. */
     public static long slotBytes(int layers, long[] state, long width, DType dtype) {
         return 2L * layers
                 * (LongStream.of(state).reduce(1, (a, b) -> a * b) * Float.BYTES + 2 * width * dtype.bytes());
     }
 
-    /** The states of some slots, a view. */
+    /** A view of the states of some slots. */
     Tensor states(int layer, int first, int count) { return newest.get(layer).states.narrow(0, first, count); }
 
-    /** The newest rows [count, D] that a half of a layer has read, a view. */
+    /** A view of the newest rows that a half of a layer has read, [count, D]. */
     Tensor rows(int layer, int half, int first, int count) {
         return newest.get(layer).rows.narrow(0, first, count).select(1, half);
     }
 
-    /** Writes the states after prompts. */
+    /** Saves the states at the end of prompts. */
     void fillStates(int layer, int first, Tensor after) {
         states(layer, first, (int) after.size(0)).copyFrom(after);
         prompts.get(layer).states.narrow(0, first, after.size(0)).copyFrom(after);
     }
 
-    /** Writes the last rows [N, D] of prompts. */
+    /** Saves the last rows of prompts, [N, D]. */
     void fillRows(int layer, int half, int first, Tensor last) {
         rows(layer, half, first, (int) last.size(0)).copyFrom(last);
         prompts.get(layer).rows.narrow(0, first, last.size(0)).select(1, half).copyFrom(last);
     }
 
     @Override protected void makeRoom(int longest) {}
+
+    @Override protected void changeSlots(int slots) {
+        newest.replaceAll(kept -> kept.resized(slots));
+        prompts.replaceAll(kept -> kept.resized(slots));
+    }
+
+    @Override public boolean shortens() { return false; }
+
+    /** Returns copies of the states and rows of each layer. */
+    @Override protected List<Tensor> copyOut(int slot, int length) {
+        return newest.stream().flatMap(kept -> Stream.of(kept.states, kept.rows))
+                .map(all -> Scope.owned(() -> all.narrow(0, slot, 1).copy())).toList();
+    }
+
+    @Override protected void copyIn(int slot, List<Tensor> kept, int length) {
+        try (Scope scope = Scope.open()) {
+            for (int layer = 0; layer < newest.size(); layer++) {
+                fillStates(layer, slot, kept.get(2 * layer));
+                for (int half = 0; half < 2; half++) {
+                    fillRows(layer, half, slot, kept.get(2 * layer + 1).select(1, half));
+                }
+            }
+        }
+    }
 
     @Override protected void copy(int from, int to, int count, int length) {
         boolean all = length == length(from) + before();

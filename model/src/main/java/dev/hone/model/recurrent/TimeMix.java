@@ -12,7 +12,7 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
 
-/** The first half of a recurrent layer, where tokens learn of earlier ones. */
+/** The first half of a recurrent layer, in which tokens read earlier tokens. */
 public abstract class TimeMix {
     final int index;
     final int heads;
@@ -21,17 +21,20 @@ public abstract class TimeMix {
     private final List<Linear> projections;
     private final Linear output;
 
-    /** What a part of a model is made of. */
+    /** Creates the modules of one layer. */
     public record Making(ParameterSource source, ModelSpec spec, TensorNames.Layer names, int index) {
         String prefix() { return names.prefix().formatted(index); }
 
-        /** It keeps the length of what it reads: nothing behind the smaller start of other models would restore it. */
+        /**
+         * Creates a projection that preserves the length of its input. With the smaller initial values of other models,
+         * the length would shrink, and no later module restores it.
+         */
         Linear linear(String name, long outputs, long inputs) {
             return Linear.make(source, Shape.of(prefix() + name, outputs, inputs, false),
                     Start.normal(1 / Math.sqrt(inputs)));
         }
 
-        /** @param module the name of one of its projections */
+        /** @param module the name of one of the projections in this half of the layer */
         OwnParameters own(String module) {
             int layers = spec.size().layers();
             return new OwnParameters(source, prefix() + module.substring(0, module.lastIndexOf('.') + 1),
@@ -40,10 +43,10 @@ public abstract class TimeMix {
     }
 
     /**
-     * What a token takes from earlier ones.
+     * The result of time mixing.
      *
      * @param rows [T, D]
-     * @param values those of the first layer [T, D], where later ones read them
+     * @param values the first layer's values, [T, D], if later layers read them
      */
     public record Mixed(Tensor rows, Optional<Tensor> values) {}
 
@@ -67,14 +70,14 @@ public abstract class TimeMix {
 
     /**
      * @param x normalised rows [T, D]
-     * @param first the first layer's values, where it has them
+     * @param first the first layer's values, if this layer reads them
      */
     public abstract Mixed apply(Tape tape, Tensor x, Past past, Optional<Tensor> first);
 
-    /** Projections with the one behind the state last. */
+    /** All projections. The output projection comes last. */
     public Stream<Linear> linears() { return Stream.concat(projections.stream(), Stream.of(output)); }
 
-    /** What is no projection. */
+    /** All parameters other than projections. */
     public Stream<Parameter> parameters() { return own.all().stream(); }
 
     Tensor project(Tape tape, int which, Tensor rows) { return projections.get(which).apply(tape, rows); }
@@ -87,9 +90,9 @@ public abstract class TimeMix {
     }
 
     /**
-     * What a token reads of itself beside the state: (r · (bonus ⊙ k)) v.
+     * The part of a token's output that depends only on the token itself, not on the state: (r · (bonus ⊙ k)) v.
      *
-     * @param rows [n, T, D], of which the first is the receptance, the third the key, the fourth the value
+     * @param rows [n, T, D]: the first is the receptance, the third the key, the fourth the value
      * @param bonus [H, K]
      * @return [T, H, K]
      */
@@ -98,7 +101,7 @@ public abstract class TimeMix {
                 .mul(byHead(rows.select(0, 3)));
     }
 
-    /** Each head's columns normalised (group norm, arXiv 1803.08494). */
+    /** Normalises the columns of each head (group norm, arXiv 1803.08494). */
     Tensor normed(Tensor byHead, Tensor weight, Tensor bias) {
         Tensor centred = byHead.sub(byHead.mean(-1, true));
         Tensor inverse = centred.square().mean(-1, true).add(epsilon).rsqrt();

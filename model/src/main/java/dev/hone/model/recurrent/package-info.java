@@ -1,4 +1,4 @@
-/** Layers whose memory of earlier tokens has a constant size. */
+/** Layers that remember earlier tokens in a state of constant size. */
 @NullMarked
 package dev.hone.model.recurrent;
 

@@ -12,10 +12,10 @@ import dev.hone.model.backbone.Model;
 import dev.hone.model.head.RewardModel;
 import dev.hone.model.hub.ModelFolder;
 import dev.hone.tensor.DType;
-import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
+import dev.hone.tensor.TestDevice;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.safetensors.Fixture;
@@ -183,8 +183,8 @@ class AdapterGoldenTest {
     static Model open(Path folder) {
         return config(folder.resolve("config.json"), "architectures").get(0).asString()
                 .endsWith("ForSequenceClassification")
-                        ? RewardModel.load(folder, DType.FLOAT32, Device.CPU)
-                        : Decoder.load(folder, DType.FLOAT32, Device.CPU);
+                        ? RewardModel.load(folder, DType.FLOAT32, TestDevice.HERE)
+                        : Decoder.load(folder, DType.FLOAT32, TestDevice.HERE);
     }
 
     private static JsonNode config(Path file, String key) { return Golden.json(file).get(key); }
@@ -194,7 +194,7 @@ class AdapterGoldenTest {
     private static Fixture golden(Path folder) { return Fixture.open(folder.resolve("golden.safetensors")); }
 
     private static TokenBatch rows(Model model, DecoderGoldenTest.Padded padded) {
-        return TokenBatch.of(DecoderGoldenTest.pack(padded.rows()), model.backbone().vocabulary(), Device.CPU);
+        return TokenBatch.of(DecoderGoldenTest.pack(padded.rows()), model.backbone().vocabulary(), TestDevice.HERE);
     }
 
     /** Of real tokens, or of sequences. */
@@ -254,7 +254,8 @@ class AdapterGoldenTest {
 
     private static void close(Tensor actual, Tensor expected, String what) {
         assertThat(actual.shape()).as(what).isEqualTo(expected.shape());
-        assertThat(actual.sub(expected).abs().sub(expected.abs().mul(RELATIVE)).max().item()).as(what)
+        assertThat(actual.to(expected.device()).sub(expected).abs().sub(expected.abs().mul(RELATIVE)).max().item())
+                .as(what)
                 .isLessThan(ABSOLUTE);
     }
 }

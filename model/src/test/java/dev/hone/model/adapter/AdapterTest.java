@@ -9,6 +9,7 @@ import dev.hone.model.TokenBatch;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.DecoderGoldenTest;
 import dev.hone.tensor.kernel.DecodeCache;
+import dev.hone.model.backbone.ForwardOptions;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.backbone.TokenHead;
 import dev.hone.model.family.Families;
@@ -38,6 +39,7 @@ class AdapterTest {
 
     /** Norms take their statistics in float32, so a smaller step would measure their rounding. */
     private static final double STEP = 5e-3;
+    private static final int TOGETHER = 16;
 
     @TempDir
     Path temporary;
@@ -109,33 +111,54 @@ class AdapterTest {
         }
     }
 
+    /** Parameters move together; where that differs, each moves alone, which names the one whose gradient is wrong. */
     static void compare(Adapter adapter, ToDoubleFunction<Tape> loss) {
         adapter.parameters().forEach(Parameter::clearGradient);
         loss.applyAsDouble(Tape.training(RandomKey.of(9)));
-        for (Parameter parameter : adapter.parameters()) {
-            // DoRA takes the length of a row as a constant, so only its magnitudes have this derivative
-            if (adapter.spec() instanceof LoraSpec lora && lora.dora()
-                    && !parameter.name().endsWith("magnitude_vector")) {
-                continue;
-            }
-            try (Scope scope = Scope.open()) {
-                Tensor before = parameter.value().copy();
-                Tensor random = RandomKey.of(4).normal(1, before.dtype(), Device.CPU, before.shape());
-                Tensor direction = random.div(random.square().sum().sqrt());
-                double found = parameter.gradient().map(own -> own.mul(direction).sum().item()).orElse(0.0); // an idle expert
-                double expected = (moved(parameter, before, direction, STEP, loss)
-                        - moved(parameter, before, direction, -STEP, loss)) / (2 * STEP);
-                parameter.value().copyFrom(before);
-                assertThat(found).as(parameter.name()).isCloseTo(expected,
-                        within(0.01 * Math.abs(expected) + 0.02));
+        // DoRA takes the length of a row as a constant, so only its magnitudes have this derivative
+        boolean magnitudes = adapter.spec() instanceof LoraSpec lora && lora.dora();
+        List<Parameter> all = adapter.parameters().stream()
+                .filter(each -> !magnitudes || each.name().endsWith("magnitude_vector")).toList();
+        for (int from = 0; from < all.size(); from += TOGETHER) {
+            List<Parameter> some = all.subList(from, Math.min(from + TOGETHER, all.size()));
+            Slopes together = slopes(some, loss);
+            if (Math.abs(together.found() - together.expected()) < 0.1 * together.tolerance()) { continue; }
+            for (Parameter parameter : some) {
+                Slopes alone = slopes(List.of(parameter), loss);
+                assertThat(alone.found()).as(parameter.name()).isCloseTo(alone.expected(), within(alone.tolerance()));
             }
         }
     }
 
-    private static double moved(Parameter parameter, Tensor before, Tensor direction, double step,
-            ToDoubleFunction<Tape> loss) {
-        parameter.value().copyFrom(before.add(direction.mul(step)));
-        return loss.applyAsDouble(Tape.rehearsal(RandomKey.of(9)));
+    /** What the gradients say of a small move of parameters, and what the loss does. */
+    private record Slopes(double found, double expected) {
+        double tolerance() { return 0.01 * Math.abs(expected) + 0.02; }
+    }
+
+    private static Slopes slopes(List<Parameter> parameters, ToDoubleFunction<Tape> loss) {
+        try (Scope scope = Scope.open()) {
+            double found = 0;
+            List<Tensor> before = new ArrayList<>();
+            List<Tensor> directions = new ArrayList<>();
+            for (Parameter parameter : parameters) {
+                Tensor value = parameter.value().copy();
+                Tensor random = RandomKey.of(4, before.size()).normal(1, value.dtype(), Device.CPU, value.shape());
+                Tensor direction = random.div(random.square().sum().sqrt()).mul(1 / Math.sqrt(parameters.size()));
+                before.add(value);
+                directions.add(direction);
+                found += parameter.gradient().map(own -> own.mul(direction).sum().item()).orElse(0.0); // an idle expert
+            }
+            double[] moved = new double[2];
+            for (int side = 0; side < 2; side++) {
+                for (int i = 0; i < before.size(); i++) {
+                    parameters.get(i).value()
+                            .copyFrom(before.get(i).add(directions.get(i).mul(side == 0 ? -STEP : STEP)));
+                }
+                moved[side] = loss.applyAsDouble(Tape.rehearsal(RandomKey.of(9)));
+            }
+            for (int i = 0; i < before.size(); i++) { parameters.get(i).value().copyFrom(before.get(i)); }
+            return new Slopes(found, (moved[1] - moved[0]) / (2 * STEP));
+        }
     }
 
     /** Sum of squares of what the model gives, of which the tape takes the gradient where it records. */
@@ -300,6 +323,21 @@ class AdapterTest {
                                 TokenBatch.of(DecoderGoldenTest.pack(List.of(ids)), 40, Device.CPU)));
                 assertThat(next.toFloats()).containsExactly(whole.narrow(0, 5, 1).toFloats(), within(1e-4f));
             }
+        }
+    }
+
+    @Test
+    void disabledDropoutCoversTheAdapter() {
+        try (Decoder model = decoder(false, DType.FLOAT32);
+                Adapter adapter = Adapter.fresh(model, LoraSpec.allLinear(2, 2).withDropout(0.5), "base", 1);
+                Scope scope = Scope.open()) {
+            shake(adapter);
+            TokenBatch rows = TokenBatch.of(DecoderGoldenTest.pack(List.of(new int[]{3, 14, 15, 9, 2, 6})), 40,
+                    Device.CPU);
+            float[] plain = model.hidden(Tape.inference(), rows).toFloats();
+            assertThat(model.hidden(Tape.training(RandomKey.of(1)), rows, ForwardOptions.PLAIN.disableDropout())
+                    .toFloats()).isEqualTo(plain);
+            assertThat(model.hidden(Tape.training(RandomKey.of(1)), rows).toFloats()).isNotEqualTo(plain);
         }
     }
 

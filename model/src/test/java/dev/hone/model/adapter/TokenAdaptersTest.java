@@ -10,8 +10,8 @@ import dev.hone.model.backbone.Decoder;
 import dev.hone.model.hub.ModelFolder;
 import dev.hone.model.hub.Models;
 import dev.hone.tensor.DType;
-import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
+import dev.hone.tensor.TestDevice;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.testkit.Golden;
 import dev.hone.text.encode.Packed;
@@ -46,17 +46,17 @@ class TokenAdaptersTest {
     void openedItComputesWhatPeftDoesAndIsSavedAsItWas(String name) {
         Path adapter = Golden.path("token_adapters", name);
         requireLogits(adapter, adapter);
-        try (Decoder model = Models.decoder(adapter, DType.FLOAT32, Device.CPU)) {
+        try (Decoder model = Models.decoder(adapter, DType.FLOAT32, TestDevice.HERE)) {
             Adapter.of(model).orElseThrow().save(out, DType.FLOAT32);
         }
-        try (Decoder model = Decoder.load(AdapterFolder.baseFolder(adapter), DType.FLOAT32, Device.CPU)) {
+        try (Decoder model = Decoder.load(AdapterFolder.baseFolder(adapter), DType.FLOAT32, TestDevice.HERE)) {
             Adapter.load(model, out);
             requireLogits(adapter, model);
         }
     }
 
     private static void requireLogits(Path adapter, Path folder) {
-        try (Decoder model = Models.decoder(folder, DType.FLOAT32, Device.CPU)) {
+        try (Decoder model = Models.decoder(folder, DType.FLOAT32, TestDevice.HERE)) {
             requireLogits(adapter, model);
         }
     }
@@ -68,7 +68,7 @@ class TokenAdaptersTest {
                 .mapToDouble(JsonNode::doubleValue).toArray();
         try (Scope scope = Scope.open()) {
             TokenBatch row = TokenBatch.of(new Packed(ids, new int[]{0, ids.length}, new float[ids.length]),
-                    model.vocabulary(), Device.CPU);
+                    model.vocabulary(), TestDevice.HERE);
             assertThat(model.head().logits(model.hidden(Tape.inference(), row)).toDoubles()).containsExactly(expected,
                     offset(2e-5));
         }

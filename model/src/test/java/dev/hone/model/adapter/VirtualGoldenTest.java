@@ -8,11 +8,11 @@ import dev.hone.model.HubFolder;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.ForwardOptions;
+import dev.hone.tensor.TestDevice;
 import dev.hone.tensor.kernel.DecodeCache;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.head.RewardModel;
 import dev.hone.tensor.DType;
-import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
@@ -208,8 +208,8 @@ class VirtualGoldenTest {
         Packed packed = new Packed(ids, golden.ints("starts"), new float[ids.length]);
         int vocabulary = model.backbone().vocabulary();
         return rounded
-                ? TokenBatch.rounded(packed, vocabulary, Device.CPU)
-                : TokenBatch.of(packed, vocabulary, Device.CPU);
+                ? TokenBatch.rounded(packed, vocabulary, TestDevice.HERE)
+                : TokenBatch.of(packed, vocabulary, TestDevice.HERE);
     }
 
     /** Of given tokens, or of sequences. */
@@ -245,7 +245,8 @@ class VirtualGoldenTest {
 
     private static void close(Tensor actual, Tensor expected, String what) {
         assertThat(actual.shape()).as(what).isEqualTo(expected.shape());
-        assertThat(actual.sub(expected).abs().sub(expected.abs().mul(RELATIVE)).max().item()).as(what)
+        assertThat(actual.to(expected.device()).sub(expected).abs().sub(expected.abs().mul(RELATIVE)).max().item())
+                .as(what)
                 .isLessThan(ABSOLUTE);
     }
 }

@@ -168,6 +168,7 @@ class VirtualTokensTest {
         int known = model.spec().architecture() instanceof ModelSpec.Architecture.Recurrent ? 33 : 30;
         cache.repeat(2, known, 1);
         texts.add(new ArrayList<>(texts.get(2).subList(0, known)));
+        List<Decoded> decoded = new ArrayList<>();
         for (int step = 0; step < 20; step++) {
             if (step == 5) {
                 cache.remove(0);
@@ -178,16 +179,26 @@ class VirtualTokensTest {
             try (Scope scope = Scope.open()) {
                 Tensor logits = model.decodeLogits(next, cache);
                 for (int row = 0; row < next.length; row++) {
-                    int[] whole = ints(texts.get(row));
-                    assertThat(cache.length(row)).isEqualTo(whole.length);
-                    Tensor hidden = model.hidden(Tape.inference(),
-                            TokenBatch.of(DecoderGoldenTest.pack(List.of(whole)), model.vocabulary(), Device.CPU));
-                    assertThat(logits.narrow(0, row, 1).toFloats()).containsExactly(
-                            model.head().logits(hidden.narrow(0, whole.length - 1, 1)).toFloats(), within(2e-4f));
+                    List<Integer> text = texts.get(row);
+                    assertThat(cache.length(row)).isEqualTo(text.size());
+                    decoded.add(new Decoded(text, text.size() - 1, logits.narrow(0, row, 1).toFloats()));
                 }
             }
         }
+        Map<List<Integer>, List<Decoded>> byText = new IdentityHashMap<>();
+        decoded.forEach(each -> byText.computeIfAbsent(each.text(), text -> new ArrayList<>()).add(each));
+        byText.forEach((text, own) -> {
+            try (Scope scope = Scope.open()) {
+                Tensor whole = model.head().logits(model.hidden(Tape.inference(),
+                        TokenBatch.of(DecoderGoldenTest.pack(List.of(ints(text))), model.vocabulary(), Device.CPU)));
+                own.forEach(each -> assertThat(each.logits())
+                        .containsExactly(whole.narrow(0, each.at(), 1).toFloats(), within(2e-4f)));
+            }
+        });
     }
+
+    /** @param text grows on; a token depends on nothing behind it */
+    private record Decoded(List<Integer> text, int at, float[] logits) {}
 
     private static int[] ints(List<Integer> ids) { return ids.stream().mapToInt(Integer::intValue).toArray(); }
 

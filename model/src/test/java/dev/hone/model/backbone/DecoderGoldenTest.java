@@ -11,10 +11,10 @@ import dev.hone.model.family.Families;
 import dev.hone.model.family.TensorNames;
 import dev.hone.model.hub.ModelFolder;
 import dev.hone.tensor.DType;
-import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
+import dev.hone.tensor.TestDevice;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.safetensors.Fixture;
@@ -213,14 +213,14 @@ public class DecoderGoldenTest {
     }
 
     private static TokenBatch rows(Decoder model, Packed packed) {
-        return TokenBatch.of(packed, model.vocabulary(), Device.CPU);
+        return TokenBatch.of(packed, model.vocabulary(), TestDevice.HERE);
     }
 
     private static Tensor logits(Decoder model, TokenBatch rows) {
         return model.head().logits(model.hidden(Tape.inference(), rows));
     }
 
-    private static Decoder load(Path folder) { return Decoder.load(folder, DType.FLOAT32, Device.CPU); }
+    private static Decoder load(Path folder) { return Decoder.load(folder, DType.FLOAT32, TestDevice.HERE); }
 
     private static Fixture fixture(Path folder) { return Fixture.open(folder.resolve("golden.safetensors")); }
 
@@ -234,7 +234,7 @@ public class DecoderGoldenTest {
 
     public static void near(Tensor actual, Tensor expected, String what) {
         assertThat(actual.shape()).as(what).isEqualTo(expected.shape());
-        Tensor excess = actual.sub(expected).abs().sub(expected.abs().mul(TOLERANCE)).max();
+        Tensor excess = actual.to(expected.device()).sub(expected).abs().sub(expected.abs().mul(TOLERANCE)).max();
         assertThat(excess.item()).as(what).isLessThan(TOLERANCE);
     }
 }

@@ -11,7 +11,7 @@ import dev.hone.model.family.HeadPlan;
 import dev.hone.model.head.HeadOptions;
 import dev.hone.model.head.RewardModel;
 import dev.hone.tensor.DType;
-import dev.hone.tensor.Device;
+import dev.hone.tensor.TestDevice;
 import dev.hone.tensor.safetensors.SafetensorsEntry;
 import dev.hone.tensor.safetensors.SafetensorsFile;
 import dev.hone.tensor.safetensors.SafetensorsWriter;
@@ -49,11 +49,11 @@ class EncoderFoldersTest {
                 : name.substring(name.startsWith(root) ? root.length() : 0).replace("LayerNorm.weight",
                         "LayerNorm.gamma").replace("LayerNorm.bias", "LayerNorm.beta"),
                 family.names().stored().foreign().stream().map(prefix -> prefix + "bias").toList());
-        assertThatThrownBy(() -> RewardModel.load(temporary, DType.FLOAT32, Device.CPU))
+        assertThatThrownBy(() -> RewardModel.load(temporary, DType.FLOAT32, TestDevice.HERE))
                 .isInstanceOf(ModelException.class).hasMessageContaining("no " + head.output() + ".weight");
         try (RewardModel base = RewardModel.start(temporary, HeadOptions.reward(2).withLabels(4), DType.FLOAT32,
-                Device.CPU);
-                RewardModel whole = RewardModel.load(folder, DType.FLOAT32, Device.CPU)) {
+                TestDevice.HERE);
+                RewardModel whole = RewardModel.load(folder, DType.FLOAT32, TestDevice.HERE)) {
             assertThat(base.fresh()).containsExactlyInAnyOrder(
                     head.output() + ".weight", head.output() + ".bias",
                     head.dense().orElseThrow().name() + ".weight", head.dense().orElseThrow().name() + ".bias");
@@ -68,7 +68,7 @@ class EncoderFoldersTest {
     void whatBelongsToNoHeadIsReported() throws IOException {
         Path folder = encoders().findFirst().orElseThrow();
         write(folder, UnaryOperator.identity(), List.of("surplus.bias"));
-        assertThatThrownBy(() -> RewardModel.load(temporary, DType.FLOAT32, Device.CPU))
+        assertThatThrownBy(() -> RewardModel.load(temporary, DType.FLOAT32, TestDevice.HERE))
                 .isInstanceOf(ModelException.class).hasMessageContaining("not part of this model: surplus.bias");
     }
 

@@ -10,9 +10,9 @@ import dev.hone.model.ModelException;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.family.Families;
 import dev.hone.tensor.DType;
-import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
+import dev.hone.tensor.TestDevice;
 import dev.hone.tensor.kernel.DecodeCache;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.testkit.Golden;
@@ -40,7 +40,7 @@ class KvCacheTest {
         String family = Golden.json(folder.resolve("config.json")).get("model_type").asString();
         assumeTrue(Families.decoders().contains(family), "family " + family + " is not there yet");
         assumeTrue(Files.exists(folder.resolve("generation_config.json")), "not a causal model");
-        try (Decoder model = Decoder.load(folder, DType.FLOAT32, Device.CPU)) {
+        try (Decoder model = Decoder.load(folder, DType.FLOAT32, TestDevice.HERE)) {
             // beyond every sliding window of the fixtures and beyond the first room of the cache
             int longest = Math.min(model.spec().size().positions(), 90);
             compare(model, new int[]{longest - 5, 7, 1}, longest);
@@ -159,7 +159,7 @@ class KvCacheTest {
     }
 
     private static Decoder tiny(String extra) {
-        return Decoder.random(HubConfig.parse(TINY.formatted(extra)), 7, DType.FLOAT32, Device.CPU);
+        return Decoder.random(HubConfig.parse(TINY.formatted(extra)), 7, DType.FLOAT32, TestDevice.HERE);
     }
 
     private static List<int[]> sequences(int vocabulary, int count, int length) {
@@ -192,11 +192,11 @@ class KvCacheTest {
         int[] ends = new int[sequences.size()];
         Arrays.setAll(ends, n -> rows.starts()[n + 1] - 1);
         Tensor hidden = model.hidden(Tape.inference(), rows);
-        return model.head().logits(hidden.indexSelect(0, dev.hone.tensor.Tensors.indices(ends)));
+        return model.head().logits(hidden.indexSelect(0, dev.hone.tensor.Tensors.indices(ends, TestDevice.HERE)));
     }
 
     private static TokenBatch pack(Decoder model, List<int[]> sequences) {
-        return TokenBatch.of(DecoderGoldenTest.pack(sequences), model.vocabulary(), Device.CPU);
+        return TokenBatch.of(DecoderGoldenTest.pack(sequences), model.vocabulary(), TestDevice.HERE);
     }
 
     private static void near(Tensor actual, Tensor expected, String what) {

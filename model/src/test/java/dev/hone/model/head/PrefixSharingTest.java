@@ -11,11 +11,11 @@ import dev.hone.model.backbone.DecoderGoldenTest;
 import dev.hone.model.backbone.ForwardOptions;
 import dev.hone.model.backbone.TokenHead;
 import dev.hone.tensor.DType;
-import dev.hone.tensor.Device;
 import dev.hone.tensor.RandomKey;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
+import dev.hone.tensor.TestDevice;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.testkit.Golden;
@@ -60,7 +60,7 @@ public class PrefixSharingTest {
     @MethodSource("models")
     void everyCausalModel(Path folder) {
         DecoderGoldenTest.assumeCausal(folder);
-        try (Decoder model = Decoder.load(folder, DType.FLOAT32, Device.CPU); Scope scope = Scope.open()) {
+        try (Decoder model = Decoder.load(folder, DType.FLOAT32, TestDevice.HERE); Scope scope = Scope.open()) {
             boolean lengthMatters = model.spec().attention().ropes().stream().flatMap(Optional::stream)
                     .anyMatch(rope -> rope.dependsOnLength(Integer.MAX_VALUE));
             assertThat(model.sharesPrefixes(true)).isEqualTo(!lengthMatters);
@@ -82,12 +82,12 @@ public class PrefixSharingTest {
     }
 
     public static void agree(Decoder model, Packed packed) {
-        Outcome apart = outcome(model, TokenBatch.of(packed.separate(), model.vocabulary(), Device.CPU), 0);
-        near(outcome(model, TokenBatch.of(packed, model.vocabulary(), Device.CPU), 0), apart, 3e-5f);
-        near(outcome(model, TokenBatch.rounded(packed, model.vocabulary(), Device.CPU), 0), apart, 3e-5f);
-        near(outcome(model, TokenBatch.of(packed, model.vocabulary(), Device.CPU), 1), apart, 3e-5f);
-        near(swept(model, TokenBatch.of(packed, model.vocabulary(), Device.CPU)),
-                swept(model, TokenBatch.of(packed.separate(), model.vocabulary(), Device.CPU)), 3e-5f);
+        Outcome apart = outcome(model, TokenBatch.of(packed.separate(), model.vocabulary(), TestDevice.HERE), 0);
+        near(outcome(model, TokenBatch.of(packed, model.vocabulary(), TestDevice.HERE), 0), apart, 3e-5f);
+        near(outcome(model, TokenBatch.rounded(packed, model.vocabulary(), TestDevice.HERE), 0), apart, 3e-5f);
+        near(outcome(model, TokenBatch.of(packed, model.vocabulary(), TestDevice.HERE), 1), apart, 3e-5f);
+        near(swept(model, TokenBatch.of(packed, model.vocabulary(), TestDevice.HERE)),
+                swept(model, TokenBatch.of(packed.separate(), model.vocabulary(), TestDevice.HERE)), 3e-5f);
     }
 
     /** More scores than attention keeps for backward, which then computes them again. */
@@ -95,8 +95,8 @@ public class PrefixSharingTest {
     void scoresThatAreComputedAgain() {
         try (Decoder model = model(MANY_HEADS, DType.FLOAT32); Scope scope = Scope.open()) {
             Packed packed = family(60, 1800, 320, 290);
-            near(outcome(model, TokenBatch.of(packed, 60, Device.CPU), 0),
-                    outcome(model, TokenBatch.of(packed.separate(), 60, Device.CPU), 0), 3e-5f);
+            near(outcome(model, TokenBatch.of(packed, 60, TestDevice.HERE), 0),
+                    outcome(model, TokenBatch.of(packed.separate(), 60, TestDevice.HERE), 0), 3e-5f);
         }
     }
 
@@ -106,9 +106,10 @@ public class PrefixSharingTest {
         try (Decoder narrow = model(PLAIN, DType.BFLOAT16);
                 Decoder wide = model(PLAIN, DType.FLOAT32);
                 Scope scope = Scope.open()) {
-            float[][] exact = outcome(wide, TokenBatch.of(packed.separate(), 60, Device.CPU), 0).gradients();
-            double shared = distance(outcome(narrow, TokenBatch.of(packed, 60, Device.CPU), 0).gradients(), exact);
-            double apart = distance(outcome(narrow, TokenBatch.of(packed.separate(), 60, Device.CPU), 0).gradients(),
+            float[][] exact = outcome(wide, TokenBatch.of(packed.separate(), 60, TestDevice.HERE), 0).gradients();
+            double shared = distance(outcome(narrow, TokenBatch.of(packed, 60, TestDevice.HERE), 0).gradients(), exact);
+            double apart = distance(
+                    outcome(narrow, TokenBatch.of(packed.separate(), 60, TestDevice.HERE), 0).gradients(),
                     exact);
             assertThat(shared).isLessThan(1.25 * apart);
             assertThat(apart).isLessThan(0.05);
@@ -131,7 +132,7 @@ public class PrefixSharingTest {
     void dropoutIsRepeatedByCheckpointedLayers() {
         try (Decoder model = model(DROPPING, DType.FLOAT32); Scope scope = Scope.open()) {
             TokenBatch rows = TokenBatch.of(Packer.join(List.of(family(60, 40, 5, 9), family(60, 300, 20, 270))), 60,
-                    Device.CPU);
+                    TestDevice.HERE);
             Outcome[] runs = new Outcome[3];
             for (int run = 0; run < runs.length; run++) {
                 runs[run] = outcome(model, rows, run, Tape.training(RandomKey.of(4)));
@@ -149,11 +150,11 @@ public class PrefixSharingTest {
     void aRewardModelScoresTheLastTokenOfEachBranch() {
         Packed packed = Packer.join(List.of(alone(60, 9), family(60, 30, 5, 12, 1), family(60, 280, 0, 270)));
         try (RewardModel model = RewardModel.random(HubConfig.parse(PLAIN), HeadOptions.reward(5), DType.FLOAT32,
-                Device.CPU); Scope scope = Scope.open()) {
+                TestDevice.HERE); Scope scope = Scope.open()) {
             assertThat(model.sharesPrefixes(true)).isTrue();
-            Outcome apart = scored(model, TokenBatch.of(packed.separate(), 60, Device.CPU), packed.sequences());
-            near(scored(model, TokenBatch.of(packed, 60, Device.CPU), packed.sequences()), apart, 3e-5f);
-            near(scored(model, TokenBatch.rounded(packed, 60, Device.CPU), packed.sequences()), apart, 3e-5f);
+            Outcome apart = scored(model, TokenBatch.of(packed.separate(), 60, TestDevice.HERE), packed.sequences());
+            near(scored(model, TokenBatch.of(packed, 60, TestDevice.HERE), packed.sequences()), apart, 3e-5f);
+            near(scored(model, TokenBatch.rounded(packed, 60, TestDevice.HERE), packed.sequences()), apart, 3e-5f);
             float[] own = tokenScores(model, packed);
             float[] whole = tokenScores(model, packed.separate());
             for (int n = 0; n < packed.sequences(); n++) {
@@ -166,7 +167,7 @@ public class PrefixSharingTest {
     }
 
     private static float[] tokenScores(RewardModel model, Packed packed) {
-        return model.tokenScores(Tape.inference(), TokenBatch.of(packed, 60, Device.CPU), ForwardOptions.PLAIN)
+        return model.tokenScores(Tape.inference(), TokenBatch.of(packed, 60, TestDevice.HERE), ForwardOptions.PLAIN)
                 .toFloats();
     }
 
@@ -185,11 +186,11 @@ public class PrefixSharingTest {
     void whatIsNotExactIsRefused(Pooling pooling) {
         Packed packed = family(60, 30, 5, 12);
         HeadOptions options = new HeadOptions(1, Optional.of(pooling), OptionalInt.empty(), Optional.empty(), 5);
-        try (RewardModel model = RewardModel.random(HubConfig.parse(PLAIN), options, DType.FLOAT32, Device.CPU);
+        try (RewardModel model = RewardModel.random(HubConfig.parse(PLAIN), options, DType.FLOAT32, TestDevice.HERE);
                 Scope scope = Scope.open()) {
             assertThat(model.sharesPrefixes(false)).isEqualTo(pooling == Pooling.LAST);
             if (pooling != Pooling.LAST) {
-                assertThatThrownBy(() -> model.scores(Tape.inference(), TokenBatch.of(packed, 60, Device.CPU)))
+                assertThatThrownBy(() -> model.scores(Tape.inference(), TokenBatch.of(packed, 60, TestDevice.HERE)))
                         .hasMessageContaining(pooling.name()).hasMessageContaining("Packed.separate()");
             }
         }
@@ -203,9 +204,9 @@ public class PrefixSharingTest {
                  "num_attention_heads": 2, "max_position_embeddings": 64, "type_vocab_size": 2}""";
         try (Decoder model = model(stretched, DType.FLOAT32);
                 RewardModel bert = RewardModel.random(HubConfig.parse(encoder), HeadOptions.reward(5), DType.FLOAT32,
-                        Device.CPU);
+                        TestDevice.HERE);
                 Scope scope = Scope.open()) {
-            TokenBatch rows = TokenBatch.of(family(60, 10, 5, 12), 60, Device.CPU);
+            TokenBatch rows = TokenBatch.of(family(60, 10, 5, 12), 60, TestDevice.HERE);
             assertThat(model.sharesPrefixes(false)).isFalse();
             assertThat(bert.sharesPrefixes(false)).isFalse();
             assertThat(bert.backbone().sharesPrefixes(false)).isFalse();
@@ -228,7 +229,7 @@ public class PrefixSharingTest {
             float[] values = Arrays.copyOf(logProbs.toFloats(), real);
             float[] factors = new float[(int) rows.predicted()];
             for (int i = 0; i < real; i++) { factors[i] = (float) Math.sin(i + 1); }
-            tape.backward(logProbs, Tensors.of(factors));
+            tape.backward(logProbs, Tensors.of(factors).to(TestDevice.HERE));
             return new Outcome(values, gradients(model.parameters()));
         }
     }
@@ -261,7 +262,7 @@ public class PrefixSharingTest {
     }
 
     public static Decoder model(String config, DType dtype) {
-        return Decoder.random(HubConfig.parse(config), 5, dtype, Device.CPU);
+        return Decoder.random(HubConfig.parse(config), 5, dtype, TestDevice.HERE);
     }
 
     /** Answers of these lengths to one prompt, each of whose tokens carries loss. */

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import module java.base;
 import org.junit.jupiter.api.Test;
+import dev.hone.tensor.TestDevice;
 import dev.hone.text.encode.Packed;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.backbone.DecoderGoldenTest;
@@ -13,7 +14,6 @@ import dev.hone.model.backbone.Encoder;
 import dev.hone.model.backbone.ForwardOptions;
 import dev.hone.model.hub.ModelFolder;
 import dev.hone.tensor.DType;
-import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Parameter;
@@ -95,7 +95,7 @@ class RewardModelGoldenTest {
 
     private static TokenBatch row(RewardModel model, int[] ids, float[] weight) {
         return TokenBatch.of(new Packed(ids, new int[]{0, ids.length}, weight), model.backbone().vocabulary(),
-                Device.CPU);
+                TestDevice.HERE);
     }
 
     @ParameterizedTest
@@ -192,10 +192,10 @@ class RewardModelGoldenTest {
 
     private static TokenBatch rows(RewardModel model, Fixture golden, String side) {
         List<int[]> rows = DecoderGoldenTest.Padded.of(golden, side).rows();
-        return TokenBatch.of(DecoderGoldenTest.pack(rows), model.backbone().vocabulary(), Device.CPU);
+        return TokenBatch.of(DecoderGoldenTest.pack(rows), model.backbone().vocabulary(), TestDevice.HERE);
     }
 
-    private static RewardModel load(Path folder) { return RewardModel.load(folder, DType.FLOAT32, Device.CPU); }
+    private static RewardModel load(Path folder) { return RewardModel.load(folder, DType.FLOAT32, TestDevice.HERE); }
 
     private static Fixture fixture(Path folder) { return Fixture.open(folder.resolve("golden.safetensors")); }
 }

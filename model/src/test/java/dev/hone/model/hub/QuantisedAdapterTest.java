@@ -7,27 +7,27 @@ import static org.assertj.core.api.Assertions.within;
 import module java.base;
 import dev.hone.model.HubConfig;
 import dev.hone.model.ModelException;
-import dev.hone.model.layer.QuantisedWeight;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.adapter.Adapter;
 import dev.hone.model.adapter.LoraSpec;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.DecoderGoldenTest;
 import dev.hone.model.backbone.ForwardOptions;
-import dev.hone.tensor.kernel.DecodeCache;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.head.HeadOptions;
 import dev.hone.model.head.RewardModel;
 import dev.hone.model.head.ScoreConfig;
 import dev.hone.model.layer.Linear;
 import dev.hone.model.layer.Quantisation;
+import dev.hone.model.layer.QuantisedWeight;
 import dev.hone.tensor.DType;
-import dev.hone.tensor.Device;
 import dev.hone.tensor.RandomKey;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
+import dev.hone.tensor.TestDevice;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
+import dev.hone.tensor.kernel.DecodeCache;
 import dev.hone.testkit.Golden;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -238,7 +238,7 @@ class QuantisedAdapterTest {
             int[] ids = {3, 14, 15, 9, 2, 6, 5};
             model.prefill(List.of(new int[]{3, 14, 15, 9, 2}), cache);
             Tensor whole = model.head().logits(model.hidden(Tape.inference(),
-                    TokenBatch.of(DecoderGoldenTest.pack(List.of(ids)), model.vocabulary(), Device.CPU)));
+                    TokenBatch.of(DecoderGoldenTest.pack(List.of(ids)), model.vocabulary(), TestDevice.HERE)));
             for (int at = 5; at < ids.length; at++) {
                 near(model.decodeLogits(new int[]{ids[at]}, cache), whole.narrow(0, at, 1), "token " + at);
             }
@@ -264,7 +264,7 @@ class QuantisedAdapterTest {
     @Test
     void rewardModelsStartWithAnAdapterAndADenseHead() {
         Path folder = Golden.path("models", "llama");
-        try (RewardModel model = RewardModel.start(folder, HeadOptions.reward(1), DType.FLOAT32, Device.CPU,
+        try (RewardModel model = RewardModel.start(folder, HeadOptions.reward(1), DType.FLOAT32, TestDevice.HERE,
                 Quantisation.NF4); Adapter adapter = Adapter.fresh(model, LoraSpec.allLinear(2, 2), "base", 1)) {
             train(model);
             assertThat(adapter.parameters()).anyMatch(parameter -> parameter.name().endsWith("score.weight"))
@@ -281,7 +281,8 @@ class QuantisedAdapterTest {
             wide = floats(model);
             adapter.save(temporary, DType.FLOAT32);
         }
-        try (Decoder model = Decoder.load(Golden.path("models", "llama"), DType.BFLOAT16, Device.CPU, Quantisation.NF4);
+        try (Decoder model = Decoder.load(Golden.path("models", "llama"), DType.BFLOAT16, TestDevice.HERE,
+                Quantisation.NF4);
                 Adapter adapter = Adapter.load(model, temporary)) {
             assertThat(floats(model)).containsExactly(wide, within(0.3f));
             train(model);
@@ -358,7 +359,7 @@ class QuantisedAdapterTest {
         Random random = new Random(2);
         int vocabulary = model.backbone().vocabulary();
         return TokenBatch.of(DecoderGoldenTest.pack(Stream.of(5, 2, 7)
-                .map(length -> random.ints(length, 3, vocabulary).toArray()).toList()), vocabulary, Device.CPU);
+                .map(length -> random.ints(length, 3, vocabulary).toArray()).toList()), vocabulary, TestDevice.HERE);
     }
 
     /** Moves every number of an adapter, so that none is at its start. */
@@ -366,13 +367,13 @@ class QuantisedAdapterTest {
         try (Scope scope = Scope.open()) {
             int[] index = {0};
             adapter.parameters().forEach(parameter -> parameter.value().addInPlace(RandomKey.of(77, index[0]++)
-                    .normal(0.1, parameter.value().dtype(), Device.CPU, parameter.value().shape())));
+                    .normal(0.1, parameter.value().dtype(), TestDevice.HERE, parameter.value().shape())));
         }
     }
 
     static RewardModel scorer(Path folder, Quantisation how) {
         return RewardModel.start(folder, HeadOptions.reward(0).withLabels(ScoreConfig.labels(HubConfig.read(folder))),
-                DType.FLOAT32, Device.CPU, how);
+                DType.FLOAT32, TestDevice.HERE, how);
     }
 
     private static Model open(String name, Quantisation how) { return open(Golden.path("models", name), how); }
@@ -381,6 +382,6 @@ class QuantisedAdapterTest {
         return Golden.json(folder.resolve("config.json")).get("architectures").get(0).asString()
                 .endsWith("ForSequenceClassification")
                         ? scorer(folder, how)
-                        : Decoder.load(folder, DType.FLOAT32, Device.CPU, how);
+                        : Decoder.load(folder, DType.FLOAT32, TestDevice.HERE, how);
     }
 }

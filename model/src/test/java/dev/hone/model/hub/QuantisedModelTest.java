@@ -6,22 +6,22 @@ import static org.assertj.core.api.Assertions.within;
 
 import module java.base;
 import dev.hone.model.ModelException;
-import dev.hone.model.layer.QuantisedWeight;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.backbone.Decoder;
-import dev.hone.model.backbone.Model;
 import dev.hone.model.backbone.DecoderGoldenTest;
 import dev.hone.model.backbone.ForwardOptions;
-import dev.hone.tensor.kernel.DecodeCache;
+import dev.hone.model.backbone.Model;
 import dev.hone.model.head.HeadOptions;
 import dev.hone.model.head.RewardModel;
 import dev.hone.model.layer.Quantisation;
+import dev.hone.model.layer.QuantisedWeight;
 import dev.hone.tensor.DType;
-import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
+import dev.hone.tensor.TestDevice;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
+import dev.hone.tensor.kernel.DecodeCache;
 import dev.hone.tensor.safetensors.SafetensorsEntry;
 import dev.hone.tensor.safetensors.SafetensorsFile;
 import dev.hone.tensor.safetensors.SafetensorsWriter;
@@ -51,7 +51,7 @@ class QuantisedModelTest {
     void computesWhatItsDequantisedSelfComputes(String name, Quantisation how) {
         try (Decoder model = load(name, how)) {
             ModelFolder.saveDequantised(model, temporary, ModelFolder.Format.of(DType.FLOAT32), Parameter::value);
-            try (Decoder dense = Decoder.load(temporary, DType.FLOAT32, Device.CPU)) {
+            try (Decoder dense = Decoder.load(temporary, DType.FLOAT32, TestDevice.HERE)) {
                 assertThat(dense.quantised()).isEmpty();
                 assertThat(model.quantised()).hasSize(4 * model.spec().size().layers());
                 for (int[] lengths : new int[][]{{1}, {2}, {9, 1, 30}}) {
@@ -100,7 +100,7 @@ class QuantisedModelTest {
             int[][] full = {ids(model, 20, 1), ids(model, 20, 2), ids(model, 20, 3)};
             model.prefill(Stream.of(full).map(row -> Arrays.copyOf(row, 11)).toList(), cache);
             Tensor expected = logits(model,
-                    TokenBatch.of(DecoderGoldenTest.pack(List.of(full)), model.vocabulary(), Device.CPU));
+                    TokenBatch.of(DecoderGoldenTest.pack(List.of(full)), model.vocabulary(), TestDevice.HERE));
             for (int at = 11; at < 20; at++) {
                 int place = at;
                 Tensor decoded = model.decodeLogits(Stream.of(full).mapToInt(row -> row[place]).toArray(), cache);
@@ -165,16 +165,16 @@ class QuantisedModelTest {
         Path folder = Golden.path("models", name);
         try (RewardModel model = QuantisedAdapterTest.scorer(folder, Quantisation.NF4);
                 RewardModel started = RewardModel.start(folder, HeadOptions.reward(1).withLabels(model.labels()),
-                        DType.FLOAT32, Device.CPU, Quantisation.NF4)) {
+                        DType.FLOAT32, TestDevice.HERE, Quantisation.NF4)) {
             ModelFolder.saveDequantised(model, temporary, ModelFolder.Format.of(DType.FLOAT32), Parameter::value);
-            try (RewardModel dense = RewardModel.load(temporary, DType.FLOAT32, Device.CPU);
-                    RewardModel original = RewardModel.load(folder, DType.FLOAT32, Device.CPU);
+            try (RewardModel dense = RewardModel.load(temporary, DType.FLOAT32, TestDevice.HERE);
+                    RewardModel original = RewardModel.load(folder, DType.FLOAT32, TestDevice.HERE);
                     Scope scope = Scope.open()) {
                 assertThat(model.quantised()).isNotEmpty();
                 assertThat(model.heads().getFirst().value().toFloats())
                         .containsExactly(original.heads().getFirst().value().toFloats());
                 TokenBatch rows = TokenBatch.of(DecoderGoldenTest.pack(List.of(new int[]{3, 9, 4, 7}, new int[]{5, 8})),
-                        model.backbone().vocabulary(), Device.CPU);
+                        model.backbone().vocabulary(), TestDevice.HERE);
                 DecoderGoldenTest.near(model.scores(Tape.inference(), rows), dense.scores(Tape.inference(), rows),
                         name);
                 DecoderGoldenTest.near(started.scores(Tape.inference(), rows), model.scores(Tape.inference(), rows),
@@ -191,10 +191,10 @@ class QuantisedModelTest {
     @Tag("golden")
     void refusesNumbersThatAreNotFiniteAndNamesThem() throws IOException {
         spoiled("model.layers.1.mlp.up_proj.weight");
-        assertThatThrownBy(() -> Decoder.load(temporary, DType.FLOAT32, Device.CPU, Quantisation.NF4))
+        assertThatThrownBy(() -> Decoder.load(temporary, DType.FLOAT32, TestDevice.HERE, Quantisation.NF4))
                 .isInstanceOf(ModelException.class).hasMessageContaining("model.layers.1.mlp.up_proj.weight")
                 .hasMessageContaining("NaN");
-        assertThatThrownBy(() -> Decoder.load(temporary, DType.FLOAT32, Device.CPU, Quantisation.INT8))
+        assertThatThrownBy(() -> Decoder.load(temporary, DType.FLOAT32, TestDevice.HERE, Quantisation.INT8))
                 .isInstanceOf(ModelException.class).hasMessageContaining("NaN");
     }
 
@@ -207,7 +207,7 @@ class QuantisedModelTest {
                 Files.readString(folder.resolve("config.json")).replace("\"num_hidden_layers\": " + layers,
                         "\"num_hidden_layers\": " + (layers + 1)));
         Files.copy(folder.resolve("model.safetensors"), temporary.resolve("model.safetensors"));
-        assertThatThrownBy(() -> Decoder.load(temporary, DType.FLOAT32, Device.CPU, Quantisation.NF4))
+        assertThatThrownBy(() -> Decoder.load(temporary, DType.FLOAT32, TestDevice.HERE, Quantisation.NF4))
                 .isInstanceOf(ModelException.class).hasMessageContaining("missing: model.layers." + layers);
     }
 
@@ -236,7 +236,7 @@ class QuantisedModelTest {
     }
 
     private static Decoder load(String name, Quantisation how) {
-        return Decoder.load(Golden.path("models", name), DType.FLOAT32, Device.CPU, how);
+        return Decoder.load(Golden.path("models", name), DType.FLOAT32, TestDevice.HERE, how);
     }
 
     private static int[] ids(Decoder model, int length, long seed) {
@@ -245,7 +245,7 @@ class QuantisedModelTest {
 
     private static TokenBatch rows(Decoder model, int[] lengths) {
         List<int[]> rows = Arrays.stream(lengths).mapToObj(length -> ids(model, length, length)).toList();
-        return TokenBatch.of(DecoderGoldenTest.pack(rows), model.vocabulary(), Device.CPU);
+        return TokenBatch.of(DecoderGoldenTest.pack(rows), model.vocabulary(), TestDevice.HERE);
     }
 
     private static Tensor logits(Decoder model, TokenBatch rows) {

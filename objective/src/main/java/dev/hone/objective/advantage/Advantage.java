@@ -9,43 +9,45 @@ import dev.hone.objective.MetricTotals;
 import dev.hone.tensor.RunningMeanStd;
 
 /**
- * How much better each sampled token was than what was to be expected, from what completions earned. Pure arithmetic on
- * the host; the implementations are records whose components are settings.
+ * Computes the advantage of each sampled token from rewards, on the host. Implementations are records whose components
+ * are settings.
  */
 public sealed interface Advantage {
-    /** Advantages of a whole step; those of completions that could not be judged are 0. */
+    /** The advantages of a step; completions without a reward have 0. */
     Estimate of(Experience experience);
 
-    /** Whether {@link Experience#values} are read. */
+    /** Whether the critic's values ({@link Experience#values}) are required. */
     default boolean readsValues() { return false; }
 
-    /** How many completions of each prompt are usual: more than one where they are compared with each other. */
+    /** Default number of completions per prompt; above 1 if they are compared with each other. */
     default int usualAnswers() { return 1; }
 
     /**
-     * Generalised advantage estimation (arXiv 1506.02438, eq. 16): δ_t = r_t + γ·V_{t+1} − V_t with V = 0 after the end,
-     * A_t = δ_t + γλ·A_{t+1}, return G_t = A_t + V_t, which is
-     * taken before A is whitened over the tokens of the step. With λ = 1 the return is the discounted sum of rewards.
+     * Generalised advantage estimation (arXiv 1506.02438, eq. 16): δ_t = r_t + γ·V_{t+1} − V_t and A_t = δ_t +
+     * γλ·A_{t+1}, with V = 0 after the end. The critic's target is G_t = A_t + V_t, computed before whitening. With λ =
+     * 1 it is the discounted sum of rewards.
      */
     @SettingGroup("Advantage: generalised estimation")
     record Gae(
-            @Setting(value = "1", min = 0, max = 1, doc = "Discount of a reward one token away.") double gamma,
-            @Setting(value = "0.95", min = 0, max = 1, doc = "Weight of what lies beyond the next value: 0 trusts the critic, 1 the rewards.") double lam,
-            @Setting(value = "false", doc = "Bring the tokens' rewards to spread 1 first; their mean stays.") boolean whitenRewards,
-            @Setting(value = "true", doc = "Bring advantages to mean 0 and spread 1.") boolean whitenAdvantages)
+            @Setting(value = "1", min = 0, max = 1, doc = "Discount factor per token.") double gamma,
+            @Setting(value = "0.95", min = 0, max = 1, doc = "λ of generalised advantage estimation: 0 relies"
+                    + " on the critic, 1 on the rewards.") double lam,
+            @Setting(value = "false", doc = "Scale the token rewards to standard deviation 1; their mean does"
+                    + " not change.") boolean whitenRewards,
+            @Setting(value = "true", doc = "Normalise advantages to mean 0 and standard deviation 1.") boolean whitenAdvantages)
             implements
                 Advantage {
         public Gae { Checks.ranges(Gae.class, gamma, lam, whitenRewards, whitenAdvantages).done(); }
 
         @Override public boolean readsValues() { return true; }
 
-        /** As this one, with advantages as they are. */
+        /** The same estimation without whitening. */
         public Gae unwhitened() { return new Gae(gamma, lam, whitenRewards, false); }
 
         @Override public Estimate of(Experience e) {
             if (e.values().length != e.count()) {
                 throw new IllegalArgumentException(
-                        "experience without values: generalised estimation reads a critic's");
+                        "experience without values: generalised estimation requires a critic");
             }
             double[][] rewards = whitenRewards ? Statistics.whitened(e.rewards(), false) : e.rewards();
             double[][] advantages = new double[e.count()][];
@@ -72,12 +74,12 @@ public sealed interface Advantage {
     }
 
     /**
-     * What is left to earn from each token on, brought to mean 0 and spread 1 over all tokens of the step (REINFORCE++,
-     * arXiv 2501.03262, eq. 7 and 8): a baseline that needs neither a critic nor several completions of a prompt.
+     * The return from each token to the end, normalised to mean 0 and standard deviation 1 over all tokens of the step
+     * (REINFORCE++, arXiv 2501.03262, eq. 7 and 8). It needs neither a critic nor several completions per prompt.
      */
     @SettingGroup("Advantage: normalised over the batch")
     record BatchNormalized(
-            @Setting(value = "1", min = 0, max = 1, doc = "Discount of a reward one token away.") double gamma)
+            @Setting(value = "1", min = 0, max = 1, doc = "Discount factor per token.") double gamma)
             implements
                 Advantage {
         public BatchNormalized { Checks.ranges(BatchNormalized.class, gamma).done(); }
@@ -88,7 +90,7 @@ public sealed interface Advantage {
         }
     }
 
-    /** A completion's reward less the mean of all completions of the step: the simplest baseline. */
+    /** The reward minus the mean reward of all completions in the step. */
     @SettingGroup("Advantage: mean baseline")
     record MeanBaseline() implements Advantage {
         @Override public Estimate of(Experience e) {
@@ -98,30 +100,32 @@ public sealed interface Advantage {
     }
 
     /**
-     * A completion's reward less the mean of its group, divided by a spread + 1e-4 (arXiv 2402.03300, §4.1.2). Spreads are
-     * unbiased standard deviations. Rewards that could not be judged are left out of mean and spread. Groups of equal
-     * rewards give 0: they are counted as {@code frac_reward_zero_std}.
+     * The reward minus the mean reward of the prompt's completions, divided by a standard deviation + 1e-4 (arXiv
+     * 2402.03300, §4.1.2). Standard deviations are unbiased. Completions without a reward are ignored. If all rewards
+     * of a group are equal, its advantages are 0; the metric {@code frac_reward_zero_std} has the share of such groups.
      */
     @SettingGroup("Advantage: relative to the group")
     record GroupRelative(
-            @Setting(value = "group", doc = "Whose spread divides: that of the group, that of the batch, or none, as Dr. GRPO; or the mean of the group instead, as MaxRL.") Scale scaleRewards)
+            @Setting(value = "group", doc = "Divisor of the advantages: group = standard deviation of the"
+                    + " group, batch = standard deviation of the batch, mean = mean reward of the group (MaxRL), none = no"
+                    + " scaling (Dr. GRPO).") Scale scaleRewards)
             implements
                 Advantage {
         private static final double SMALL = 1e-4;
 
         @Override public int usualAnswers() { return 8; }
 
-        /** What rewards are divided by. */
+        /** Divisors of the advantages. */
         public enum Scale {
-            /** The standard deviation of the rewards of the same prompt. */
+            /** The standard deviation of the rewards of a prompt. */
             GROUP,
-            /** The standard deviation of the rewards of the step. */
+            /** The standard deviation of the rewards of a step. */
             BATCH,
-            /** Nothing: easy and hard prompts count alike (arXiv 2503.20783). */
+            /** No scaling, so that easy and hard prompts have the same weight (arXiv 2503.20783). */
             NONE,
             /**
-             * The mean of the rewards of the same prompt (MaxRL, arXiv 2602.02710): of rewards 0 and 1 the gradient is that of
-             * the log of the chance to be right, so that hard prompts count more.
+             * The mean reward of a prompt (MaxRL, arXiv 2602.02710). For rewards 0 and 1, the gradient is that of the
+             * log-probability of a correct completion, so hard prompts have more weight.
              */
             MEAN
         }
@@ -141,7 +145,7 @@ public sealed interface Advantage {
             }, metrics(e, groups));
         }
 
-        /** Mean and spread of all rewards, and the share of completions whose group was all alike. */
+        /** Mean and standard deviation of the rewards, and the share of completions whose group has equal rewards. */
         static MetricTotals metrics(Experience e, Map<Integer, RunningMeanStd> groups) {
             double flat = 0;
             int usable = 0;
@@ -156,12 +160,13 @@ public sealed interface Advantage {
     }
 
     /**
-     * A completion's reward less the mean of the others to the same prompt (arXiv 2402.14740, eq. 8). One that could not be
-     * judged counts for nobody, and one left alone has nothing to be compared with: its advantage is 0.
+     * The reward minus the mean reward of the prompt's other completions (arXiv 2402.14740, eq. 8). Completions without
+     * a reward are ignored. The advantage is 0 if there is no other completion.
      */
     @SettingGroup("Advantage: leave one out")
     record LeaveOneOut(
-            @Setting(value = "false", doc = "Bring advantages to mean 0 and spread 1 over the step.") boolean normalizeAdvantages)
+            @Setting(value = "false", doc = "Normalise advantages to mean 0 and standard deviation 1 over the"
+                    + " step.") boolean normalizeAdvantages)
             implements
                 Advantage {
         private static final double SMALL = 1e-4;
@@ -187,23 +192,30 @@ public sealed interface Advantage {
     }
 
     /**
-     * A completion's reward less what the best policy near the reference would earn with its prompt on average (arXiv
-     * 2505.20686): V*(x) = β₁ · log mean_i e^(r_i/β₁) over answers y_i of the reference, which writes them before the
-     * first step. The one number of a prompt stands in {@link Experience#values} at every token.
+     * The reward minus V*, the expected reward of the optimal policy near the reference model (arXiv 2505.20686): V*(x)
+     * = β₁ · log mean_i e^(r_i/β₁) over completions of the reference model, which are sampled before the first step.
+     * {@link Experience#values} has V* at each token.
      */
     @SettingGroup("Advantage: optimal value")
     record OptimalValue(
-            @Setting(value = "8", min = 1, doc = "Answers of the reference to each prompt, written before the first step.") int numValueSamples,
-            @Setting(value = "0.5", above = 0, doc = "β₁: from the best answer's reward (near 0) to the mean of all (large).") double beta1,
-            @Setting(value = "true", doc = "Leave out prompts with which every answer of the reference earned 0; others take their place.") boolean filterAllIncorrect,
-            @Setting(doc = "Folder that keeps the reference's answers, by what decides them, for any run that reads them; none = reference in out.") Optional<Path> valueCache)
+            @Setting(value = "8", min = 1, doc = "Completions of the reference model per prompt, sampled before"
+                    + " the first step.") int numValueSamples,
+            @Setting(value = "0.5", above = 0, doc = "β₁, temperature of the value estimate: near 0 the"
+                    + " estimate is the best reward, with a large β₁ the mean reward.") double beta1,
+            @Setting(value = "true", doc = "Skip prompts for which all completions of the reference model have"
+                    + " reward 0, and use other prompts instead.") boolean filterAllIncorrect,
+            @Setting(doc = "Folder that caches the completions of the reference model for later runs with the"
+                    + " same model, prompts and settings. Default: reference in out.") Optional<Path> valueCache)
             implements
                 Advantage {
         public OptimalValue {
             Checks.ranges(OptimalValue.class, numValueSamples, beta1, filterAllIncorrect, valueCache).done();
         }
 
-        /** V* from what the reference's answers earned; nothing where none could be judged, or the prompt is left out. */
+        /**
+         * V* from the rewards of the reference model's completions; empty if none has a reward, or if the prompt is
+         * skipped.
+         */
         public OptionalDouble value(double... rewards) {
             if (rewards.length == 0 || filterAllIncorrect && Arrays.stream(rewards).allMatch(reward -> reward == 0)) {
                 return OptionalDouble.empty();

@@ -3,13 +3,12 @@ package dev.hone.objective.advantage;
 import module java.base;
 
 /**
- * What the n completions of a whole step earned, on the host; advantages are made of it.
+ * Rewards of the n completions of a step, on the host.
  *
- * @param groups [n] the prompt that each answers; equal numbers belong together, in whatever order they come
- * @param rewards per completion one number for each of its tokens (see {@link RewardShaping}), their sum is the
- *         completion's reward; a completion with NaN among them could not be judged, and is left out of every statistic
- * @param values per completion the critic's value of the state before each token; no row at all where there is no
- *         critic
+ * @param groups [n] index of the prompt; the completions of a prompt can be in any order
+ * @param rewards one number for each token of each completion (see {@link RewardShaping}), whose sum is the reward of
+ *         the completion; NaN marks a completion without a reward, which statistics ignore
+ * @param values the critic's value before each token; empty without a critic
  */
 public record Experience(int[] groups, double[][] rewards, double[][] values) {
     public Experience {
@@ -27,7 +26,7 @@ public record Experience(int[] groups, double[][] rewards, double[][] values) {
 
     public int count() { return groups.length; }
 
-    /** The reward of a completion; NaN where it could not be judged. */
+    /** The reward of a completion; NaN if it has none. */
     public double total(int row) {
         double sum = 0;
         for (double reward : rewards[row]) { sum += reward; }

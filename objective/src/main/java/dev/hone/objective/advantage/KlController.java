@@ -1,12 +1,12 @@
 package dev.hone.objective.advantage;
 
 /**
- * The weight β of the distance from the reference as training goes: fixed, or steered to a target (arXiv 1909.08593,
- * §2.2): β ← β·(1 + clip(KL/target − 1, ±0.2)·n/horizon).
+ * The weight β of the KL penalty: constant, or adapted to a target (arXiv 1909.08593, §2.2) by β ← β·(1 +
+ * clip(KL/target − 1, ±0.2)·n/horizon).
  *
  * @param beta the weight
- * @param target KL to reach, nats per completion (a sum over its tokens); 0 for a fixed weight
- * @param horizon completions in which an error of 0.2 moves β by about a fifth
+ * @param target KL divergence in nats per completion; 0 for a constant weight
+ * @param horizon number of completions after which an error of 0.2 has changed β by about 20 %
  */
 public record KlController(double beta, double target, double horizon) {
     private static final double MOST = 0.2;
@@ -18,14 +18,14 @@ public record KlController(double beta, double target, double horizon) {
         }
     }
 
-    /** One that does not move. */
+    /** A constant weight. */
     public static KlController fixed(double beta) { return new KlController(beta, 0, 1); }
 
     /**
-     * After a step.
+     * The controller after a step.
      *
-     * @param kl mean over its completions of the sum over tokens, nats
-     * @param completions how many there were
+     * @param kl mean KL divergence of the step's completions, nats
+     * @param completions number of completions in the step
      */
     public KlController after(double kl, int completions) {
         if (target == 0 || Double.isNaN(kl)) { return this; }
@@ -33,6 +33,6 @@ public record KlController(double beta, double target, double horizon) {
         return withBeta(beta * (1 + error * completions / horizon));
     }
 
-    /** The same target with another weight. */
+    /** Replaces the weight. */
     public KlController withBeta(double other) { return new KlController(other, target, horizon); }
 }

@@ -7,29 +7,29 @@ import dev.hone.config.SettingGroup;
 import dev.hone.objective.KlEstimator;
 
 /**
- * How the score of a completion becomes rewards of its tokens: r_t = −β·KL_t + [t is the last]·R (arXiv 1909.08593, eq.
- * 2), the KL as {@link KlEstimator} names it.
+ * Token rewards from the score of a completion: r_t = −β·KL_t + [t is the last]·R (arXiv 1909.08593, eq. 2). {@link
+ * KlEstimator} has the estimators of KL_t.
  *
- * <p>Choices where sources differ: the score is at the last token itself, where TRL from 0.12 has it one place later;
- * penalty first, then the bounds of the score, as TRL; bounds of the tokens' rewards last, as Safe-RLHF.
+ * <p>Choices where sources differ: the score belongs to the last token; TRL from 0.12 places it one position later; the
+ * penalty is applied before the range of the score, as in TRL; the limit for token rewards comes last, as in Safe-RLHF.
  */
 @SettingGroup("Reward shaping")
 public record RewardShaping(
-        @Setting(value = "k1", doc = "How the distance from the reference is measured.") KlEstimator klEstimator,
-        @Setting(value = "", min = 0, doc = "Taken off the score of a completion that did not come to its end.") Optional<Double> missingEosPenalty,
-        @Setting(value = "", doc = "Least and largest score, two numbers.") List<Double> rewardClipRange,
-        @Setting(value = "", above = 0, doc = "Largest size of a token's reward, distance included.") Optional<Double> tokenRewardClip) {
+        @Setting(value = "k1", doc = "Estimator of the KL divergence from the reference model.") KlEstimator klEstimator,
+        @Setting(value = "", min = 0, doc = "Subtracted from the score of a truncated completion.") Optional<Double> missingEosPenalty,
+        @Setting(value = "", doc = "Minimum and maximum score: two numbers.") List<Double> rewardClipRange,
+        @Setting(value = "", above = 0, doc = "Maximum absolute reward of a token, including the KL penalty.") Optional<Double> tokenRewardClip) {
     public RewardShaping {
         rewardClipRange = List.copyOf(rewardClipRange);
         boolean two = rewardClipRange.size() == 2;
         Checks.ranges(RewardShaping.class, klEstimator, missingEosPenalty, rewardClipRange, tokenRewardClip)
-                .require(rewardClipRange.isEmpty() || two, "reward_clip_range", rewardClipRange, "two numbers or none")
+                .require(rewardClipRange.isEmpty() || two, "reward_clip_range", rewardClipRange, "two numbers")
                 .require(!two || rewardClipRange.getFirst() <= rewardClipRange.getLast(), "reward_clip_range",
                         rewardClipRange, "the smaller number first")
                 .done();
     }
 
-    /** The score with penalty and bounds; NaN stays NaN. */
+    /** The score after penalty and range; NaN does not change. */
     public double score(double raw, boolean ended) {
         double less = ended ? raw : raw - missingEosPenalty.orElse(0.0);
         return rewardClipRange.isEmpty() || Double.isNaN(less)
@@ -40,9 +40,9 @@ public record RewardShaping(
     /**
      * The rewards of a completion's tokens.
      *
-     * @param score as {@link #score} made it
-     * @param beta the weight of the distance
-     * @param kl the distance at each token, nats
+     * @param score result of {@link #score}
+     * @param beta weight of the KL penalty
+     * @param kl KL divergence at each token, nats
      */
     public double[] rewards(double score, double beta, double[] kl) {
         double[] rewards = new double[kl.length];

@@ -6,49 +6,49 @@ import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 
 /**
- * Which completions of the policy's own are imitated. Pure arithmetic on the host; the implementations are records
- * whose components are settings.
+ * Selects completions of the policy for fine-tuning, on the host. Implementations are records whose components are
+ * settings.
  */
 public sealed interface Selection {
     /**
-     * Says of each completion whether it is learned. Where all scores that are compared are equal none is, for nothing
-     * says that they are good.
+     * Whether to train on each completion. If all compared scores are equal, no completion is selected, because they
+     * may all be bad.
      *
-     * @param groups [n] which prompt each completion answers
+     * @param groups [n] index of the prompt
      * @param scores [n] finite
-     * @param generation how many generations were before
+     * @param generation number of earlier generations
      */
     boolean[] keep(int[] groups, double[] scores, long generation);
 
-    /** How many completions of each prompt are usual. */
+    /** Default number of completions per prompt. */
     int usualAnswers();
 
-    /** Whether completions of one prompt are compared with each other. */
+    /** Whether only completions of the same prompt are compared. */
     boolean withinPrompts();
 
-    /** Generations that answer the same prompts, and whose completions are chosen from together. */
+    /** Number of generations with the same prompts, whose completions are selected together. */
     default int cycle() { return 1; }
 
-    /** Whether a completion that was written twice is learned once. */
+    /** Whether duplicate completions count once. */
     default boolean distinct() { return false; }
 
     /**
-     * Reward ranked fine-tuning (RAFT, arXiv 2304.06767, algorithm 1): the best completions are imitated, of each prompt
-     * or of all together.
+     * Reward-ranked fine-tuning (RAFT, arXiv 2304.06767, algorithm 1): trains on the best completions of each prompt or
+     * of all prompts.
      *
-     * <p>Choices where sources differ: of n completions round(α·n) are kept and at least one; of equals the earlier.
+     * <p>Choices where sources differ: round(α·n) of n completions are selected, but at least one; if scores are equal,
+     * the earlier completion is preferred.
      */
-    @SettingGroup("Selection: best share")
+    @SettingGroup("Selection: best completions")
     record BestOfN(
-            @Setting(value = "local", doc = "local: the best answers to each prompt; top: the best of all answers of a generation,"
-                    + " which favours easy prompts.") Strategy strategy,
-            @Setting(value = "0.125", above = 0, below = 1, aliases = "top_reward_percentage", doc = "Share of the answers that is"
-                    + " learned.") double acceptanceRatio)
+            @Setting(value = "local", doc = "local = train on the best completions of each prompt; top = on the"
+                    + " best of all completions of a generation, which favours easy prompts.") Strategy strategy,
+            @Setting(value = "0.125", above = 0, below = 1, aliases = "top_reward_percentage", doc = "Share of the completions to train on.") double acceptanceRatio)
             implements
                 Selection {
-        /** What is compared with what. */
+        /** Completions that are compared with each other. */
         public enum Strategy {
-            /** Completions of one prompt. */
+            /** Completions of the same prompt. */
             LOCAL,
             /** All completions of a generation. */
             TOP
@@ -78,22 +78,22 @@ public sealed interface Selection {
     }
 
     /**
-     * Rejection fine-tuning with a threshold that rises (the growing batch of ReST, arXiv 2308.08998, §3): of each prompt's
-     * completions those are imitated that score at least a quantile of them. For the generations of a cycle the prompts
-     * stay the same and completions gather; with each the quantile rises from the first to the last.
+     * Rejection fine-tuning with a rising threshold (the growing batch of ReST, arXiv 2308.08998, §3): trains on
+     * completions whose score reaches a quantile of the prompt's scores. The prompts stay the same during a cycle of
+     * generations, and their completions are collected. The quantile increases with each generation.
      *
-     * <p>Choices where sources differ: the threshold lies at least 0.001 above a prompt's least score and below its
-     * greatest, of that prompt, where trlX looks at the thresholds of all prompts; each generation writes anew, where trlX
-     * writes once a cycle; the last generation of a cycle reaches the last quantile; a completion written twice counts
-     * once.
+     * <p>Choices where sources differ: the threshold is at least 0.001 above a prompt's lowest score and below its
+     * highest score; trlX uses the thresholds of all prompts here; each generation samples new completions, in trlX
+     * each cycle; the last generation of a cycle uses the last quantile; duplicate completions count once.
      */
     @SettingGroup("Selection: rising quantile")
     record RisingQuantile(
-            @Setting(value = "0.7", min = 0, max = 1, doc = "Quantile of a prompt's scores below which answers are left out, in the"
-                    + " first generation of a cycle.") double startPercentile,
-            @Setting(value = "0.95", min = 0, max = 1, doc = "The same in the last generation of a cycle.") double endPercentile,
-            @Setting(value = "4", min = 1, aliases = "n_improve_steps", doc = "Generations of a cycle: they answer the same prompts,"
-                    + " and the best of all their answers are learned.") int improveSteps)
+            @Setting(value = "0.7", min = 0, max = 1, doc = "Quantile of a prompt's scores that a completion"
+                    + " must reach, in the first generation of a cycle.") double startPercentile,
+            @Setting(value = "0.95", min = 0, max = 1, doc = "The same quantile in the last generation of a"
+                    + " cycle.") double endPercentile,
+            @Setting(value = "4", min = 1, aliases = "n_improve_steps", doc = "Generations per cycle. They use the"
+                    + " same prompts, and completions are selected from all of them.") int improveSteps)
             implements
                 Selection {
         private static final double SMALL = 1e-3;
@@ -130,7 +130,7 @@ public sealed interface Selection {
             return Math.clamp(quantile(ascending, share), least + gap, greatest - gap);
         }
 
-        /** Linear between neighbours. */
+        /** Linear interpolation. */
         private static double quantile(double[] ascending, double share) {
             double place = share * (ascending.length - 1);
             int below = (int) place;

@@ -5,18 +5,18 @@ import dev.hone.objective.Estimate;
 import dev.hone.objective.MetricTotals;
 import dev.hone.tensor.RunningMeanStd;
 
-/** Means and spreads that leave out what is NaN, and what advantages share. */
+/** Means and standard deviations that ignore NaN, and other common parts of advantages. */
 public final class Statistics {
     private static final double LEAST_VARIANCE = 1e-8;
 
     private Statistics() {}
 
-    /** A mean and an unbiased standard deviation, 0 for fewer than two numbers. */
+    /** Mean and unbiased standard deviation; the latter is 0 for fewer than two numbers. */
     public static RunningMeanStd moments(double... values) {
         return RunningMeanStd.NONE.plus(Arrays.stream(values).filter(value -> !Double.isNaN(value)).toArray());
     }
 
-    /** Moments of the rewards of each group, without what could not be judged. */
+    /** Mean and standard deviation of the rewards of each group; completions without a reward are ignored. */
     public static Map<Integer, RunningMeanStd> byGroup(Experience experience) {
         Map<Integer, RunningMeanStd> groups = new HashMap<>();
         for (int i = 0; i < experience.count(); i++) {
@@ -30,10 +30,10 @@ public final class Statistics {
     }
 
     /**
-     * (x − mean)/√(variance + 1e-8) over the tokens of all completions, the variance unbiased, as TRL.
+     * (x − mean)/√(variance + 1e-8) over the tokens of all completions, with the unbiased variance, as in TRL.
      *
-     * @param rows per completion one number for each token; a row with NaN is left out and stays as it is
-     * @param shift whether the mean becomes 0; else it stays what it was
+     * @param rows one number for each token of each completion; rows with NaN are ignored and do not change
+     * @param shift whether the new mean is 0; if not, the mean does not change
      */
     public static double[][] whitened(double[][] rows, boolean shift) {
         RunningMeanStd moments = RunningMeanStd.NONE;
@@ -48,12 +48,12 @@ public final class Statistics {
 
     private static boolean isUsable(double[] row) { return Arrays.stream(row).noneMatch(Double::isNaN); }
 
-    /** Whether numbers are equal but for rounding. */
+    /** Whether all numbers are equal, except for rounding. */
     public static boolean isFlat(RunningMeanStd moments) {
         return moments.standardDeviation() <= 1e-8 + 1e-12 * Math.abs(moments.mean());
     }
 
-    /** An estimate whose advantage is one number for a completion; what could not be judged has 0. */
+    /** An estimate with one advantage per completion; it is 0 for completions without a reward. */
     static Estimate perCompletion(Experience experience, IntToDoubleFunction advantage, MetricTotals metrics) {
         double[][] advantages = new double[experience.count()][];
         for (int i = 0; i < advantages.length; i++) {
@@ -63,7 +63,7 @@ public final class Statistics {
         return perToken(experience, advantages, toGo(experience, 1), metrics);
     }
 
-    /** An estimate from advantages and returns of each token; those of what could not be judged become 0. */
+    /** An estimate from advantages and returns per token; they become 0 for completions without a reward. */
     static Estimate perToken(Experience experience, double[][] advantages, double[][] returns, MetricTotals metrics) {
         boolean[] usable = new boolean[experience.count()];
         for (int i = 0; i < usable.length; i++) {
@@ -76,7 +76,7 @@ public final class Statistics {
         return new Estimate(advantages, returns, usable, metrics);
     }
 
-    /** Of each token Σ over the tokens of its completion from there on of γ^distance · reward. */
+    /** The discounted sum of rewards from each token to the end of its completion. */
     static double[][] toGo(Experience experience, double gamma) {
         return Arrays.stream(experience.rewards()).map(rewards -> {
             double[] sums = rewards.clone();
@@ -85,7 +85,7 @@ public final class Statistics {
         }).toArray(double[][]::new);
     }
 
-    /** Mean and spread of all rewards. */
+    /** Mean and standard deviation of all rewards. */
     public static MetricTotals rewards(Experience experience) {
         double[] usable = Arrays.stream(experience.totals()).filter(total -> !Double.isNaN(total)).toArray();
         return MetricTotals.mean("reward", Arrays.stream(usable).sum(), usable.length).plus(

@@ -8,22 +8,24 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 
 /**
- * Values as distributions (HL-Gauss; arXiv 2403.03950, §3.1): a critic gives logits of m bins of equal width ς between
- * the least and the greatest value, its value is the mean of their centres, Σ p_i·z_i, and it learns by cross-entropy
- * with the histogram of a Gaussian around the return G: p_i = (Φ((z_i + ς/2 − G)/σ) − Φ((z_i − ς/2 − G)/σ)) / Z, where Z
- * is what of the Gaussian lies in the range.
+ * A value distribution instead of a single value (HL-Gauss; arXiv 2403.03950, §3.1). The critic predicts logits of m
+ * bins of equal width ς. Its value is the mean of their centres, Σ p_i·z_i. It is trained by cross-entropy with the
+ * histogram of a Gaussian around the return G: p_i = (Φ((z_i + ς/2 − G)/σ) − Φ((z_i − ς/2 − G)/σ)) / Z, where Z is the
+ * mass of the Gaussian within the range.
  *
- * <p>Choices where sources differ: a return outside of the range counts as its edge, where the paper's code would divide
- * by 0; {@code cliprange_value} goes on to hold: a token teaches nothing where the squared error would not, either.
+ * <p>Choices where sources differ: a return outside the range counts as the edge of the range, for which the paper's
+ * code would divide by 0; {@code cliprange_value} still applies: a token has no gradient if the squared error would
+ * have none.
  */
-@SettingGroup("Critic: values as distributions")
+@SettingGroup("Critic: value distribution")
 public record ValueBins(
-        @Setting(value = "0", min = 0, max = 10_000, doc = "Bins over which the critic spreads the value of a state, such as 51; 0 = it"
-                + " gives one number.") int valueBins,
-        @Setting(value = "", doc = "Least and greatest value that the bins span, two numbers: what an answer can earn from any token"
-                + " on, the price of its distance from the reference included.") List<Double> valueRange,
-        @Setting(value = "0.75", above = 0, doc = "Spread of the Gaussian around a return, in widths of a bin.") double valueSigma) {
-    /** One number for each state. */
+        @Setting(value = "0", min = 0, max = 10_000, doc = "Number of bins of the critic's value distribution,"
+                + " such as 51; 0 = the critic predicts one number.") int valueBins,
+        @Setting(value = "", doc = "Minimum and maximum value of the bins: two numbers that cover the return"
+                + " from any token, including the KL penalty.") List<Double> valueRange,
+        @Setting(value = "0.75", above = 0, doc = "Standard deviation of the Gaussian around a return, in bin"
+                + " widths.") double valueSigma) {
+    /** A single value for each state. */
     public static final ValueBins NONE = new ValueBins(0, List.of(), 0.75);
 
     public ValueBins {
@@ -32,32 +34,32 @@ public record ValueBins(
         Checks.ranges(ValueBins.class, valueBins, valueRange, valueSigma)
                 .require(valueBins != 1, "value_bins", valueBins, "0, or at least 2")
                 .require(valueBins == 0 ? valueRange.isEmpty() : spans, "value_range", valueRange,
-                        valueBins == 0 ? "nothing without value_bins" : "two numbers, the smaller one first",
+                        valueBins == 0 ? "no value without value_bins" : "two numbers, the smaller one first",
                         valueBins == 0
-                                ? "Say how many there are: value_bins 51."
+                                ? "Set the number of bins too: value_bins 51."
                                 : "For rewards from 0 to 1: value_range 0,1.")
                 .done();
     }
 
     public boolean areOn() { return valueBins > 0; }
 
-    /** Numbers that a critic gives for each state. */
+    /** Number of the critic's outputs for each state. */
     public int outputs() { return areOn() ? valueBins : 1; }
 
-    /** ς. */
+    /** Width of a bin. */
     public double width() { return (valueRange.getLast() - valueRange.getFirst()) / valueBins; }
 
-    /** The centre of the lowest bin. */
+    /** Centre of the lowest bin. */
     public double lowest() { return valueRange.getFirst() + width() / 2; }
 
-    /** Values [P] from what a critic gives, [P, outputs]. */
+    /** Values [P] from the critic's outputs [P, outputs]. */
     public Tensor values(Tensor given) {
         if (!areOn()) { return given.reshape(-1); }
         Tensor centres = Tensors.range(valueBins).to(given.device()).to(given.dtype()).mul(width()).add(lowest());
         return given.softmax(1).mul(centres).sum(1, false);
     }
 
-    /** The histograms [P, m] of returns [P]; each row adds up to 1. */
+    /** Target histograms [P, m] for returns [P]; each row adds up to 1. */
     public Tensor histogram(Tensor returns) {
         Tensor edges = Tensors.range(valueBins + 1L).to(returns.device()).to(returns.dtype()).mul(width())
                 .add(valueRange.getFirst());
@@ -67,7 +69,9 @@ public record ValueBins(
         return masses.div(masses.sum(1, true));
     }
 
-    /** [P] −Σ p_i·log softmax(z)_i of logits [P, m] and returns [P]; empty where values are numbers. */
+    /**
+     * [P] cross-entropy of logits [P, m] with the histograms of returns [P]; empty if the critic predicts single values
+     */
     public Optional<Tensor> crossEntropy(Tensor given, Tensor returns) {
         return areOn()
                 ? Optional.of(histogram(returns).mul(given.logSoftmax(1)).sum(1, false).neg())

@@ -1,4 +1,4 @@
-/** What answers were worth: returns, baselines, normalisation. */
+/** Advantages: returns, baselines, normalisation. */
 @NullMarked
 package dev.hone.objective.advantage;
 

@@ -3,25 +3,28 @@ package dev.hone.objective.distillation;
 import dev.hone.objective.AlignedInputs;
 import dev.hone.objective.Objective;
 
-/** A loss on what two models with different vocabularies think of the same stretches of text. */
+/** A loss that compares two models with different vocabularies on the same pieces of text. */
 public interface AlignedObjective extends Objective<AlignedInputs> {
-    /** What a stretch of several tokens says of each token of a vocabulary. */
+    /** How the probabilities of several tokens in a piece of text are merged into one distribution. */
     enum Joining {
-        /** How probable it is behind the last but one, times the probabilities of the tokens before. */
+        /** The distribution at the last token, times the probabilities of the tokens before it. */
         LAST,
-        /** The scores at the first token, times the probabilities of the later ones, all of them one place too late. */
+        /**
+         * The distribution at the first token, times the probabilities of the later ones, all read one position too
+         * late.
+         */
         FIRST_LATE,
-        /** The geometric mean over its places, which does not add up to 1. */
+        /** The geometric mean over the positions; the result is not normalised. */
         MEAN,
         /**
-         * The same of the teacher's tokens that a map of the vocabularies reaches; of the student the mean over its places,
-         * given to these tokens by the map.
+         * For the teacher, the geometric mean over the tokens that the vocabulary map covers. For the student, the mean
+         * over the positions, mapped to these tokens.
          */
         MAPPED_MEAN
     }
 
     Joining joining();
 
-    /** Whether common tokens are those that a map of the vocabularies pairs, instead of those of the same name. */
+    /** Whether common tokens come from a map of the vocabularies, instead of having the same name. */
     default boolean pairsByMap() { return false; }
 }

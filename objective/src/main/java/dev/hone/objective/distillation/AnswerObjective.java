@@ -5,17 +5,17 @@ import dev.hone.objective.Need;
 import dev.hone.objective.Objective;
 import dev.hone.objective.TeacherInputs;
 
-/** A loss on answers that the student writes, in which a token counts by what the teacher thinks of the answer. */
+/** A loss on completions of the student in which the teacher's log-probs act as rewards. */
 public interface AnswerObjective extends Objective<TeacherInputs> {
     @Override default Set<Need> needs() { return Set.of(Need.TEACHER_RETURNS); }
 
     /**
-     * What each token of an answer is worth.
+     * The return of each token of a completion.
      *
      * @param gaps log p_T − log p_S of each token, nats
      */
     double[] returns(double[] gaps);
 
-    /** Whether the probabilities of other tokens are compared as well; else given answers teach nothing. */
+    /** Whether whole distributions are compared too. If not, completions from the data have no effect. */
     default boolean compares() { return true; }
 }

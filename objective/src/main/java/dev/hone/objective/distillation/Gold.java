@@ -9,10 +9,10 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 
 /**
- * Distillation between models with different tokenizers, as TRL's GOLD trainer has it: the text is cut where both cut it,
- * and at each stretch g the probabilities of student and teacher are compared by their order, not by their tokens
- * (universal logit distillation, ULD, arXiv 2402.12030). With G_r the stretches of a row, R the rows of the step, and C
- * of the teacher's W tokens known to both:
+ * Distillation between models with different tokenizers (universal logit distillation, ULD, arXiv 2402.12030), as in
+ * TRL's GOLD trainer. The text is split at the positions where both tokenizers split it. For each piece g, the sorted
+ * probabilities of student and teacher are compared. With G_r the number of pieces in row r, R the number of rows in
+ * the step, and C of the teacher's W tokens in both vocabularies:
  *
  * <pre>{@code
  * p(g, v) = π(v | …) · Π π(earlier tokens of g | …)
@@ -21,10 +21,12 @@ import dev.hone.tensor.Tensors;
  * L       = λ · 1/R · Σ_r  1/G_r · Σ_g  uld(g)  −  κ · 1/M · Σ_t  log p_S(y_t)
  * }</pre>
  *
- * <p>λ is {@code uld_distillation_weight}, κ {@code uld_crossentropy_weight}, M counts the trained tokens of the step.
+ * <p>λ is {@code uld_distillation_weight}, κ {@code uld_crossentropy_weight}, and M the number of trained tokens in the
+ * step.
  *
- * <p>{@code xtoken_loss_type} looks at texts instead (X-Token, arXiv 2605.21699): a map W says which tokens of the teacher each of the
- * student's stands for, itself or the pieces of its text. With p̄ the mean over the places of a stretch:
+ * <p>{@code xtoken_loss_type} compares tokens by their text instead (X-Token, arXiv 2605.21699). A map W assigns to
+ * each token of the student the teacher's tokens with the same text: the token itself, or several pieces. With p̄ the
+ * mean over the positions of a piece and G the number of pieces in the step:
  *
  * <pre>{@code
  * p_kl(g) = KL(p̄_T ‖ Wᵀ·p̄_S)
@@ -32,52 +34,63 @@ import dev.hone.tensor.Tensors;
  * L       = λ · 1/G · Σ_g  p_kl(g) or h_kl(g)  −  κ · 1/M · Σ_t  log p_S(y_t)
  * }</pre>
  *
- * <p>G counts the stretches of all rows of the step: here a long row has more weight than a short one.
+ * <p>In this form long rows have more weight than short ones.
  *
  * <p>Choices where sources differ:
  * <ul>
- * <li>TRL reads W from a file that a script has made, and keeps the best entries of each token; here it is made of both tokenizers
- * when the run begins, and whole;
- * <li>TRL's {@code xtoken_kl_weight} and {@code xtoken_ce_scale} are λ and κ; {@code xtoken_dynamic_scaling}, which makes both
- * parts of a micro-batch equally large, is not there, since a step would then depend on how it is cut;
- * <li>{@code uld_token_merge_strategy} is {@code bayesian}; TRL's default, {@code observed}, reads the scores one place too
- * late, and is there to repeat its runs;
- * <li>tokens that stand for no text, such as the end of a turn, are not compared: each model has its own;
- * <li>the teacher reads the text as the student does, with the marks of the student's template written out, as in TRL.
+ * <li>W is computed from both tokenizers when the run starts, with all entries; TRL reads it from a file with the
+ * largest entries of each token;
+ * <li>λ and κ are TRL's {@code xtoken_kl_weight} and {@code xtoken_ce_scale}; there is no {@code
+ * xtoken_dynamic_scaling}, because the result would depend on the micro-batches;
+ * <li>{@code uld_token_merge_strategy} is {@code bayesian}; TRL's default, {@code observed}, reads the scores one
+ * position too late and is available to reproduce its runs;
+ * <li>special tokens without text, such as the end of a turn, are not compared, because each model has its own;
+ * <li>the teacher reads the same text as the student, with the markers of the student's chat template as plain text, as
+ * in TRL.
  * </ul>
  */
 @SettingGroup("Objective: distillation across tokenizers")
 public record Gold(
-        @Setting(value = "false", doc = "Compare tokens that both vocabularies have by their probabilities, and only the others by order.") boolean uldUseHybridLoss,
-        @Setting(value = "bayesian", doc = "What a stretch of several tokens says.") Merge uldTokenMergeStrategy,
-        @Setting(value = "1", min = 0, doc = "Weight of what the teacher says.") double uldDistillationWeight,
-        @Setting(value = "0", min = 0, doc = "Weight of the likelihood of the answers themselves, as hone sft learns them.") double uldCrossentropyWeight,
-        @Setting(value = "0.5", min = 0, max = 1, doc = "With uld_use_hybrid_loss: the divergence at common tokens, as in hone gkd.") double beta,
-        @Setting(min = 0, doc = "With uld_use_hybrid_loss: weight of common tokens; none = their share of the teacher's vocabulary.") Optional<Double> uldHybridMatchedWeight,
-        @Setting(min = 0, doc = "With uld_use_hybrid_loss: weight of the other tokens; none = what is left to 1.") Optional<Double> uldHybridUnmatchedWeight,
-        @Setting(value = "none", doc = "Compare tokens by what a map of both vocabularies says that they stand for.") XToken xtokenLossType,
-        @Setting(value = "8192", min = 0, doc = "With xtoken_loss_type h_kl: how many tokens are compared by order; 0 = all.") int xtokenUncommonTopk)
+        @Setting(value = "false", doc = "Compare tokens that exist in both vocabularies by their probabilities,"
+                + " and only the other tokens by sorted probabilities.") boolean uldUseHybridLoss,
+        @Setting(value = "bayesian", doc = "How the probabilities of several tokens that cover the same text"
+                + " are merged.") Merge uldTokenMergeStrategy,
+        @Setting(value = "1", min = 0, doc = "Weight of the distillation loss.") double uldDistillationWeight,
+        @Setting(value = "0", min = 0, doc = "Weight of the cross-entropy on the completions, as in hone sft.") double uldCrossentropyWeight,
+        @Setting(value = "0.5", min = 0, max = 1, doc = "With uld_use_hybrid_loss: divergence on common tokens,"
+                + " as beta in hone gkd.") double beta,
+        @Setting(min = 0, doc = "With uld_use_hybrid_loss: weight of the common tokens. Default: their share of"
+                + " the teacher's vocabulary.") Optional<Double> uldHybridMatchedWeight,
+        @Setting(min = 0, doc = "With uld_use_hybrid_loss: weight of the other tokens. Default: their share of"
+                + " the teacher's vocabulary.") Optional<Double> uldHybridUnmatchedWeight,
+        @Setting(value = "none", doc = "Map tokens between the two vocabularies by their text (X-Token) and"
+                + " compare the mapped tokens.") XToken xtokenLossType,
+        @Setting(value = "8192", min = 0, doc = "With xtoken_loss_type h_kl: number of unmapped tokens to"
+                + " compare by sorted probabilities; 0 = all.") int xtokenUncommonTopk)
         implements
             AlignedObjective {
     private static final double LEAST = 1e-8;
     private static final double LEAST_MEAN = 1e-30;
     private static final double UNREACHED = 1e-10;
 
-    /** Whose probabilities a stretch of several tokens has. */
+    /** How the probabilities of several tokens in a piece of text are merged. */
     public enum Merge {
-        /** Those of its last token, times the probabilities of the tokens before it. */
+        /** The distribution at the last token, times the probabilities of the tokens before it. */
         BAYESIAN,
-        /** Those behind its first token, times the probabilities of its later ones one place too late, as TRL has it. */
+        /**
+         * The distribution after the first token, times the probabilities of the later tokens one position too late, as
+         * in TRL.
+         */
         OBSERVED
     }
 
-    /** What a map of both vocabularies is used for. */
+    /** Losses that use a map between the vocabularies. */
     public enum XToken {
-        /** Nothing: there is none. */
+        /** No map. */
         NONE,
-        /** The student's probabilities become those of the teacher's tokens. */
+        /** The student's probabilities are mapped to the teacher's tokens. */
         P_KL,
-        /** Tokens that stand for each other are compared by their probabilities, the others by order. */
+        /** Mapped tokens are compared by their probabilities, all others by sorted probabilities. */
         H_KL
     }
 
@@ -85,12 +98,12 @@ public record Gold(
         Checks.ranges(Gold.class, uldUseHybridLoss, uldTokenMergeStrategy, uldDistillationWeight, uldCrossentropyWeight,
                 beta, uldHybridMatchedWeight, uldHybridUnmatchedWeight, xtokenLossType, xtokenUncommonTopk)
                 .require(xtokenLossType == XToken.NONE || !uldUseHybridLoss, "uld_use_hybrid_loss", true,
-                        "false with xtoken_loss_type", "h_kl is the hybrid loss with a map.")
+                        "false with xtoken_loss_type", "h_kl already is a hybrid loss.")
                 .require(uldHybridMatchedWeight.isPresent() == uldHybridUnmatchedWeight.isPresent(),
                         uldHybridMatchedWeight.isPresent()
                                 ? "uld_hybrid_unmatched_weight"
                                 : "uld_hybrid_matched_weight",
-                        "nothing", "a weight, as its partner is given", "Give both weights or neither.")
+                        "nothing", "a weight, because the other one is set", "Give both weights or neither.")
                 .done();
     }
 
@@ -129,7 +142,7 @@ public record Gold(
                 .add(others.mul(uldHybridUnmatchedWeight.orElse(1 - known)));
     }
 
-    /** [G] Σ p·(log p − log q), of events that need not add up to 1. */
+    /** [G] Σ p·(log p − log q), for values that need not be normalised */
     private static Tensor divergence(Tensor p, Tensor q) {
         return p.mul(p.clampMin(LEAST_MEAN).log().sub(q.clampMin(LEAST_MEAN).log())).sum(1, false);
     }
@@ -137,14 +150,14 @@ public record Gold(
     private static Tensor logs(Tensor probabilities) { return probabilities.clampMin(LEAST).log(); }
 
     /**
-     * [G] the distance of probabilities in descending order.
+     * [G] distance between the probabilities in descending order
      *
-     * @param most how many are compared
-     * @param withRest whether the larger vocabulary's last ones count, of which the other has none
+     * @param most maximum number of tokens to compare
+     * @param withRest whether to include the tokens that only the larger vocabulary has
      */
     private static Tensor byOrder(Tensor student, Tensor teacher, long most, boolean withRest) {
         long both = Math.min(most, Math.min(student.size(1), teacher.size(1)));
-        if (both == 0) { return student.sum(1, false).mul(0); } // nothing to compare with
+        if (both == 0) { return student.sum(1, false).mul(0); } // no tokens to compare
         Tensor first = student.sort(1, true).values();
         Tensor second = teacher.sort(1, true).values();
         Tensor known = first.narrow(1, 0, both).sub(second.narrow(1, 0, both)).abs().sum(1, false);

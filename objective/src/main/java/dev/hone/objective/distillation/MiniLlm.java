@@ -5,10 +5,10 @@ import dev.hone.objective.TeacherInputs;
 import dev.hone.tensor.Tensor;
 
 /**
- * MiniLLM (arXiv 2306.08543, eq. 6 and 7): the reverse divergence of whole answers that the student writes, by policy
- * gradient. What a token does to itself is known exactly, over the whole vocabulary; what it does to the rest of its
- * answer is estimated by how the rest went. With r_t = log p_T(y_t) − log p_S(y_t), n the tokens of the answer, M those
- * of the step:
+ * MiniLLM (arXiv 2306.08543, eq. 6 and 7): the reverse KL divergence of whole completions, on samples of the student.
+ * The effect of a token on itself is computed exactly over the vocabulary. Its effect on the rest of the completion is
+ * estimated from the sample. With r_t = log p_T(y_t) − log p_S(y_t), n the length of the completion and M the number of
+ * tokens in the step:
  *
  * <pre>{@code
  * R_t = 1/(n − t) · Σ_{u > t} r_u
@@ -17,10 +17,11 @@ import dev.hone.tensor.Tensor;
  *
  * <p>Choices where sources differ:
  * <ul>
- * <li>answers are the student's own; the paper draws a fifth of each token from the teacher and corrects for it;
- * <li>the rest of an answer counts by its mean, as in the paper, so that long answers are not shunned;
- * <li>given answers, of which {@code lmbda} below 1 leaves some, have no R_t: the student did not write them;
- * <li>the paper's loss on a pre-training corpus beside it is left to a run of its own.
+ * <li>all completions are samples of the student; the paper mixes in 20 % of the teacher's distribution and corrects
+ * for it;
+ * <li>R_t is a mean, as in the paper, so that long completions have no disadvantage;
+ * <li>completions from the data, which remain if {@code lmbda} is below 1, have no R_t;
+ * <li>the paper's additional loss on a pre-training corpus is not included.
  * </ul>
  */
 @SettingGroup("Objective: MiniLLM")

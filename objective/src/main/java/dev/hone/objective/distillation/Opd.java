@@ -7,27 +7,28 @@ import dev.hone.objective.TeacherInputs;
 import dev.hone.tensor.Tensor;
 
 /**
- * On-policy distillation by policy gradient: the student writes, and each of its tokens is rewarded by how much more
- * probable the teacher finds it. Only the written tokens are looked at. With a_t = log p_T(y_t) − log p_S(y_t) as the answer
- * was written, and M the tokens of the step:
+ * On-policy distillation by policy gradient. The student generates completions, and the reward of each token is the
+ * teacher's log-prob minus the student's. With a_t = log p_T(y_t) − log p_S(y_t) at sampling time and M the number of
+ * tokens in the step:
  *
  * <pre>{@code
  * w_t = 1 + γ·(1 − Σ_{u < t} |a_u| / Σ_u |a_u|)
  * L   = −1/M · Σ_t  w_t · a_t · log p_S(y_t)
  * }</pre>
  *
- * <p>With γ = 0 its gradient is that of each token's KL(p_S ‖ p_T), estimated from one draw. γ above 0 is TRL's IWOPDTrainer:
- * the first disagreements of an answer count more, as what follows stands on them.
+ * <p>With γ = 0 the gradient is a one-sample estimate of the gradient of KL(p_S ‖ p_T) at each token. γ > 0 is TRL's
+ * IWOPDTrainer: early disagreements have more weight, because the rest of the completion depends on them.
  *
  * <p>Choices where sources differ:
  * <ul>
- * <li>log-probs are taken at temperature 1, whatever answers were drawn at, as for {@link Gkd};
- * <li>γ is 0 unless told otherwise; TRL's is 1.
+ * <li>log-probs are computed at temperature 1 for any sampling temperature, as in {@link Gkd};
+ * <li>the default of γ is 0, in TRL 1.
  * </ul>
  */
 @SettingGroup("Objective: on-policy distillation")
 public record Opd(
-        @Setting(value = "0", min = 0, doc = "How much more the first disagreements of an answer count than the last.") double iwOpdGamma)
+        @Setting(value = "0", min = 0, doc = "Extra weight of the first tokens at which student and teacher"
+                + " disagree; 0 = all tokens have the same weight.") double iwOpdGamma)
         implements
             AnswerObjective {
     private static final double SMALL = 1e-8;
@@ -39,19 +40,19 @@ public record Opd(
     @Override public double[] returns(double[] gaps) {
         double all = SMALL;
         for (double gap : gaps) { all += Math.abs(gap); }
-        double[] worth = new double[gaps.length];
+        double[] returns = new double[gaps.length];
         double before = 0;
         for (int t = 0; t < gaps.length; t++) {
-            worth[t] = (1 + iwOpdGamma * (1 - before / all)) * gaps[t];
+            returns[t] = (1 + iwOpdGamma * (1 - before / all)) * gaps[t];
             before += Math.abs(gaps[t]);
         }
-        return worth;
+        return returns;
     }
 
     @Override public Tensor compute(TeacherInputs s) {
         TeacherInputs.Written own = s.written().orElseThrow(() -> new IllegalArgumentException(
-                "inputs without the tokens that stand there, which on-policy distillation learns from"));
-        Tensor worth = own.returns().orElseGet(() -> s.weights().mul(0));
-        return worth.mul(own.logProbs()).mul(s.weights()).sum().div(-s.tokensInStep());
+                "inputs without sampled tokens, which on-policy distillation requires"));
+        Tensor returns = own.returns().orElseGet(() -> s.weights().mul(0));
+        return returns.mul(own.logProbs()).mul(s.weights()).sum().div(-s.tokensInStep());
     }
 }

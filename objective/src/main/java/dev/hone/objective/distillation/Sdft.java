@@ -10,34 +10,37 @@ import dev.hone.objective.TeacherInputs;
 import dev.hone.tensor.Tensor;
 
 /**
- * Self-distillation (SDFT, arXiv 2601.19897): the model with a hint in its prompt teaches the model without. With D_α as in
- * {@code hone gkd} at the student's K best tokens, ρ = p_S(y_t) / p_old(y_t) where answers are learned from more than once,
- * and |y| the tokens of a row, R the rows of the step:
+ * Self-distillation (SDFT, arXiv 2601.19897): the model with a hint in its prompt is the teacher of the model without
+ * it. With D_α as in {@code hone gkd} over the student's K most probable tokens, ρ = p_S(y_t) / p_old(y_t) for reused
+ * completions, |y| the length of a row and R the number of rows in the step:
  *
  * <pre>{@code
  * L = 1/R · Σ_r  1/|y| · Σ_t  min(ρ, c) · D_α(t)
  * }</pre>
  *
- * <p>Choices where sources differ: defaults and names are those of TRL's SDFTTrainer; ρ and c are not differentiated.
+ * <p>Choices where sources differ: defaults and names are those of TRL's SDFTTrainer; ρ has no gradient.
  */
 @SettingGroup("Objective: self-distillation")
 public record Sdft(
-        @Setting(value = "topk_logits", doc = "What student and teacher are compared at.") Mode distillationMode,
-        @Setting(value = "0.5", min = 0, max = 1, doc = "Which divergence, as beta of hone gkd; 1 with sampled_token.") double distillationAlpha,
-        @Setting(value = "100", min = 1, doc = "How many tokens topk_logits compares.") int distillationTopk,
-        @Setting(value = "false", doc = "With topk_logits: count all other tokens as one, instead of as if there were none.") boolean distillationAddTail,
-        @Setting(value = "2", above = 0, doc = "Largest weight of a token that has become more probable since it was written.") double distillationIsClip)
+        @Setting(value = "topk_logits", doc = "Tokens at which the distributions of student and teacher are"
+                + " compared.") Mode distillationMode,
+        @Setting(value = "0.5", min = 0, max = 1, doc = "Divergence between student and teacher, as beta in"
+                + " hone gkd; must be 1 with sampled_token.") double distillationAlpha,
+        @Setting(value = "100", min = 1, doc = "Number of tokens that topk_logits compares.") int distillationTopk,
+        @Setting(value = "false", doc = "With topk_logits: treat all other tokens as one class instead of"
+                + " leaving them out.") boolean distillationAddTail,
+        @Setting(value = "2", above = 0, doc = "Maximum importance weight π/π_old of a token.") double distillationIsClip)
         implements
             Objective<TeacherInputs> {
     private static final double MOST = 20;
 
-    /** What is compared at each place. */
+    /** Tokens at which student and teacher are compared. */
     public enum Mode {
-        /** The student's best tokens. */
+        /** The student's most probable tokens. */
         TOPK_LOGITS,
         /** The whole vocabulary. */
         FULL_LOGITS,
-        /** The token that stands there: (log p_S − log p_T)·log p_S, of which only the last factor is differentiated. */
+        /** The token in the text: (log p_S − log p_T)·log p_S, with a gradient only in the last factor. */
         SAMPLED_TOKEN
     }
 
@@ -46,7 +49,7 @@ public record Sdft(
                 distillationIsClip)
                 .require(distillationMode != Mode.SAMPLED_TOKEN || distillationAlpha == 1, "distillation_alpha",
                         distillationAlpha, "1 with distillation_mode sampled_token",
-                        "One token says something of the reverse divergence alone.")
+                        "Only the reverse divergence can be estimated from one token.")
                 .done();
     }
 
@@ -54,7 +57,7 @@ public record Sdft(
 
     @Override public Tensor compute(TeacherInputs s) {
         TeacherInputs.Written own = s.written().orElseThrow(() -> new IllegalArgumentException(
-                "inputs without the tokens that stand there, by which self-distillation weighs rows"));
+                "inputs without the tokens of the text, which self-distillation requires"));
         Tensor known = own.behaviour()
                 .map(old -> own.logProbs().detach().sub(old).clamp(-MOST, MOST).exp().clampMax(distillationIsClip)
                         .mul(own.shares()))

@@ -5,26 +5,26 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 
 /**
- * What student and teacher think of the few events at which they are compared.
+ * The distributions of student and teacher over a subset of the vocabulary.
  *
  * @param student [R, K] log-probs
- * @param teacher [R, K] of the same events
+ * @param teacher [R, K] log-probs of the same tokens
  */
 public record Support(Tensor student, Tensor teacher) {
-    /** So improbable is an event that is none, in float32, too; 0 · −∞ would have no gradient. */
+    /** Log-prob of an absent token: finite, because 0 · −∞ has no gradient. */
     private static final double ABSENT = -1e4;
-    /** What is left beside the best is at least this improbable, in rounded sums, too. */
+    /** Upper limit for the log-prob of the selected tokens together, which can round to 0. */
     private static final double NEARLY_ALL = -1e-7;
 
-    /** Whose best tokens are compared. */
+    /** The model whose most probable tokens are compared. */
     enum Choice {
         STUDENT, TEACHER, EITHER;
 
-        /** As TRL has it: those of the model whose tokens the divergence weighs. */
+        /** As in TRL: the model whose probabilities weight the divergence. */
         static Choice of(double beta) { return beta == 0 ? TEACHER : beta == 1 ? STUDENT : EITHER; }
     }
 
-    /** The best tokens of one, or of both, each once. */
+    /** The most probable tokens of one model, or of both without duplicates. */
     Support best(int count, Choice choice) {
         Tensor ids = choice == Choice.STUDENT ? student.topK(count).indices() : teacher.topK(count).indices();
         if (choice != Choice.EITHER) { return at(ids); }
@@ -35,15 +35,15 @@ public record Support(Tensor student, Tensor teacher) {
 
     private Support at(Tensor ids) { return new Support(student.gather(1, ids), teacher.gather(1, ids)); }
 
-    /** @param absent [R, K] bool, which events are none */
+    /** @param absent [R, K] bool, columns to ignore */
     public Support without(Tensor absent) {
         return new Support(student.maskedFill(absent, ABSENT), teacher.maskedFill(absent, ABSENT));
     }
 
-    /** With all other events as one more. */
+    /** Adds all other tokens as one class. */
     public Support withRest() { return new Support(withRest(student), withRest(teacher)); }
 
-    /** As if there were no others. */
+    /** Normalises the selected tokens. */
     Support alone() {
         return new Support(student.sub(student.logSumExp(-1, true)), teacher.sub(teacher.logSumExp(-1, true)));
     }
@@ -53,12 +53,12 @@ public record Support(Tensor student, Tensor teacher) {
     }
 
     /**
-     * [R] how far the student is from its teacher where the whole vocabulary or its best tokens are compared.
+     * [R] divergence between student and teacher over the vocabulary or its most probable tokens
      *
-     * @param mode not that of written tokens
-     * @param alpha which divergence, as {@link Gkd} says
-     * @param best how many tokens, where not all
-     * @param addTail whether all others count as one, instead of as if there were none
+     * @param mode any except sampled tokens
+     * @param alpha the divergence, see {@link Gkd}
+     * @param best number of tokens for {@link Sdft.Mode#TOPK_LOGITS}
+     * @param addTail whether all other tokens form one class, instead of being ignored
      */
     public Tensor distance(Sdft.Mode mode, double alpha, int best, boolean addTail) {
         if (mode == Sdft.Mode.FULL_LOGITS) { return divergence(alpha); }
@@ -66,6 +66,6 @@ public record Support(Tensor student, Tensor teacher) {
         return (addTail ? chosen.withRest() : chosen.alone()).divergence(alpha);
     }
 
-    /** [R] β·KL(teacher ‖ m) + (1 − β)·KL(student ‖ m), as {@link Gkd} says. */
+    /** [R] β·KL(teacher ‖ m) + (1 − β)·KL(student ‖ m), see {@link Gkd} */
     Tensor divergence(double beta) { return Gkd.divergence(beta, student, teacher); }
 }

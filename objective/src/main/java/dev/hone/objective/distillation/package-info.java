@@ -1,4 +1,4 @@
-/** Losses of students that learn from a teacher's probabilities. */
+/** Losses for learning from a teacher's probabilities. */
 @NullMarked
 package dev.hone.objective.distillation;
 

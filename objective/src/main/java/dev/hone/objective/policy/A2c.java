@@ -12,11 +12,17 @@ import dev.hone.objective.advantage.Advantage.Gae;
 import dev.hone.tensor.Tensor;
 
 /**
- * Advantage actor-critic (arXiv 1602.01783, §4), for data that is used once: mean −A·log π + vf_coef·mean (V − G)² −
- * entropy_coef·mean entropy.
+ * Advantage actor-critic (arXiv 1602.01783, §4). With A the advantage, V the critic's value and G the return of each
+ * token:
  *
- * <p>Choices where sources differ: means are over the tokens of the step; advantages are commonly those of {@link Gae}
- * with λ = 1, not whitened; the value loss has no ½ of its own, as Stable-Baselines3.
+ * <pre>{@code
+ * L = mean(−A·log π) + vf_coef · mean((V − G)²) − entropy_coef · mean(entropy)
+ * }</pre>
+ *
+ * <p>Each completion is used for one optimizer step only.
+ *
+ * <p>Choices where sources differ: means are taken over the tokens of the step; advantages usually come from {@link
+ * Gae} with λ = 1, without whitening; the value loss has no factor ½, as in Stable-Baselines3.
  */
 @SettingGroup("Objective: advantage actor-critic")
 public record A2c(

@@ -12,19 +12,23 @@ import dev.hone.objective.advantage.Advantage.OptimalValue;
 import dev.hone.tensor.Tensor;
 
 /**
- * A*-PO (arXiv 2505.20686): the best policy near a reference is more probable than it by what an answer earns above V*,
- * so that difference is learned by plain regression, from one answer to each prompt. With V* the {@link OptimalValue} of the
- * prompt:
+ * A*-PO (arXiv 2505.20686). The optimal policy under a KL constraint increases the log-prob of a completion in
+ * proportion to its advantage over V*. A*-PO learns this relation by regression, with one completion per prompt. With r
+ * the reward and V* the {@link OptimalValue} of the prompt:
  *
  * <pre>{@code
- * L = (β₂ · log π(y|x)/π_ref(y|x) − (r − V*(x)))²,  mean over answers; log-probs are sums over tokens
+ * L = mean((β₂ · log π(y|x)/π_ref(y|x) − (r − V*(x)))²)
  * }</pre>
  *
- * <p>Choices where sources differ: log-probs are those at the temperature at which answers are drawn, where TRL takes them at 1.
+ * <p>The mean is taken over completions; log-probs are sums over tokens.
+ *
+ * <p>Choices where sources differ: log-probs are computed at the sampling temperature; TRL computes them at temperature
+ * 1.
  */
 @SettingGroup("Objective: optimal advantage regression")
 public record A2po(
-        @Setting(value = "0.001", above = 0, doc = "β₂: price of leaving the reference; the less, the farther the policy goes for a reward.") double beta2)
+        @Setting(value = "0.001", above = 0, doc = "β₂, strength of the KL constraint: with smaller values the"
+                + " policy moves further from the reference model.") double beta2)
         implements
             Objective<RolloutInputs> {
     public A2po { Checks.ranges(A2po.class, beta2).done(); }
@@ -40,7 +44,7 @@ public record A2po(
                 s.rowMeans(s.advantages()), s.counted());
     }
 
-    /** [n]. */
+    /** [n] */
     private Tensor implicitReward(RolloutInputs s) {
         return s.rowSums(s.completions().logProbs().sub(s.reference())).mul(beta2);
     }

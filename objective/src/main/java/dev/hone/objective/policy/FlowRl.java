@@ -13,21 +13,23 @@ import dev.hone.objective.advantage.Advantage.GroupRelative;
 import dev.hone.tensor.Tensor;
 
 /**
- * FlowRL (arXiv 2509.15207, eq. 6): the policy comes to write each answer as often as its reward deserves, instead of the best
- * one alone. With r̂ {@link GroupRelative}, |y| the tokens of an answer and w = clip(π/π_old, 1 ± ε) of the whole answer, not
- * differentiated:
+ * FlowRL (arXiv 2509.15207, eq. 6). The policy learns a distribution in which the probability of a completion grows
+ * with its reward, instead of only the best completion. With r̂ the {@link GroupRelative} reward, |y| the number of
+ * tokens, and w = clip(π/π_old, 1 ± ε) of the whole completion without gradient:
  *
  * <pre>{@code
- * L = w · (log Z(x) + 1/|y| · log π(y|x) − β·r̂ − 1/|y| · log π_ref(y|x))²,  mean over answers
+ * L = mean(w · (log Z(x) + 1/|y| · log π(y|x) − β·r̂ − 1/|y| · log π_ref(y|x))²)
  * }</pre>
  *
- * <p>Choices where sources differ: log Z is what the critic says of the state before the first token; the paper has a small
- * network on the mean of the prompt's states for it.
+ * <p>Choices where sources differ: log Z is the critic's value before the first token; the paper uses a small network
+ * on the mean hidden state of the prompt.
  */
 @SettingGroup("Objective: FlowRL")
 public record FlowRl(
-        @Setting(value = "15", above = 0, doc = "How much more often an answer comes that earns one spread more.") double flowrlBeta,
-        @Setting(value = "0.2", above = 0, below = 1, doc = "How far the weight of an answer that is learned from again may leave 1.") double epsilon)
+        @Setting(value = "15", above = 0, doc = "β, scale of the rewards in the target distribution: larger"
+                + " values prefer the best completions more strongly.") double flowrlBeta,
+        @Setting(value = "0.2", above = 0, below = 1, doc = "Clip range of a reused completion's importance"
+                + " weight: 1 ± epsilon.") double epsilon)
         implements
             Objective<RolloutInputs> {
     public FlowRl { Checks.ranges(FlowRl.class, flowrlBeta, epsilon).done(); }
@@ -44,12 +46,12 @@ public record FlowRl(
                 s.counted());
     }
 
-    /** [n] log Z. */
+    /** [n] log Z */
     private static Tensor partition(RolloutInputs s) {
         return s.rowSums(s.presentCritic().values().mul(s.completions().firsts()));
     }
 
-    /** [n] how far an answer is from being as probable as it should be. */
+    /** [n] difference between the log-prob of a completion and its target */
     private Tensor balance(RolloutInputs s) {
         return partition(s).add(s.rowMeans(s.completions().logProbs().sub(s.reference())))
                 .sub(s.rowMeans(s.advantages()).mul(flowrlBeta));

@@ -12,16 +12,23 @@ import dev.hone.objective.RolloutInputs;
 import dev.hone.tensor.Tensor;
 
 /**
- * Geometric-mean policy optimisation (arXiv 2507.20673, eq. 4): −A·e^m, with m the mean over the tokens of a completion
- * of their log-ratios, each kept from going further the advantage's way than ε; mean over the completions of the step,
- * plus β times the token-mean k3 estimate of KL(π ‖ π_ref). A geometric mean of ratios is less moved by a few tokens
- * than {@link Grpo}'s arithmetic one.
+ * Geometric-mean policy optimisation (arXiv 2507.20673, eq. 4). It replaces the arithmetic mean of the importance
+ * ratios in {@link Grpo} by the geometric mean, which depends less on a few extreme tokens:
+ *
+ * <pre>{@code
+ * L = mean(−A · e^m) + β · mean(k3)
+ * m = mean over tokens of log π/π_old, clipped in the direction of A
+ * }</pre>
+ *
+ * <p>Both means are taken over the completions of the step. k3 is an estimate of KL(π ‖ π_ref), averaged over the
+ * tokens of a completion.
  */
 @SettingGroup("Objective: geometric-mean policy optimisation")
 public record Gmpo(
-        @Setting(value = "0.4", above = 0, doc = "How far a token's log-ratio may count below 0, and above it where epsilon_high is not set.") double epsilon,
-        @Setting(value = "", above = 0, doc = "How far a token's log-ratio may count above 0.") Optional<Double> epsilonHigh,
-        @Setting(value = "0", min = 0, doc = "Weight of the penalty for leaving the reference; 0 does without one.") double beta,
+        @Setting(value = "0.4", above = 0, doc = "Clip range of a token's log-ratio: from -epsilon to"
+                + " epsilon_high, or to epsilon if epsilon_high is not set.") double epsilon,
+        @Setting(value = "", above = 0, doc = "Upper limit of a token's log-ratio.") Optional<Double> epsilonHigh,
+        @Setting(value = "0", min = 0, doc = "Weight of the KL penalty; 0 = no reference model.") double beta,
         @Setting(value = "0", min = 0, doc = "Weight of the entropy bonus.") double entropyCoef)
         implements
             Objective<RolloutInputs> {
@@ -44,7 +51,7 @@ public record Gmpo(
         return PolicyGradient.clipRatios(metrics, s, below, above);
     }
 
-    /** [n]. */
+    /** [n] */
     private Tensor perCompletion(RolloutInputs s) {
         Tensor logRatios = s.logRatios();
         Tensor way = s.advantages().lt(0).to(logRatios.dtype()).mul(-2).add(1);

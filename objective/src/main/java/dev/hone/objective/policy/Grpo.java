@@ -14,48 +14,58 @@ import dev.hone.objective.policy.PolicyGradient.Clip;
 import dev.hone.tensor.Tensor;
 
 /**
- * Group-relative policy optimisation (arXiv 2402.03300, eq. 3) and its family: the token loss and the mean that
- * {@link GrpoLoss} names, plus β times the k3 estimate of KL(π ‖ π_ref) under the same mean, − entropy_coef·mean
- * entropy. A is {@link GroupRelative}, one number for a whole completion.
+ * Group-relative policy optimisation (arXiv 2402.03300, eq. 3) and its variants. The advantage A of a completion is its
+ * reward relative to the other completions of the prompt ({@link GroupRelative}). With ρ = π/π_old the importance ratio
+ * of a token:
  *
- * <p>Choices where sources differ: all divisors count the whole step; with {@code use_bias_correction_kl} the KL term
- * is multiplied by the ratio (arXiv 2512.02556), as TRL does unless told otherwise; {@code delta} caps the ratio where
- * A < 0 leaves it unbounded (arXiv 2505.07291); {@code top_entropy_quantile} keeps the policy loss of the most
- * uncertain share of the step's tokens only (arXiv 2506.01939), not the KL term's; a completion with A < 0 from which
- * the policy has moved further than {@code off_policy_mask_threshold} (mean of log π_old − log π) has no policy loss
- * (arXiv 2512.02556).
+ * <pre>{@code
+ * L = mean(−min(ρ·A, clip(ρ, 1 − ε, 1 + ε_high)·A)) + β · mean(k3) − entropy_coef · mean(entropy)
+ * }</pre>
+ *
+ * <p>{@link GrpoLoss} lists the variants of the first term and of the means. k3 is an estimate of KL(π ‖ π_ref).
+ *
+ * <p>Choices where sources differ: all means are taken over the whole step; {@code use_bias_correction_kl} multiplies
+ * the KL term by the ratio (arXiv 2512.02556), as in TRL by default; {@code delta} limits the ratio of tokens with A
+ * &lt; 0, which is otherwise unbounded (arXiv 2505.07291); {@code top_entropy_quantile} limits the policy loss, but not the
+ * KL term, to the tokens with the highest entropy in the step (arXiv 2506.01939); {@code off_policy_mask_threshold}
+ * removes completions with A &lt; 0 from the policy loss if the mean of log π_old − log π exceeds it (arXiv 2512.02556).
  */
 @SettingGroup("Objective: group-relative policy optimisation")
 public record Grpo(
-        @Setting(value = "dapo", doc = "Form of the loss and of its mean.") GrpoLoss lossType,
-        @Setting(value = "token", doc = "What ratios are taken of.") ImportanceLevel importanceSamplingLevel,
-        @Setting(value = "0.2", above = 0, below = 1, doc = "How far a ratio may count below 1, and above it where epsilon_high is not set.") double epsilon,
-        @Setting(value = "", above = 0, doc = "How far a ratio may count above 1; with cispo the largest ratio.") Optional<Double> epsilonHigh,
-        @Setting(value = "", above = 1, doc = "Largest ratio where the advantage is below 0.") Optional<Double> delta,
-        @Setting(value = "0", min = 0, doc = "Weight of the penalty for leaving the reference; 0 does without one.") double beta,
-        @Setting(value = "true", doc = "Multiply that penalty by the ratio.") boolean useBiasCorrectionKl,
-        @Setting(value = "1", above = 0, max = 1, doc = "Share of the tokens that learn, the most uncertain ones.") double topEntropyQuantile,
-        @Setting(value = "", min = 0, doc = "How far the policy may have moved from a bad completion that it still learns from, nats per token.") Optional<Double> offPolicyMaskThreshold,
+        @Setting(value = "dapo", doc = "Form of the token loss and of its average.") GrpoLoss lossType,
+        @Setting(value = "token", doc = "Level at which importance ratios are computed.") ImportanceLevel importanceSamplingLevel,
+        @Setting(value = "0.2", above = 0, below = 1, doc = "Clip range of the importance ratio: from 1 -"
+                + " epsilon to 1 + epsilon_high, or to 1 + epsilon if epsilon_high is not set.") double epsilon,
+        @Setting(value = "", above = 0, doc = "Upper clip range of the importance ratio; with cispo the maximum"
+                + " ratio itself.") Optional<Double> epsilonHigh,
+        @Setting(value = "", above = 1, doc = "Maximum importance ratio of tokens with a negative advantage.") Optional<Double> delta,
+        @Setting(value = "0", min = 0, doc = "Weight of the KL penalty; 0 = no reference model.") double beta,
+        @Setting(value = "true", doc = "Multiply the KL penalty by the importance ratio.") boolean useBiasCorrectionKl,
+        @Setting(value = "1", above = 0, max = 1, doc = "Share of the tokens in the policy loss, those with the"
+                + " highest entropy.") double topEntropyQuantile,
+        @Setting(value = "", min = 0, doc = "Leave completions with a negative advantage out of the policy loss"
+                + " if the policy has moved further from them than this, in nats per token.") Optional<Double> offPolicyMaskThreshold,
         @Setting(value = "0", min = 0, doc = "Weight of the entropy bonus.") double entropyCoef,
-        @Setting(value = "1", above = 0, doc = "Temperature of sapo for advantages above 0.") double sapoTemperaturePos,
-        @Setting(value = "1.05", above = 0, doc = "Temperature of sapo for the others.") double sapoTemperatureNeg,
+        @Setting(value = "1", above = 0, doc = "Temperature of sapo for positive advantages.") double sapoTemperaturePos,
+        @Setting(value = "1.05", above = 0, doc = "Temperature of sapo for all other advantages.") double sapoTemperatureNeg,
         @Setting(value = "2", min = 0, doc = "k of vespo for advantages of at least 0.") double vespoKPos,
-        @Setting(value = "3", above = 0, doc = "Lambda of vespo for the same.") double vespoLambdaPos,
-        @Setting(value = "3", min = 0, doc = "k of vespo for advantages below 0.") double vespoKNeg,
-        @Setting(value = "2", above = 0, doc = "Lambda of vespo for the same.") double vespoLambdaNeg,
-        @Setting(value = "0", min = 0, doc = "Add so much of each token's entropy to its advantage (arXiv 2506.14758, eq. 5); its authors take 0.4.") double entropyAdvantageAlpha,
-        @Setting(value = "2", above = 1, doc = "That addition is at most the advantage's size divided by this.") double entropyAdvantageKappa)
+        @Setting(value = "3", above = 0, doc = "λ of vespo for advantages of at least 0.") double vespoLambdaPos,
+        @Setting(value = "3", min = 0, doc = "k of vespo for negative advantages.") double vespoKNeg,
+        @Setting(value = "2", above = 0, doc = "λ of vespo for negative advantages.") double vespoLambdaNeg,
+        @Setting(value = "0", min = 0, doc = "Add alpha times a token's entropy to its advantage (arXiv"
+                + " 2506.14758, eq. 5); the authors use 0.4.") double entropyAdvantageAlpha,
+        @Setting(value = "2", above = 1, doc = "Limit this addition to the absolute advantage divided by kappa.") double entropyAdvantageKappa)
         implements
             Objective<RolloutInputs> {
-    /** What an importance ratio π/π_old is taken of. */
+    /** Levels of the importance ratio π/π_old. */
     public enum ImportanceLevel {
-        /** Each token. */
+        /** One ratio for each token. */
         TOKEN,
-        /** The completion: e^(mean of the tokens' log-ratios), GSPO (arXiv 2507.18071, eq. 7). */
+        /** One ratio for each completion, e^(mean of the tokens' log-ratios): GSPO (arXiv 2507.18071, eq. 7). */
         SEQUENCE,
         /**
-         * The completion's ratio in value, each token's in gradient, GSPO-token (eq. 13 and 14): for advantages that
-         * differ between tokens.
+         * The value of the completion's ratio with the gradient of each token's ratio: GSPO-token (eq. 13 and 14), for
+         * advantages that differ between tokens.
          */
         SEQUENCE_TOKEN
     }
@@ -85,7 +95,7 @@ public record Grpo(
         return needs;
     }
 
-    /** A + min(α·H, |A|/κ): tokens at which the policy hesitates count more; H is not differentiated. */
+    /** Adds min(α·H, |A|/κ) to the advantages, so that tokens with high entropy H count more; H has no gradient. */
     private RolloutInputs shaped(RolloutInputs s) {
         if (entropyAdvantageAlpha == 0) { return s; }
         Tensor most = s.advantages().abs().div(entropyAdvantageKappa);
@@ -111,7 +121,7 @@ public record Grpo(
         return clipping(metrics, s, ratios);
     }
 
-    /** What each form reports of its bounds. */
+    /** Metrics about clipping, which depend on the form of the loss. */
     private Metrics clipping(Metrics metrics, RolloutInputs s, Tensor ratios) {
         return switch (lossType) {
             case GRPO, BNPO, DR_GRPO, DAPO, LUSPO -> {
@@ -143,21 +153,24 @@ public record Grpo(
         return useBiasCorrectionKl ? s.referenceKl().mul(ratios) : s.referenceKl();
     }
 
-    /** [P] without the tokens that are masked. */
+    /** [P] 0 for masked tokens */
     private Tensor policyLoss(RolloutInputs s, Tensor ratios) {
         Tensor all = lossType.perToken(s, ratios, this);
         Tensor near = offPolicyMaskThreshold.map(most -> all.mul(near(s, most))).orElse(all);
         return topEntropyQuantile < 1 ? near.mul(uncertain(s)) : near;
     }
 
-    /** [P] 0 for the tokens of bad completions from which the policy has moved further than this. */
+    /**
+     * [P] 0 for the tokens of completions with a negative advantage from which the policy has moved further than {@code
+     * most}
+     */
     private static Tensor near(RolloutInputs s, double most) {
         Tensor far = s.rowMeans(s.logRatios().detach().neg()).gt(most).to(s.weights().dtype());
         Tensor bad = s.rowMeans(s.advantages()).lt(0).to(s.weights().dtype());
         return s.spread(far.mul(bad).neg().add(1));
     }
 
-    /** [P] 1 for tokens whose entropy is at least the quantile, interpolated, of those that count. */
+    /** [P] 1 for tokens whose entropy reaches the (interpolated) quantile of all tokens with a weight */
     private Tensor uncertain(RolloutInputs s) {
         Tensor entropy = s.presentEntropy().detach();
         long count = (long) s.weights().gt(0).to(entropy.dtype()).sum().item();

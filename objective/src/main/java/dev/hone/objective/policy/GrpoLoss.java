@@ -6,41 +6,45 @@ import dev.hone.objective.policy.PolicyGradient.Clip;
 import dev.hone.tensor.Tensor;
 
 /**
- * The forms of {@link Grpo}: what a token's loss is, and what the sum is divided by. Notation: ρ importance ratio, A
- * advantage, T tokens of the step that count, N its completions; sg: not differentiated.
+ * Variants of the {@link Grpo} loss. ρ is the importance ratio, A the advantage, T the number of trained tokens in the
+ * step and N the number of completions; sg(x) is x without gradient.
  */
 public enum GrpoLoss {
-    /** −min(ρA, clip(ρ)A); mean over completions of their token means (arXiv 2402.03300, eq. 3). */
+    /** −min(ρA, clip(ρ)A); mean over the tokens of each completion, then over completions (arXiv 2402.03300, eq. 3). */
     GRPO(Share.ROWS),
     /**
-     * The same; sum / T. TRL divides by the tokens of a micro-batch, which parts of a step would not add up to: here
-     * it equals dapo.
+     * As grpo, but the sum over all tokens divided by T. Equal to dapo: TRL divides by the tokens of a micro-batch
+     * instead, which makes the result depend on the micro-batches.
      */
     BNPO(Share.TOKENS),
-    /** The same; sum / (N·max_completion_length) (arXiv 2503.20783). */
+    /** As grpo, but the sum divided by N·max_completion_length (arXiv 2503.20783). */
     DR_GRPO(Share.LIMIT),
-    /** The same; sum / T (arXiv 2503.14476, eq. 8). */
+    /** As grpo, but the sum divided by T (arXiv 2503.14476, eq. 8). */
     DAPO(Share.TOKENS),
-    /** The same; sum / N: a completion weighs by its length (LUSPO), meant for the ratio of sequences. */
-    LUSPO(Share.SUMS),
-    /** −sg(min(ρ, ε_high))·A·log π; sum / T (arXiv 2506.13585, eq. 4). epsilon_high is the largest ratio itself. */
-    CISPO(Share.TOKENS),
     /**
-     * −A·σ(τ(ρ − 1))·4/τ, with τ for A > 0 and another for the rest; mean over completions of token means (arXiv
-     * 2511.20347).
+     * As grpo, but the sum divided by N, so that long completions have more weight (LUSPO); intended for sequence-level
+     * ratios.
      */
+    LUSPO(Share.SUMS),
+    /**
+     * −sg(min(ρ, ε_high))·A·log π; sum divided by T (arXiv 2506.13585, eq. 4). epsilon_high is the maximum ratio
+     * itself.
+     */
+    CISPO(Share.TOKENS),
+    /** −A·σ(τ(ρ − 1))·4/τ with separate temperatures τ for A > 0 and A ≤ 0; mean as in grpo (arXiv 2511.20347). */
     SAPO(Share.ROWS),
     /**
-     * −sg(φ)·A·log π; φ = e^(λ + k·log W − λW), W the ratio of the whole completion, k and λ by the sign of A; sum / T.
+     * −sg(φ)·A·log π with φ = e^(λ + k·log W − λW), W the ratio of the whole completion, and k and λ depending on the
+     * sign of A; sum divided by T.
      */
     VESPO(Share.TOKENS),
     /**
-     * −(ρA − |A|·(ρ − 1)²/(2ε)); sum / T: simple policy optimisation (arXiv 2401.16025, eq. 9), whose gradient is 0 where the
-     * ratio reaches 1 ± ε and leads back beyond.
+     * −(ρA − |A|·(ρ − 1)²/(2ε)); sum divided by T: simple policy optimisation (arXiv 2401.16025, eq. 9). Its gradient
+     * is 0 at ρ = 1 ± ε and leads back beyond that.
      */
     SPO(Share.TOKENS);
 
-    /** What a sum over tokens is divided by. */
+    /** Divisor of the sum over tokens. */
     private enum Share {
         ROWS, TOKENS, LIMIT, SUMS
     }
@@ -52,10 +56,10 @@ public enum GrpoLoss {
 
     GrpoLoss(Share share) { this.share = share; }
 
-    /** Whether ratios are kept in a range around 1. */
+    /** Whether importance ratios are clipped to a range around 1. */
     boolean clips() { return this != CISPO && this != SAPO && this != VESPO && this != SPO; }
 
-    /** [P] from the ratios [P] of the chosen level. */
+    /** [P] loss of each token, from the ratios [P] of the selected level */
     Tensor perToken(RolloutInputs s, Tensor ratios, Grpo settings) {
         return switch (this) {
             case GRPO, BNPO, DR_GRPO, DAPO, LUSPO -> {
@@ -68,14 +72,14 @@ public enum GrpoLoss {
                     settings.sapoTemperatureNeg(), ratios)).mul(s.advantages()).neg();
             case VESPO -> s.spread(phi(s, settings)).mul(likelihood(s));
             case SPO -> {
-                Tensor finite = ratios.clampMax(MOST_SQUARED); // its square still has a place in float32
+                Tensor finite = ratios.clampMax(MOST_SQUARED); // the square must fit into float32
                 yield finite.sub(1).square().mul(s.advantages().abs()).div(2 * settings.epsilon())
                         .sub(finite.mul(s.advantages()));
             }
         };
     }
 
-    /** [] this part's share of the step's loss. */
+    /** [] this part's share of the step's loss */
     Tensor reduce(RolloutInputs s, Tensor perToken) {
         return switch (share) {
             case ROWS -> s.rowMean(s.rowMeans(perToken));
@@ -85,7 +89,7 @@ public enum GrpoLoss {
         };
     }
 
-    /** What {@link #reduce} comes to, as a metric. */
+    /** Reports the result of {@link #reduce} as a metric. */
     Metrics report(Metrics metrics, String name, RolloutInputs s, Tensor perToken) {
         return switch (share) {
             case ROWS -> metrics.mean(name, s.rowMeans(perToken));
@@ -95,7 +99,7 @@ public enum GrpoLoss {
         };
     }
 
-    /** [n] VESPO's weight of whole completions, 1 where the policy has not moved. */
+    /** [n] VESPO's weight of each completion; 1 if the policy has not changed */
     static Tensor phi(RolloutInputs s, Grpo settings) {
         Tensor steps = s.logRatios().detach().clamp(-MOST_LOG_WEIGHT, MOST_LOG_WEIGHT);
         Tensor logWeight = s.rowSums(steps).clamp(LEAST_LOG_WEIGHT, MOST_LOG_WEIGHT);

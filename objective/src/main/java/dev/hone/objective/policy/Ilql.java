@@ -10,8 +10,9 @@ import dev.hone.objective.Objective;
 import dev.hone.tensor.Tensor;
 
 /**
- * Implicit language Q-learning (arXiv 2206.11871, §4): reinforcement learning from given completions with rewards. With
- * Q_i the heads, Q̄ the smallest of their slow copies, V the value head, all means over the tokens of the step:
+ * Implicit language Q-learning (arXiv 2206.11871, §4): offline reinforcement learning from completions with rewards.
+ * With Q_i the Q heads, Q̄ the minimum of their target copies, V the value head, and all means over the tokens of the
+ * step:
  *
  * <pre>{@code
  * L_Q   = Σ_i mean (Q_i − (r + γ·V_next))²
@@ -21,16 +22,19 @@ import dev.hone.tensor.Tensor;
  * L     = L_Q + L_V + cql_scale·L_CQL + awac_scale·L_LM
  * }</pre>
  *
- * <p>Choices where sources differ: targets and the weight of L_LM are not differentiated, V_next included, as trlX; the
- * weight's exponent is bounded by 80; completions end with their last token, so V after it is 0.
+ * <p>Choices where sources differ: targets, V_next and the weight in L_LM have no gradient, as in trlX; the exponent of
+ * this weight is at most 80; V after the last token of a completion is 0.
  */
 @SettingGroup("Objective: implicit language Q-learning")
 public record Ilql(
-        @Setting(value = "0.7", above = 0, below = 1, doc = "Expectile of Q that V learns; above 0.5 it leans to the better tokens.") double tau,
-        @Setting(value = "0.99", min = 0, max = 1, doc = "Discount of a reward one token away.") double gamma,
-        @Setting(value = "0.1", min = 0, doc = "Weight of the loss that keeps Q low for tokens not in the data.") double cqlScale,
-        @Setting(value = "1", min = 0, doc = "Weight of the policy's likelihood loss.") double awacScale,
-        @Setting(value = "0", min = 0, doc = "How much more a token is learned that is better than V; 0 learns all alike.") double beta)
+        @Setting(value = "0.7", above = 0, below = 1, doc = "Expectile of Q that V learns; above 0.5, V leans"
+                + " towards the better tokens.") double tau,
+        @Setting(value = "0.99", min = 0, max = 1, doc = "Discount factor per token.") double gamma,
+        @Setting(value = "0.1", min = 0, doc = "Weight of the CQL loss, which keeps Q low for tokens that are"
+                + " not in the data.") double cqlScale,
+        @Setting(value = "1", min = 0, doc = "Weight of the policy's cross-entropy loss.") double awacScale,
+        @Setting(value = "0", min = 0, doc = "Advantage weighting of the policy's loss: with a higher beta,"
+                + " tokens with Q above V have more weight; 0 = all tokens have the same weight.") double beta)
         implements
             Objective<IlqlInputs> {
     public Ilql { Checks.ranges(Ilql.class, tau, gamma, cqlScale, awacScale, beta).done(); }

@@ -10,17 +10,18 @@ import dev.hone.objective.advantage.Advantage.Gae;
 import dev.hone.objective.advantage.Statistics;
 
 /**
- * The bound on costs of PPO-Lagrangian (Safe-RLHF, arXiv 2310.12773, eq. 11 and appendix B.4): a multiplier λ = e^η
- * rises while episodes cost more than a threshold, and falls while they cost less.
+ * The cost constraint of PPO-Lagrangian (Safe-RLHF, arXiv 2310.12773, eq. 11 and appendix B.4). The multiplier λ = e^η
+ * increases while the mean cost of episodes is above the threshold and decreases while it is below.
  */
-@SettingGroup("Bound on costs")
+@SettingGroup("Cost constraint")
 public record Lagrangian(
-        @Setting(value = "0", doc = "Mean cost of an episode that is still accepted.") double threshold,
-        @Setting(value = "1", above = 0, doc = "Lambda at the start.") double lambdaInit,
-        @Setting(value = "10", above = 0, doc = "Largest lambda.") double lambdaMax,
-        @Setting(value = "0.1", above = 0, doc = "Learning rate of log lambda.") double lambdaLr,
-        @Setting(value = "0", min = 0, doc = "Steps before lambda moves.") int lambdaUpdateDelaySteps,
-        @Setting(value = "128", min = 1, doc = "How many of the newest episodes' costs are averaged.") int episodeCostWindowSize) {
+        @Setting(value = "0", doc = "Maximum mean cost per episode.") double threshold,
+        @Setting(value = "1", above = 0, doc = "Initial value of the multiplier λ.") double lambdaInit,
+        @Setting(value = "10", above = 0, doc = "Maximum value of λ.") double lambdaMax,
+        @Setting(value = "0.1", above = 0, doc = "Learning rate of log λ.") double lambdaLr,
+        @Setting(value = "0", min = 0, doc = "Steps before the first update of λ.") int lambdaUpdateDelaySteps,
+        @Setting(value = "128", min = 1, doc = "Number of recent episodes whose mean cost is compared with"
+                + " threshold.") int episodeCostWindowSize) {
     public Lagrangian {
         Checks.ranges(Lagrangian.class, threshold, lambdaInit, lambdaMax, lambdaLr, lambdaUpdateDelaySteps,
                 episodeCostWindowSize)
@@ -28,27 +29,26 @@ public record Lagrangian(
                 .done();
     }
 
-    /** Before the first step. */
+    /** The multiplier before the first step. */
     public Multiplier start() { return new Multiplier(this, Math.log(lambdaInit), 0, List.of()); }
 
     /**
-     * The multiplier at one moment.
+     * The state of the multiplier.
      *
-     * @param settings its rules
+     * @param settings the update rule
      * @param eta η = log λ
-     * @param steps taken so far
-     * @param costs of the newest episodes, the oldest first
+     * @param steps number of steps so far
+     * @param costs of the most recent episodes, oldest first
      */
     public record Multiplier(Lagrangian settings, double eta, long steps, List<Double> costs) {
         public Multiplier { costs = List.copyOf(costs); }
 
-        /** λ. */
+        /** λ */
         public double lambda() { return Math.exp(eta); }
 
         /**
-         * With the costs of a step's episodes, before the policy learns from them: η + lr·(mean of the newest costs −
-         * threshold)·λ, at most log λ_max. Costs are those of the cost model alone, without the distance from the
-         * reference; NaN is left out.
+         * Updates the multiplier with the costs of a step, before the policy learns from them: η + lr·(mean of the
+         * recent costs − threshold)·λ, at most log λ_max. The costs exclude the KL penalty; NaN is ignored.
          */
         public Multiplier after(double... episodeCosts) {
             List<Double> all = new ArrayList<>(costs);
@@ -61,12 +61,11 @@ public record Lagrangian(
         }
 
         /**
-         * Advantages of answers that earn rewards and cause costs (arXiv 2310.12773, eq. 32): each of both is estimated
-         * with a critic of its own, then λ weighs them against each other, in their own units; whitening, where it is
-         * wanted, comes last, so that it does not undo λ.
+         * Advantages that combine rewards and costs (arXiv 2310.12773, eq. 32). Each has its own critic. λ weights them
+         * in their original units; whitening, if enabled, comes last, because it would otherwise cancel λ.
          *
-         * @param rewards with the values of the first critic
-         * @param costs with the values of the second
+         * @param rewards with the values of the reward critic
+         * @param costs with the values of the cost critic
          */
         public Estimates estimate(Gae gae, Experience rewards, Experience costs) {
             Estimate earned = gae.unwhitened().of(rewards);
@@ -76,7 +75,7 @@ public record Lagrangian(
                     gae.whitenAdvantages() ? Statistics.whitened(advantages, true) : advantages);
         }
 
-        /** (A of the rewards − λ·A of the costs)/(1 + λ), token by token. */
+        /** (A of the rewards − λ·A of the costs)/(1 + λ) for each token */
         double[][] combined(double[][] rewardAdvantages, double[][] costAdvantages) {
             double[][] all = new double[rewardAdvantages.length][];
             for (int i = 0; i < all.length; i++) {
@@ -90,10 +89,10 @@ public record Lagrangian(
     }
 
     /**
-     * What a policy with a critic for rewards, and another for costs where they are bounded, learns from.
+     * Training targets for a policy with a reward critic and, if costs are limited, a cost critic.
      *
-     * @param all an estimate for each critic, of rewards first; their returns are what the critics should say
-     * @param advantages of each answer
+     * @param all one estimate for each critic, rewards first; the returns are the critics' targets
+     * @param advantages of each completion
      */
     public record Estimates(List<Estimate> all, double[][] advantages) {
         public Estimates { all = List.copyOf(all); }

@@ -11,16 +11,20 @@ import dev.hone.objective.RolloutInputs;
 import dev.hone.tensor.Tensor;
 
 /**
- * Nash learning by mirror descent (arXiv 2312.00886, §7): of the policy's own completions, mean over those of the step
- * of Σ over tokens (β·(log π − log π_ref) − A)·log π, the bracket not differentiated. A is P − ½, with P the
- * probability that a judge prefers the completion to one from a mixture of policy and reference.
+ * Nash learning by mirror descent (arXiv 2312.00886, §7). The policy learns to win against a mixture of itself and the
+ * reference model. With P the probability that the policy's completion wins, A = P − ½, and sg(x) without gradient:
  *
- * <p>Choices where sources differ: both terms are score-function estimates, as TRL's; who samples from the mixture
- * decides what P is.
+ * <pre>{@code
+ * L = mean over completions of Σ_t sg(β·(log π − log π_ref) − A) · log π
+ * }</pre>
+ *
+ * <p>Choices where sources differ: both terms are score-function estimates, as in TRL; P depends on the sampler of the
+ * opponent's completions.
  */
 @SettingGroup("Objective: Nash mirror descent")
 public record NashMd(
-        @Setting(value = "0.1", min = 0, doc = "Strength of the tie to the reference.") double beta)
+        @Setting(value = "0.1", min = 0, doc = "Strength of the KL constraint: higher values keep the policy"
+                + " closer to the reference model.") double beta)
         implements
             Objective<RolloutInputs> {
     public NashMd { Checks.ranges(NashMd.class, beta).done(); }
@@ -28,8 +32,8 @@ public record NashMd(
     @Override public Set<Need> needs() { return Set.of(Need.REFERENCE); }
 
     @Override public Tensor compute(RolloutInputs s) {
-        Tensor worth = s.completions().logProbs().detach().sub(s.reference()).mul(beta).sub(s.advantages());
-        return s.rowMean(s.rowSums(worth.mul(s.completions().logProbs())));
+        Tensor factor = s.completions().logProbs().detach().sub(s.reference()).mul(beta).sub(s.advantages());
+        return s.rowMean(s.rowSums(factor.mul(s.completions().logProbs())));
     }
 
     @Override public Metrics metrics(RolloutInputs s) {

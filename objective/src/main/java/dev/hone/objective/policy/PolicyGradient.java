@@ -6,48 +6,43 @@ import dev.hone.objective.Metrics;
 import dev.hone.objective.RolloutInputs;
 import dev.hone.tensor.Tensor;
 
-/** Pieces that the objectives on rollouts share. */
+/** Common parts of the losses on rollouts. */
 final class PolicyGradient {
     private PolicyGradient() {}
 
-    /**
-     * The range that a ratio is kept in.
-     *
-     * @param low ε below 1
-     * @param high ε above 1
-     */
+    /** Clip range of an importance ratio, 1 − low to 1 + high. */
     record Clip(double low, double high) {
         static Clip of(double epsilon, Optional<Double> high) { return new Clip(epsilon, high.orElse(epsilon)); }
 
         Tensor apply(Tensor ratios) { return ratios.clamp(1 - low, 1 + high); }
 
-        /** 1 where an advantage below 0 meets a ratio below the range. */
+        /** 1 if the advantage is negative and the ratio below the range */
         Tensor below(Tensor ratios, Tensor advantages) { return and(ratios.lt(1 - low), advantages.lt(0), ratios); }
 
-        /** 1 where an advantage above 0 meets a ratio above the range. */
+        /** 1 if the advantage is positive and the ratio above the range */
         Tensor above(Tensor ratios, Tensor advantages) {
             return and(ratios.gt(1 + high), advantages.gt(0), ratios);
         }
     }
 
-    /** −min(ρA, clip(ρ)A): the clipped surrogate (arXiv 1707.06347, eq. 7), one number for each ratio. */
+    /** −min(ρA, clip(ρ)A): the clipped surrogate loss (arXiv 1707.06347, eq. 7) for each ratio. */
     static Tensor clipped(Tensor ratios, Tensor advantages, Clip clip) {
         return ratios.mul(advantages).minimum(clip.apply(ratios).mul(advantages)).neg();
     }
 
-    /** −(a bonus for entropy), or nothing where its weight is 0. */
+    /** Subtracts the entropy bonus. */
     static Tensor withEntropyBonus(Tensor loss, RolloutInputs s, double coefficient) {
         return coefficient == 0 ? loss : loss.sub(s.tokenMean(s.presentEntropy()).mul(coefficient));
     }
 
-    /** TRL's {@code clip_ratio/*} of values per token; least and most are of whole completions' shares. */
+    /** TRL's {@code clip_ratio/*} metrics from values per token; minimum and maximum are taken over completions. */
     static Metrics clipRatios(Metrics metrics, RolloutInputs s, Tensor below, Tensor above) {
         metrics.mean("clip_ratio/low_mean", below, s.weights()).mean("clip_ratio/high_mean", above, s.weights())
                 .mean("clip_ratio/region_mean", below.add(above), s.weights());
         return extremes(metrics, s, s.rowMeans(below), s.rowMeans(above));
     }
 
-    /** The same of values per completion. */
+    /** The same metrics from values per completion. */
     static Metrics rowClipRatios(Metrics metrics, RolloutInputs s, Tensor below, Tensor above) {
         Tensor counted = s.counted();
         metrics.mean("clip_ratio/low_mean", below, counted).mean("clip_ratio/high_mean", above, counted)
@@ -55,7 +50,7 @@ final class PolicyGradient {
         return extremes(metrics, s, below, above);
     }
 
-    /** How far the policy has moved: the mean ratio and ½·mean (log π − log π_old)². */
+    /** Metrics of the policy's change: the mean ratio and ½·mean (log π − log π_old)². */
     static Metrics moved(Metrics metrics, RolloutInputs s) {
         Tensor logRatios = s.logRatios();
         return metrics.mean("policy/approxkl_avg", logRatios.square().mul(0.5), s.weights()).mean("val/ratio",

@@ -15,8 +15,8 @@ import dev.hone.objective.policy.PolicyGradient.Clip;
 import dev.hone.tensor.Tensor;
 
 /**
- * Proximal policy optimisation (arXiv 1707.06347, eq. 7 and 9) with a critic. With ρ = π/π_old of a token, A its
- * advantage, V and V_old the values, G the return:
+ * Proximal policy optimisation (arXiv 1707.06347, eq. 7 and 9) with a critic. With ρ = π/π_old the importance ratio of
+ * a token, A its advantage, V and V_old the new and old values, and G the return:
  *
  * <pre>{@code
  * policy = mean −min(ρ·A, clip(ρ, 1 − ε, 1 + ε)·A)
@@ -24,27 +24,30 @@ import dev.hone.tensor.Tensor;
  * L      = policy + vf_coef·value − entropy_coef·mean entropy
  * }</pre>
  *
+ * <p>The KL penalty is part of the rewards ({@link RewardShaping}), not of this loss.
+ *
  * <p>Choices where sources differ:
  * <ul>
- * <li>means are over the tokens of the whole step, as TRL's over a mini-batch;
- * <li>the value is that of the state before a token, so there is one for each token; TRL from 0.12 also trains the one
- * after the end;
- * <li>metrics are means over the same tokens, TRL's {@code policy/approxkl_avg} and {@code val/ratio} over the padded
- * table;
- * <li>where the mean ratio of the rows given together is above {@code ratio_threshold}, their loss is 0, as TRL's;
- * <li>NLPO (arXiv 2210.01241) is this loss: its log-probs, new and old, and its entropy are those of the distribution
- * that {@link TopMask} leaves;
- * <li>with {@code value_bins} the value loss is the cross-entropy of {@link ValueBins};
- * <li>the penalty for leaving the reference is a matter of rewards ({@link RewardShaping}), not of this loss.
+ * <li>means are taken over the tokens of the whole step, as in TRL over a mini-batch;
+ * <li>there is one value for each token, that of the state before it; TRL from 0.12 also trains the value after the
+ * last token;
+ * <li>metrics are means over the same tokens; TRL's {@code policy/approxkl_avg} and {@code val/ratio} include padding;
+ * <li>rows that are processed together have a loss of 0 if their mean ratio is above {@code ratio_threshold}, as in
+ * TRL;
+ * <li>NLPO (arXiv 2210.01241) is this loss with log-probs and entropy of the distribution after {@link TopMask};
+ * <li>with {@code value_bins}, the value loss is the cross-entropy of {@link ValueBins}.
  * </ul>
  */
 @SettingGroup("Objective: proximal policy optimisation")
 public record Ppo(
-        @Setting(value = "0.2", above = 0, below = 1, doc = "How far the ratio of a token may count away from 1.") double cliprange,
-        @Setting(value = "0.2", above = 0, doc = "How far a value may count away from its old one.") double cliprangeValue,
+        @Setting(value = "0.2", above = 0, below = 1, doc = "Clip range of a token's importance ratio: 1 ±"
+                + " cliprange.") double cliprange,
+        @Setting(value = "0.2", above = 0, doc = "Maximum change of a value from the critic's previous"
+                + " prediction.") double cliprangeValue,
         @Setting(value = "0.1", min = 0, doc = "Weight of the value loss.") double vfCoef,
         @Setting(value = "0", min = 0, doc = "Weight of the entropy bonus.") double entropyCoef,
-        @Setting(value = "10", above = 1, doc = "Mean ratio above which rows are skipped.") double ratioThreshold)
+        @Setting(value = "10", above = 1, doc = "Skip a micro-batch if its mean importance ratio is above this"
+                + " value.") double ratioThreshold)
         implements
             Objective<RolloutInputs> {
     public Ppo { Checks.ranges(Ppo.class, cliprange, cliprangeValue, vfCoef, entropyCoef, ratioThreshold).done(); }
@@ -80,7 +83,7 @@ public record Ppo(
 
     private Clip clip() { return Clip.of(cliprange, Optional.empty()); }
 
-    /** [P] ½·max of both squared errors; a cross-entropy stands still where the clipped one is the larger. */
+    /** [P] ½·max of both squared errors. A cross-entropy has no gradient where the clipped error is larger. */
     private Tensor valueLoss(RolloutInputs.Critic c) {
         Tensor clipped = clippedError(c);
         return c.crossEntropy().map(loss -> {

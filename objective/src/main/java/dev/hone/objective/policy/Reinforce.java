@@ -11,12 +11,17 @@ import dev.hone.objective.RolloutInputs;
 import dev.hone.tensor.Tensor;
 
 /**
- * REINFORCE (Williams 1992), the plain policy gradient, for data that is used once: −Σ over tokens A·log π, mean
- * over the completions of the step,
- * − entropy_coef·mean entropy. Its expected gradient is that of the expected reward, whatever baseline A leaves out.
+ * REINFORCE (Williams 1992), the plain policy gradient:
  *
- * <p>Choices where sources differ: tokens of a completion are added up, not averaged, since a mean would make short
- * completions count more.
+ * <pre>{@code
+ * L = mean over completions of (−Σ_t A·log π) − entropy_coef · mean entropy
+ * }</pre>
+ *
+ * <p>Each completion is used for one optimizer step only. The expected gradient is that of the expected reward, for any
+ * baseline in A.
+ *
+ * <p>Choices where sources differ: token losses are added up within a completion; a mean would give short completions
+ * more weight.
  */
 @SettingGroup("Objective: REINFORCE")
 public record Reinforce(

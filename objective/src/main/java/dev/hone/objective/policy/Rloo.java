@@ -14,17 +14,24 @@ import dev.hone.objective.policy.PolicyGradient.Clip;
 import dev.hone.tensor.Tensor;
 
 /**
- * REINFORCE with a leave-one-out baseline (arXiv 2402.14740, eq. 6), as a clipped surrogate of whole completions: with
- * ρ = e^(Σ log π − log π_old) −min(ρ·A, clip(ρ, 1 − ε, 1 + ε)·A), mean over the completions of the step. A is
- * {@link LeaveOneOut}; the penalty for leaving the reference is in the reward ({@link RewardShaping}).
+ * REINFORCE with a leave-one-out baseline (arXiv 2402.14740, eq. 6), as a clipped loss on whole completions:
  *
- * <p>Choices where sources differ: the ratio is that of whole completions, as TRL's, and so leaves the range sooner the
- * longer they are; the paper has no ratio at all, which is the same while data is used once.
+ * <pre>{@code
+ * ρ = e^(Σ_t log π − log π_old)
+ * L = mean over completions of −min(ρ·A, clip(ρ, 1 − ε, 1 + ε)·A)
+ * }</pre>
+ *
+ * <p>The advantage A is the reward minus the mean reward of the other completions ({@link LeaveOneOut}). The KL penalty
+ * is part of the reward ({@link RewardShaping}).
+ *
+ * <p>Choices where sources differ: the ratio covers the whole completion, as in TRL, so long completions reach the clip
+ * range sooner; the paper has no ratio, which is equivalent if each completion is used once.
  */
 @SettingGroup("Objective: REINFORCE leave-one-out")
 public record Rloo(
-        @Setting(value = "0.2", above = 0, below = 1, doc = "How far a completion's ratio may count below 1, and above it where epsilon_high is not set.") double epsilon,
-        @Setting(value = "", above = 0, doc = "How far a completion's ratio may count above 1.") Optional<Double> epsilonHigh)
+        @Setting(value = "0.2", above = 0, below = 1, doc = "Clip range of a completion's importance ratio:"
+                + " from 1 - epsilon to 1 + epsilon_high, or to 1 + epsilon if epsilon_high is not set.") double epsilon,
+        @Setting(value = "", above = 0, doc = "Upper clip range of the importance ratio.") Optional<Double> epsilonHigh)
         implements
             Objective<RolloutInputs> {
     public Rloo { Checks.ranges(Rloo.class, epsilon, epsilonHigh).done(); }
@@ -41,7 +48,7 @@ public record Rloo(
                 clip().above(ratios, advantages));
     }
 
-    /** [n]. */
+    /** [n] */
     private static Tensor ratios(RolloutInputs s) { return Logistic.boundedExp(s.rowSums(s.logRatios())); }
 
     private Clip clip() { return Clip.of(epsilon, epsilonHigh); }

@@ -14,32 +14,38 @@ import dev.hone.objective.policy.PolicyGradient.Clip;
 import dev.hone.tensor.Tensor;
 
 /**
- * Self-distillation policy optimisation (SDPO, arXiv 2601.20802): the model that is shown an answer which was right says of
- * each token of another answer how probable it finds it now ({@link SolutionHint}); the policy moves there. So a reward at the
- * end becomes a signal at each token. With p_T that model, ρ = π/π_old and c {@code distillation_is_clip}:
+ * Self-distillation policy optimisation (SDPO, arXiv 2601.20802). The teacher is the model itself with a correct
+ * completion in its prompt ({@link SolutionHint}). Its probabilities turn one reward per completion into a signal for
+ * each token. With p_T the teacher, ρ = π/π_old and c {@code distillation_is_clip}:
  *
  * <pre>{@code
- * D = min(ρ, c) · d(t),  mean over answers of token means
+ * D = min(ρ, c) · d(t),  mean over tokens, then over completions
  * L = λ·D + (1 − λ)·(clipped policy loss of hone grpo)
  * }</pre>
  *
- * <p>d is sg(log π(y_t) − log p_T(y_t)) · log π(y_t) of the written token, or a divergence D_α(p_T, π) as in {@code hone gkd}
- * over the policy's best tokens or the whole vocabulary. An answer for which nobody was right has D = 0.
+ * <p>For sampled tokens, d is sg(log π(y_t) − log p_T(y_t)) · log π(y_t), where sg(x) is x without gradient. Otherwise
+ * d is the divergence D_α(p_T, π) of {@code hone gkd} over the policy's most probable tokens or the whole vocabulary. D
+ * is 0 if no completion of the prompt was correct.
  *
- * <p>Choices where sources differ: names and defaults are those of TRL's SDPOTrainer. At written tokens the teacher reads each
- * answer once, when it is judged; whole distributions are compared with the teacher as it is at each step.
+ * <p>Choices where sources differ: names and defaults are those of TRL's SDPOTrainer; for sampled tokens the teacher
+ * reads each completion once, when it is scored; for whole distributions it runs in each step.
  */
 @SettingGroup("Objective: self-distillation from rewards")
 public record Sdpo(
-        @Setting(value = "1", min = 0, max = 1, doc = "λ: share of the self-distillation; the rest is the policy loss on rewards.") double distillationWeight,
-        @Setting(value = "sampled_token", doc = "What policy and teacher are compared at.") Mode distillationMode,
-        @Setting(value = "1", min = 0, max = 1, doc = "Which divergence, as beta of hone gkd; 1 with sampled_token.") double distillationAlpha,
-        @Setting(value = "100", min = 1, doc = "How many tokens topk_logits compares.") int distillationTopk,
-        @Setting(value = "false", doc = "With topk_logits: count all other tokens as one, instead of as if there were none.") boolean distillationAddTail,
-        @Setting(value = "2", above = 0, doc = "Largest weight of a token that has become more probable since it was written.") double distillationIsClip,
-        @Setting(value = "dapo", doc = "Mean of the policy loss, which is the clipped one.") GrpoLoss lossType,
-        @Setting(value = "0.2", above = 0, below = 1, doc = "How far a ratio may count below 1, and above it where epsilon_high is not set.") double epsilon,
-        @Setting(value = "", above = 0, doc = "How far a ratio may count above 1.") Optional<Double> epsilonHigh)
+        @Setting(value = "1", min = 0, max = 1, doc = "λ, weight of the self-distillation loss; the policy loss"
+                + " on rewards has the weight 1 - λ.") double distillationWeight,
+        @Setting(value = "sampled_token", doc = "Tokens at which the distributions of policy and teacher are"
+                + " compared.") Mode distillationMode,
+        @Setting(value = "1", min = 0, max = 1, doc = "Divergence between policy and teacher, as beta in hone"
+                + " gkd; must be 1 with sampled_token.") double distillationAlpha,
+        @Setting(value = "100", min = 1, doc = "Number of tokens that topk_logits compares.") int distillationTopk,
+        @Setting(value = "false", doc = "With topk_logits: treat all other tokens as one class instead of"
+                + " leaving them out.") boolean distillationAddTail,
+        @Setting(value = "2", above = 0, doc = "Maximum importance weight π/π_old of a token.") double distillationIsClip,
+        @Setting(value = "dapo", doc = "Average of the clipped policy loss: dapo, grpo, bnpo, dr_grpo or luspo.") GrpoLoss lossType,
+        @Setting(value = "0.2", above = 0, below = 1, doc = "Clip range of the importance ratio: from 1 -"
+                + " epsilon to 1 + epsilon_high, or to 1 + epsilon if epsilon_high is not set.") double epsilon,
+        @Setting(value = "", above = 0, doc = "Upper clip range of the importance ratio.") Optional<Double> epsilonHigh)
         implements
             TaughtObjective {
     public Sdpo {
@@ -47,8 +53,9 @@ public record Sdpo(
                 distillationAddTail, distillationIsClip, lossType, epsilon, epsilonHigh)
                 .require(distillationMode != Mode.SAMPLED_TOKEN || distillationAlpha == 1, "distillation_alpha",
                         distillationAlpha, "1 with distillation_mode sampled_token",
-                        "One token says something of the reverse divergence alone.")
-                .require(lossType.clips(), "loss_type", lossType, "one that clips: dapo, grpo, bnpo, dr_grpo or luspo")
+                        "Only the reverse divergence can be estimated from one token.")
+                .require(lossType.clips(), "loss_type", lossType, "a clipped form: dapo, grpo, bnpo, dr_grpo or"
+                        + " luspo")
                 .done();
     }
 
@@ -87,7 +94,7 @@ public record Sdpo(
                 Clip.of(epsilon, epsilonHigh));
     }
 
-    /** [P]. */
+    /** [P] */
     private Tensor distance(RolloutInputs s) {
         RolloutInputs.Taught teacher = Need.TEACHER.in(s.taught());
         Tensor own = s.completions().logProbs();

@@ -8,9 +8,8 @@ import dev.hone.objective.TokenInputs;
 import dev.hone.tensor.Tensor;
 
 /**
- * Supervised fine-tuning, teaching by demonstration: make the tokens of the data more probable. With y_t the tokens,
- * w_t their weights (0 for a prompt, 1 for a trained token), M the number of trained tokens in the whole step, and π̄ =
- * π, not differentiated:
+ * Supervised fine-tuning: cross-entropy on the tokens of the data. With w_t the weight of token y_t (0 for prompts, 1
+ * for trained tokens), M the number of trained tokens in the step, and π̄ = π without gradient:
  *
  * <pre>{@code
  * nll:   L = 1/M · Σ_t  w_t · (−log π(y_t | y_<t))
@@ -19,24 +18,26 @@ import dev.hone.tensor.Tensor;
  *
  * <p>Choices where sources differ:
  * <ul>
- * <li>the divisor counts the trained tokens of the whole step (TRL's {@code num_items_in_batch}), never a mean of
- * means: micro-batches and accumulation give what one large batch gives, and long replies weigh more than short ones;
- * <li>{@code dft} is dynamic fine-tuning (arXiv 2508.05629, eq. 9): seen as a policy gradient, plain cross-entropy
- * weighs improbable tokens by 1/π; the factor takes that out;
- * <li>label smoothing ε (arXiv 1512.00567, §7) mixes the target with the uniform distribution over the vocabulary, the
- * target included, as transformers' label smoother does: (1−ε)·(−log π) + ε·mean over v of (−log π_v);
- * <li>{@code dft} with label smoothing is refused: the dynamic weight is defined for hard labels.
+ * <li>M counts the trained tokens of the whole step (TRL's {@code num_items_in_batch}), so micro-batches and gradient
+ * accumulation do not change the result, and long replies have more weight than short ones;
+ * <li>{@code dft} is dynamic fine-tuning (arXiv 2508.05629, eq. 9): as a policy gradient, cross-entropy weights
+ * unlikely tokens by 1/π, and the factor π̄ removes this weight;
+ * <li>label smoothing ε (arXiv 1512.00567, §7) mixes the target with the uniform distribution over the vocabulary,
+ * including the target, as in transformers: (1−ε)·(−log π) + ε·mean over v of (−log π_v);
+ * <li>{@code dft} with label smoothing is an error, because its weight is defined only for hard labels.
  * </ul>
  */
 @SettingGroup("Objective: supervised fine-tuning")
 public record Sft(
-        @Setting(value = "nll", doc = "Form of the loss: nll, or dft, which weighs each token by its own probability.") LossType lossType,
-        @Setting(value = "0", min = 0, below = 1, aliases = "label_smoothing_factor", doc = "Share of the uniform distribution mixed into the target.") double labelSmoothing)
+        @Setting(value = "nll", doc = "nll = cross-entropy; dft = cross-entropy in which each token is weighted"
+                + " by its own probability.") LossType lossType,
+        @Setting(value = "0", min = 0, below = 1, aliases = "label_smoothing_factor", doc = "Share of the uniform distribution in"
+                + " the target.") double labelSmoothing)
         implements
             Objective<TokenInputs> {
-    /** The forms of the loss. */
+    /** Forms of the loss. */
     public enum LossType {
-        /** Negative log-likelihood. */
+        /** Negative log-likelihood (cross-entropy). */
         NLL,
         /** Dynamic fine-tuning. */
         DFT
@@ -46,7 +47,7 @@ public record Sft(
         Checks.ranges(Sft.class, lossType, labelSmoothing)
                 .require(lossType != LossType.DFT || labelSmoothing == 0, "label_smoothing",
                         labelSmoothing + " with loss_type dft", "0",
-                        "The dynamic weight is defined for hard labels: set loss_type to nll or label_smoothing to 0.")
+                        "dft is defined only for hard labels: set loss_type to nll or label_smoothing to 0.")
                 .done();
     }
 

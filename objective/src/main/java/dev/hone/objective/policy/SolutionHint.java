@@ -4,14 +4,16 @@ import dev.hone.config.Checks;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 
-/** What the model is shown that teaches itself: another answer to the same prompt, which was right. */
-@SettingGroup("Self-teaching")
+/** The hint in the teacher's prompt: another completion of the same prompt that was correct. */
+@SettingGroup("Self-distillation hints")
 public record SolutionHint(
-        @Setting(value = "1", doc = "Reward from which on an answer is right.") double successRewardThreshold,
-        @Setting(value = "true", doc = "Do not show an answer to itself.") boolean dontRepromptOnSelfSuccess,
-        @Setting(value = SolutionHint.TEMPLATE, doc = "What the teacher is asked; \\n is a line break.") String repromptTemplate,
-        @Setting(value = "0.05", min = 0, max = 1, doc = "How far the teacher moves to the policy after a step; 0 = it stays as it was, 1 = it is the policy.") double teacherUpdateRate,
-        @Setting(value = "1", min = 1, doc = "Optimizer steps between two moves of the teacher.") int teacherSyncSteps) {
+        @Setting(value = "1", doc = "Minimum reward of a correct completion.") double successRewardThreshold,
+        @Setting(value = "true", doc = "Do not show a completion to the teacher as a hint for itself.") boolean dontRepromptOnSelfSuccess,
+        @Setting(value = SolutionHint.TEMPLATE, doc = "Template of the teacher's prompt, with {prompt} and"
+                + " {solution}; \\n is a line break.") String repromptTemplate,
+        @Setting(value = "0.05", min = 0, max = 1, doc = "Share of the policy's weights in each update of the"
+                + " teacher: 0 = the teacher never changes, 1 = it equals the policy.") double teacherUpdateRate,
+        @Setting(value = "1", min = 1, doc = "Optimizer steps between updates of the teacher.") int teacherSyncSteps) {
     static final String TEMPLATE = "{prompt}\\nCorrect solution:\\n\\n{solution}\\n\\n\\n\\nCorrectly solve the original question.\\n";
 
     public SolutionHint {
@@ -22,7 +24,7 @@ public record SolutionHint(
                 .done();
     }
 
-    /** What the teacher is asked instead of the prompt. */
+    /** Creates the teacher's prompt. */
     public String ask(String prompt, String solution) {
         String text = repromptTemplate.replace("\\n", "\n");
         int at = text.indexOf("{solution}");

@@ -11,25 +11,26 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 
 /**
- * Target policy optimisation (arXiv 2604.06159): of the answers to one prompt, how probable each should be among them is
- * said first, and the policy learns that as a distribution. With ℓ_i the mean log-prob of a token of answer i, ℓ_i,old that
- * of the policy that wrote it, and A_i {@link GroupRelative}:
+ * Target policy optimisation (arXiv 2604.06159). The rewards define a target distribution over the completions of a
+ * prompt, which the policy learns by cross-entropy. With ℓ_i the mean log-prob per token of completion i, ℓ_i,old its
+ * value when it was sampled, and A_i the {@link GroupRelative} advantage:
  *
  * <pre>{@code
  * q_i = softmax_i(ℓ_i,old + A_i / η)
  * p_i = softmax_i(ℓ_i)
- * L   = −Σ_i q_i · log p_i,  mean over prompts, each counted by its answers
+ * L   = −Σ_i q_i · log p_i,  mean over prompts, weighted by their number of completions
  * }</pre>
  *
- * <p>Once p = q the gradient is 0, however good the answers are: there is no ratio to clip.
+ * <p>The gradient is 0 when p = q, so the loss needs no clipping.
  *
- * <p>Choices where sources differ: ℓ is a mean over tokens, as in TRL, where the paper has sums, so that length does not
- * decide; the spread of rewards is that of {@code scale_rewards}. The name {@code tpo} belongs to triple preference
+ * <p>Choices where sources differ: ℓ is a mean over tokens, as in TRL, so that the length does not decide; the paper
+ * uses sums; rewards are scaled by {@code scale_rewards}; the name {@code tpo} belongs to triple preference
  * optimisation.
  */
 @SettingGroup("Objective: target policy optimisation")
 public record TargetPo(
-        @Setting(value = "1", above = 0, doc = "η: how much rewards change the target; less makes it sharper.") double tpoTargetTemperature)
+        @Setting(value = "1", above = 0, doc = "η, temperature of the target distribution: lower values make it"
+                + " sharper.") double tpoTargetTemperature)
         implements
             Objective<RolloutInputs> {
     private static final double ABSENT = -1e4;

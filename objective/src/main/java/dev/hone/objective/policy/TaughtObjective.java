@@ -4,15 +4,15 @@ import dev.hone.objective.Objective;
 import dev.hone.objective.RolloutInputs;
 import dev.hone.tensor.Tensor;
 
-/** A loss on rewards that may compare what the policy thinks of all tokens with what a teacher does. */
+/** A loss on rewards that can also compare the policy with a teacher. */
 public interface TaughtObjective extends Objective<RolloutInputs> {
-    /** Whether it does; else the tokens that were written are enough. */
+    /** Whether whole distributions are compared, instead of only the sampled tokens. */
     boolean comparesAll();
 
     /**
-     * [R] how far the policy is from its teacher at each place.
+     * [R] distance between policy and teacher at each position
      *
-     * @param student [R, V] log-probs, differentiable
+     * @param student [R, V] log-probs with gradient
      * @param teacher [R, V] log-probs
      */
     Tensor distance(Tensor student, Tensor teacher);

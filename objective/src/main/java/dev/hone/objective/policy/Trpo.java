@@ -9,20 +9,27 @@ import dev.hone.objective.RolloutInputs;
 import dev.hone.tensor.Tensor;
 
 /**
- * Trust-region policy optimisation (arXiv 1502.05477, eq. 14): the largest −mean ρ·A whose mean KL(π_old ‖ π) stays
- * below a bound, ρ = π/π_old. The loss is that surrogate alone; the step that a {@link TrustRegion} takes is not one of
- * an optimizer.
+ * Trust-region policy optimisation (arXiv 1502.05477, eq. 14). Each step minimises the loss within a limit for the KL
+ * divergence. With ρ = π/π_old:
  *
- * <p>Choices where sources differ: the KL is that of {@link #divergence}, estimated from the sampled tokens, whose
- * second derivative is the Fisher matrix of the samples; means are over the tokens of the step.
+ * <pre>{@code
+ * minimise L = mean −ρ·A   subject to   mean KL(π_old ‖ π) < target_kl
+ * }</pre>
+ *
+ * <p>{@link TrustRegion} computes the step; no optimizer is involved.
+ *
+ * <p>Choices where sources differ: the KL divergence is estimated from the sampled tokens ({@link #divergence}), and
+ * its second derivative is the Fisher matrix of the samples; means are taken over the tokens of the step.
  */
 @SettingGroup("Objective: trust-region policy optimisation")
 public record Trpo(
-        @Setting(value = "0.01", above = 0, doc = "Mean KL that a step may reach, nats per token.") double targetKl,
-        @Setting(value = "15", min = 1, doc = "Conjugate-gradient steps at most.") int cgMaxSteps,
-        @Setting(value = "0.1", min = 0, doc = "Multiple of the identity added to the Fisher matrix.") double cgDamping,
-        @Setting(value = "0.8", above = 0, below = 1, doc = "Factor by which a step that goes too far is shortened.") double lineSearchShrinkingFactor,
-        @Setting(value = "10", min = 1, doc = "How many lengths of a step are tried.") int lineSearchMaxIter)
+        @Setting(value = "0.01", above = 0, doc = "Maximum mean KL divergence of a step, in nats per token.") double targetKl,
+        @Setting(value = "15", min = 1, doc = "Maximum number of conjugate-gradient steps.") int cgMaxSteps,
+        @Setting(value = "0.1", min = 0, doc = "Multiple of the identity matrix that is added to the Fisher"
+                + " matrix.") double cgDamping,
+        @Setting(value = "0.8", above = 0, below = 1, doc = "Factor that shortens a step if it violates the"
+                + " constraint.") double lineSearchShrinkingFactor,
+        @Setting(value = "10", min = 1, doc = "Maximum number of step lengths to try.") int lineSearchMaxIter)
         implements
             TrustRegionObjective {
     public Trpo {
@@ -33,7 +40,7 @@ public record Trpo(
         return s.tokenMean(Logistic.boundedExp(s.logRatios()).mul(s.advantages()).neg());
     }
 
-    /** Mean KL(π_old ‖ π) over the tokens of the step: mean ρ − 1 − log ρ. */
+    /** Mean KL(π_old ‖ π) over the tokens of the step, as the mean of ρ − 1 − log ρ. */
     @Override public Tensor divergence(RolloutInputs s) { return s.tokenMean(perToken(s)); }
 
     @Override public Metrics metrics(RolloutInputs s) {

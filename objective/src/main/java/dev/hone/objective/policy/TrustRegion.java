@@ -6,40 +6,40 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 
 /**
- * A natural-gradient step with a backtracking search (arXiv 1502.05477, appendix C): the direction s solves F·s = −g,
- * its length √(2·δ / sᵀFs) reaches the bound δ of the KL if that were quadratic, and it is shortened until the KL is
- * below δ and the loss below what it was.
+ * A natural-gradient step with backtracking line search (arXiv 1502.05477, appendix C). The direction s solves F·s =
+ * −g. Its initial length √(2·δ / sᵀFs) reaches the KL limit δ if the KL divergence is quadratic. The step is shortened
+ * until the KL divergence is below δ and the loss has decreased.
  *
  * @param targetKl δ, nats
- * @param solver for the direction; its damping belongs to F
+ * @param solver for the direction, with the damping of F
  * @param shrink factor between two lengths
- * @param tries how many lengths
+ * @param tries maximum number of lengths
  */
 public record TrustRegion(double targetKl, ConjugateGradient solver, double shrink, int tries) {
-    /** What is minimised, as a function of a step [K] from the present parameters. */
+    /** The function to minimise, relative to the current parameters; steps have the shape [K]. */
     public interface Problem {
-        /** [K] the gradient g of the loss, here. */
+        /** [K] the gradient g of the loss at the current parameters */
         Tensor gradient();
 
-        /** [K] the second derivative of the KL, here, times a vector. */
+        /** [K] the second derivative of the KL divergence at the current parameters, times a vector */
         Tensor fisher(Tensor vector);
 
-        /** Loss and KL there; the parameters are left where they were. */
+        /** Loss and KL divergence after a step; the parameters do not change. */
         Trial at(Tensor step);
     }
 
     /**
-     * A place.
+     * The result of a trial step.
      *
      * @param loss the loss
-     * @param kl from the old policy, nats
+     * @param kl KL divergence from the old policy, nats
      */
     public record Trial(double loss, double kl) {}
 
     /**
-     * @param loss the loss, here
-     * @return [K] the step to take, owned by the caller's scope; empty where no length will do, and the parameters
-     *     should stay
+     * @param loss at the current parameters
+     * @return [K] the step, owned by the caller's scope; empty if no length satisfies both conditions, so that the
+     *         parameters should not change
      */
     public Optional<Tensor> step(Problem problem, double loss) {
         Tensor gradient = problem.gradient();
@@ -63,16 +63,16 @@ public record TrustRegion(double targetKl, ConjugateGradient solver, double shri
     }
 
     /**
-     * Solves (M + d·I)·x = b for a symmetric, positive matrix that is known by its products alone (Hestenes and Stiefel
-     * 1952), from x = 0.
+     * Solves (M + d·I)·x = b by conjugate gradients (Hestenes and Stiefel 1952), starting at x = 0. M is symmetric and
+     * positive and only available as products with vectors.
      *
-     * @param maxSteps products at most
-     * @param tolerance squared length of the residual at which x is good enough
+     * @param maxSteps maximum number of products
+     * @param tolerance squared length of the residual at which to stop
      * @param damping d
      */
     public record ConjugateGradient(int maxSteps, double tolerance, double damping) {
         /**
-         * @param product [K] → [K], M times a vector; it may keep none of its results
+         * @param product [K] → [K], M times a vector; it must not keep its results
          * @param b [K]
          * @return [K] x, owned by the caller's scope
          */
@@ -98,7 +98,7 @@ public record TrustRegion(double targetKl, ConjugateGradient solver, double shri
             });
         }
 
-        /** [K] (M + d·I) times a vector. */
+        /** [K] (M + d·I) times a vector */
         Tensor damped(UnaryOperator<Tensor> product, Tensor vector) {
             return product.apply(vector).add(vector.mul(damping));
         }

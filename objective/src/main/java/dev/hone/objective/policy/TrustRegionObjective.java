@@ -4,11 +4,10 @@ import dev.hone.objective.Objective;
 import dev.hone.objective.RolloutInputs;
 import dev.hone.tensor.Tensor;
 
-/** An objective whose step is searched for inside of a bound, instead of being an optimizer's. */
+/** An objective with a constrained step instead of an optimizer. */
 public interface TrustRegionObjective extends Objective<RolloutInputs> {
-    /** [] this part's share of the distance from the policy that wrote the answers, differentiable. */
+    /** [] this part's share of the KL divergence from the policy that sampled the completions, with gradient */
     Tensor divergence(RolloutInputs s);
 
-    /** The search. */
     TrustRegion region();
 }

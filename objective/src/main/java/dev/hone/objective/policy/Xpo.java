@@ -14,22 +14,28 @@ import dev.hone.objective.preference.PairLoss;
 import dev.hone.tensor.Tensor;
 
 /**
- * Exploratory preference optimisation (arXiv 2405.21046, algorithm 1): pairs of one completion of the policy and one of
- * the reference; the loss of {@link Dpo} plus α·log π of the reference's completion, mean over the pairs of the step.
- * The second term is optimism: it moves probability to what the reference does not say.
+ * Exploratory preference optimisation (arXiv 2405.21046, algorithm 1). Each pair has one completion of the policy and
+ * one of the reference model, ordered by reward:
+ *
+ * <pre>{@code
+ * L = mean over pairs of DPO loss + α · log π(completion of the reference model)
+ * }</pre>
+ *
+ * <p>The first term is the loss of {@link Dpo}. The second term moves probability to completions that the reference
+ * model does not generate.
  */
 @SettingGroup("Objective: exploratory preference optimisation")
 public record Xpo(
-        @Setting(value = "sigmoid", doc = "Form of the pair loss: sigmoid or ipo.") LossType lossType,
-        @Setting(value = "0.1", above = 0, doc = "Strength of the tie to the reference.") double beta,
-        @Setting(value = "1e-5", min = 0, doc = "Weight of the optimism.") double alpha)
+        @Setting(value = "sigmoid", doc = "Form of the pair loss.") LossType lossType,
+        @Setting(value = "0.1", above = 0, doc = "Strength of the KL constraint: higher values keep the policy"
+                + " closer to the reference model.") double beta,
+        @Setting(value = "1e-5", min = 0, doc = "Weight of the exploration bonus.") double alpha)
         implements
             Objective<XpoInputs> {
-    /** Forms of the pair loss. */
     public enum LossType {
-        /** As {@link PairLoss#SIGMOID}. */
+        /** The sigmoid loss of DPO. */
         SIGMOID(PairLoss.SIGMOID),
-        /** As {@link PairLoss#IPO}. */
+        /** The IPO loss. */
         IPO(PairLoss.IPO);
 
         private final PairLoss form;

@@ -1,4 +1,4 @@
-/** Losses of policies that learn from demonstrations or rewards. */
+/** Losses of policies on demonstrations and on rewards. */
 @NullMarked
 package dev.hone.objective.policy;
 

@@ -14,20 +14,27 @@ import dev.hone.objective.UnpairedInputs;
 import dev.hone.tensor.Tensor;
 
 /**
- * Binary classifier optimisation (arXiv 2404.04656, eq. 9 and 13): with reward r = β·log π/π_ref and δ the running mean
- * of all rewards so far, these rows included and not differentiated: desirable −log σ(r − δ), undesirable −log σ(δ −
- * r); mean over the rows of the step.
+ * Binary classifier optimisation (arXiv 2404.04656, eq. 9 and 13) on completions labelled good or bad. With the reward
+ * r = β·log π/π_ref, and δ the running mean of all rewards including the current ones, without gradient:
  *
- * <p>Choices where sources differ: the paper's δ averages the two classes' means, TRL's and this one all rewards; with
- * {@code density_ratio} an undesirable row is weighted by how probable its prompt is among the desirable ones (the
- * paper's underlying-distribution matching), kept between two bounds.
+ * <pre>{@code
+ * desirable:    −log σ(r − δ)
+ * undesirable:  −log σ(δ − r)
+ * L           = mean over the rows of the step
+ * }</pre>
+ *
+ * <p>Choices where sources differ: δ is the mean of all rewards, as in TRL; the paper averages the means of the two
+ * classes; with {@code density_ratio}, an undesirable row is weighted by how likely its prompt is among the desirable
+ * rows (the paper's underlying-distribution matching), within two limits.
  */
 @SettingGroup("Objective: binary classifier optimisation")
 public record Bco(
-        @Setting(value = "0.1", above = 0, doc = "Strength of the tie to the reference.") double beta,
-        @Setting(value = "false", doc = "Weigh undesirable rows by how probable their prompts are among the desirable ones.") boolean densityRatio,
-        @Setting(value = "0.5", min = 0, doc = "Smallest such weight.") double minDensityRatio,
-        @Setting(value = "10", above = 0, doc = "Largest such weight.") double maxDensityRatio)
+        @Setting(value = "0.1", above = 0, doc = "Strength of the KL constraint: higher values keep the policy"
+                + " closer to the reference model.") double beta,
+        @Setting(value = "false", doc = "Weight undesirable rows by how likely their prompts are among the"
+                + " desirable rows.") boolean densityRatio,
+        @Setting(value = "0.5", min = 0, doc = "Minimum weight with density_ratio.") double minDensityRatio,
+        @Setting(value = "10", above = 0, doc = "Maximum weight with density_ratio.") double maxDensityRatio)
         implements
             UnpairedObjective {
     public Bco {
@@ -44,7 +51,7 @@ public record Bco(
     }
 
     @Override public Tensor compute(UnpairedInputs s) {
-        Logistic.requireTwo(s.totals(), "BCO measures a reward against the mean of all.");
+        Logistic.requireTwo(s.totals(), "BCO compares a reward with the mean of all rewards.");
         Tensor rewards = rewards(s.completions());
         Tensor gain = rewards.sub(s.history().meanWith(rewards));
         Tensor desirable = gain.logSigmoid().mul(s.desirable());

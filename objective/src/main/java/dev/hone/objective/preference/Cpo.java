@@ -11,36 +11,43 @@ import dev.hone.objective.PreferenceObjective;
 import dev.hone.tensor.Tensor;
 
 /**
- * Contrastive preference optimisation (arXiv 2401.08417, eq. 3 and 4) and its relatives without a reference: a pair
- * loss of u = p_w − p_l plus a share of the chosen completions' token-mean cross-entropy. Reward β·p.
+ * Contrastive preference optimisation (arXiv 2401.08417, eq. 3 and 4) and related losses without a reference model.
+ * With p the log-prob of a completion and u = p_chosen − p_rejected:
+ *
+ * <pre>{@code
+ * L = mean over pairs of f(u) + cpo_alpha · cross-entropy of the chosen completions
+ * }</pre>
+ *
+ * <p>{@code loss_type} selects f. The implicit reward is β·p.
  *
  * <p>Choices where sources differ:
  * <ul>
- * <li>p is the sum of log-probs for sigmoid and hinge, their token mean for ipo and simpo, as TRL;
- * <li>{@code simpo} (arXiv 2405.14734, eq. 6) takes γ as a margin of rewards: log σ(β(u − γ/β)) = log σ(βu − γ);
- * <li>α ≠ 0 is AlphaPO (arXiv 2501.03884): p becomes (1 − e^(−αp))/α, the exponent bounded by 80;
- * <li>the cross-entropy counts the tokens of the whole step, TRL's those of a micro-batch.
+ * <li>p is the sum of log-probs for sigmoid and hinge, and their mean per token for ipo and simpo, as in TRL;
+ * <li>{@code simpo} (arXiv 2405.14734, eq. 6) applies the margin γ to the rewards: log σ(β(u − γ/β)) = log σ(βu − γ);
+ * <li>α ≠ 0 is AlphaPO (arXiv 2501.03884): p becomes (1 − e^(−αp))/α, with the exponent limited to 80;
+ * <li>the cross-entropy is a mean over the tokens of the whole step, in TRL over those of a micro-batch.
  * </ul>
  */
 @SettingGroup("Objective: contrastive preference optimisation")
 public record Cpo(
-        @Setting(value = "sigmoid", doc = "Form of the pair loss: sigmoid, hinge, ipo or simpo.") LossType lossType,
+        @Setting(value = "sigmoid", doc = "Form of the pair loss.") LossType lossType,
         @Setting(value = "0.1", above = 0, doc = "Scale of the rewards.") double beta,
-        @Setting(value = "0", min = 0, max = 0.5, doc = "Assumed share of wrong labels, for sigmoid and simpo.") double labelSmoothing,
-        @Setting(value = "1", min = 0, doc = "Weight of the chosen completions' cross-entropy.") double cpoAlpha,
-        @Setting(value = "0.5", doc = "Reward margin that simpo asks for.") double simpoGamma,
-        @Setting(value = "0", doc = "AlphaPO's alpha, the shape of the reward; 0 is the log-prob itself.") double alpha)
+        @Setting(value = "0", min = 0, max = 0.5, doc = "Assumed share of wrong labels; only for sigmoid and"
+                + " simpo.") double labelSmoothing,
+        @Setting(value = "1", min = 0, doc = "Weight of the cross-entropy on the chosen completions.") double cpoAlpha,
+        @Setting(value = "0.5", doc = "Target reward margin of simpo.") double simpoGamma,
+        @Setting(value = "0", doc = "α of AlphaPO, the shape of the reward; 0 = the log-prob itself.") double alpha)
         implements
             PreferenceObjective {
     /** Forms of the pair loss. */
     public enum LossType {
-        /** −log σ(βu), smoothed. */
+        /** −log σ(βu), with label smoothing. */
         SIGMOID,
         /** max(0, 1 − βu). */
         HINGE,
-        /** (u − 1/(2β))², token means. */
+        /** (u − 1/(2β))², with means per token. */
         IPO,
-        /** −log σ(βu − γ), smoothed, token means. */
+        /** −log σ(βu − γ), with label smoothing and means per token. */
         SIMPO;
 
         boolean readsMeans() { return this == IPO || this == SIMPO; }

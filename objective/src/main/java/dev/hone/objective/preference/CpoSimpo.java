@@ -10,15 +10,20 @@ import dev.hone.objective.PreferenceObjective;
 import dev.hone.tensor.Tensor;
 
 /**
- * CPO-SimPO: {@link Simpo}'s pair loss with {@link Cpo}'s cross-entropy of the chosen completions, which keeps their
- * log-probs from falling (arXiv 2405.14734 and 2401.08417 together). No paper settles the weight; 0.5 is between the
- * two.
+ * CPO-SimPO (arXiv 2405.14734 and 2401.08417 combined): the pair loss of {@link Simpo} plus the cross-entropy of {@link
+ * Cpo}, which keeps the log-probs of the chosen completions from falling:
+ *
+ * <pre>{@code
+ * L = mean over pairs of −log σ(β·(p̄_chosen − p̄_rejected) − γ) + cpo_alpha · cross-entropy of the chosen completions
+ * }</pre>
+ *
+ * <p>p̄ is the mean log-prob per token. No paper gives a value for cpo_alpha; the default 0.5 is between SimPO and CPO.
  */
 @SettingGroup("Objective: CPO-SimPO")
 public record CpoSimpo(
         @Setting(value = "2", above = 0, doc = "Scale of the rewards.") double beta,
-        @Setting(value = "1", doc = "Reward margin asked for, gamma; not divided by beta.") double simpoGamma,
-        @Setting(value = "0.5", min = 0, doc = "Weight of the chosen completions' cross-entropy.") double cpoAlpha,
+        @Setting(value = "1", doc = "Target reward margin γ; it is not divided by beta.") double simpoGamma,
+        @Setting(value = "0.5", min = 0, doc = "Weight of the cross-entropy on the chosen completions.") double cpoAlpha,
         @Setting(value = "0", min = 0, max = 0.5, doc = "Assumed share of wrong labels.") double labelSmoothing)
         implements
             PreferenceObjective {

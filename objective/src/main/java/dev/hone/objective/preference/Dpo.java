@@ -14,30 +14,40 @@ import dev.hone.objective.preference.PairLoss.Reads;
 import dev.hone.tensor.Tensor;
 
 /**
- * Direct preference optimisation (arXiv 2305.18290): the weighted mix of {@link PairLoss} forms of each pair, mean over
- * the pairs of the step, with implicit reward β·log π/π_ref.
+ * Direct preference optimisation (arXiv 2305.18290, eq. 7). With a and b the log-ratios log π/π_ref of the chosen and
+ * the rejected completion:
  *
- * <p>Choices where sources differ: log-probs are sums over the completion, end token included; forms named by D or s
- * read the f-divergence's score, the others the plain log-ratio, as TRL; {@code sigmoid} honours label smoothing (TRL
- * 1.13 has lost it); LD-DPO (arXiv 2409.06411) discounts tokens beyond the shorter completion for policy and reference,
- * not in likelihood terms; WPO (arXiv 2406.11827) weighs a pair by its completions' alignment, neither differentiated
- * nor clamped, likelihood terms stay unweighted; RPO (arXiv 2404.19733) adds token-mean cross-entropy of the chosen
- * completions.
+ * <pre>{@code
+ * L = mean over pairs of −log σ(β·(a − b))
+ * }</pre>
+ *
+ * <p>{@link PairLoss} has other forms of the loss, which can be mixed with weights. The implicit reward is β·log
+ * π/π_ref.
+ *
+ * <p>Choices where sources differ: log-probs are sums over the completion, including the end token; forms with D or s
+ * in their formula use the score of the f-divergence, all others the plain log-ratio, as in TRL; {@code sigmoid}
+ * supports label smoothing, which TRL 1.13 ignores; LD-DPO (arXiv 2409.06411) reduces the weight of tokens beyond the
+ * shorter completion for policy and reference model, but not in likelihood terms; WPO (arXiv 2406.11827) weights a pair
+ * by the probability of its completions, without gradient or clipping, and does not weight likelihood terms; RPO (arXiv
+ * 2404.19733) adds the cross-entropy of the chosen completions, as a mean over tokens.
  */
 @SettingGroup("Objective: direct preference optimisation")
 public record Dpo(
-        @Setting(value = "sigmoid", doc = "Form of the loss, or several to be mixed.") List<PairLoss> lossType,
-        @Setting(value = "", min = 0, doc = "Weight of each form; empty: 1 each.") List<Double> lossWeights,
-        @Setting(value = "0.1", above = 0, doc = "Strength of the tie to the reference.") double beta,
+        @Setting(value = "sigmoid", doc = "Form of the loss, or several forms whose weighted sum is used.") List<PairLoss> lossType,
+        @Setting(value = "", min = 0, doc = "Weight of each form; empty = 1 each.") List<Double> lossWeights,
+        @Setting(value = "0.1", above = 0, doc = "Strength of the KL constraint: higher values keep the policy"
+                + " closer to the reference model.") double beta,
         @Setting(value = "0", min = 0, max = 0.5, doc = "Assumed share of wrong labels.") double labelSmoothing,
-        @Setting(value = "reverse_kl", doc = "Divergence between policy and reference.") FDivergence fDivergenceType,
-        @Setting(value = "0.5", doc = "Alpha of alpha_divergence.") double fAlphaDivergenceCoef,
-        @Setting(value = "0.05", above = 0, doc = "Temperature of discopop's blend.") double discopopTau,
-        @Setting(value = "50", min = 0, doc = "Lambda of dpop: weight of the likelihood that chosen completions lose.") double dpopLambda,
-        @Setting(value = "", min = 0, max = 1, doc = "Factor of log-probs beyond the shorter completion (LD-DPO).") Optional<Double> ldAlpha,
-        @Setting(value = "false", doc = "Weigh pairs by how probable the policy finds them (WPO).") boolean useWeighting,
-        @Setting(value = "0", min = 0, doc = "Weight of the chosen completions' cross-entropy (RPO).") double rpoAlpha,
-        @Setting(value = "false", doc = "Do without a reference: log-ratios are log-probs.") boolean referenceFree)
+        @Setting(value = "reverse_kl", doc = "Divergence between policy and reference model.") FDivergence fDivergenceType,
+        @Setting(value = "0.5", doc = "α of alpha_divergence.") double fAlphaDivergenceCoef,
+        @Setting(value = "0.05", above = 0, doc = "Temperature of discopop.") double discopopTau,
+        @Setting(value = "50", min = 0, doc = "λ of dpop: weight of the penalty for chosen completions that"
+                + " become less likely than under the reference model.") double dpopLambda,
+        @Setting(value = "", min = 0, max = 1, doc = "LD-DPO: factor for the log-probs of tokens beyond the"
+                + " length of the shorter completion.") Optional<Double> ldAlpha,
+        @Setting(value = "false", doc = "WPO: weight each pair by its probability under the policy.") boolean useWeighting,
+        @Setting(value = "0", min = 0, doc = "RPO: weight of the cross-entropy on the chosen completions.") double rpoAlpha,
+        @Setting(value = "false", doc = "Use no reference model: log-probs replace the log-ratios.") boolean referenceFree)
         implements
             PreferenceObjective {
     public Dpo {
@@ -54,20 +64,21 @@ public record Dpo(
                 .require(lossWeights.isEmpty() || lossWeights.stream().anyMatch(weight -> weight > 0), "loss_weights",
                         lossWeights, "a weight greater than 0")
                 .require(!useWeighting || !ranks, "use_weighting", true, "false with aot and aot_unpaired",
-                        "They compare ranks of the batch, which have no pair to weigh.")
+                        "These forms compare ranks within the batch, not pairs.")
                 .require(!useWeighting || comparesPairs, "use_weighting", true, "false with sft and raft alone",
-                        "They compare nothing that could be weighed.")
+                        "These forms have no pairs to weight.")
                 .require(!referenceFree || !lossType.contains(PairLoss.DPOP), "reference_free", true,
-                        "false with loss_type dpop", "It holds the policy to what the reference says.")
+                        "false with loss_type dpop", "dpop compares the policy with the reference model.")
                 .require(!lossType.contains(PairLoss.ROBUST) || labelSmoothing < 0.5, "label_smoothing",
                         labelSmoothing, "below 0.5 with loss_type robust",
-                        "At 0.5 the labels say nothing, and the correction divides by 1 - 2 * label_smoothing.")
+                        "At 0.5 the labels contain no information, and the loss divides by 1 - 2 * label_smoothing.")
                 .require(labelSmoothing == 0 || reads(lossType, Reads.SMOOTHING), "label_smoothing", labelSmoothing,
-                        "0: no form of loss_type reads it",
-                        "sigmoid, exo_pair, robust, aot and aot_unpaired smooth their labels.")
+                        "0, because no form in loss_type uses it",
+                        "sigmoid, exo_pair, robust, aot and aot_unpaired support label smoothing.")
                 .require(fDivergenceType == FDivergence.REVERSE_KL || reads(lossType, Reads.SCORE),
-                        "f_divergence_type", fDivergenceType, "reverse_kl: no form of loss_type reads it",
-                        "The forms that compare scores do, such as sigmoid, hinge and ipo.")
+                        "f_divergence_type", fDivergenceType, "reverse_kl, because no form in loss_type uses"
+                                + " another divergence",
+                        "sigmoid, hinge, ipo and other forms that compare scores support it.")
                 .done();
     }
 

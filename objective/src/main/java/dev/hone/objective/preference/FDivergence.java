@@ -4,17 +4,17 @@ import dev.hone.objective.Logistic;
 import dev.hone.tensor.Tensor;
 
 /**
- * How a log-ratio u = log π/π_ref is scored: f′(π/π_ref) for a divergence f that keeps the policy near the reference
- * (arXiv 2309.16240, table 1). Constants are kept as TRL has them; they cancel in differences.
+ * Score of a log-ratio u = log π/π_ref: f′(π/π_ref) for the f-divergence between policy and reference model (arXiv
+ * 2309.16240, table 1). Constants are those of TRL; they cancel in differences.
  */
 public enum FDivergence {
     /** u. */
     REVERSE_KL,
-    /** 1 − e^(−u), its exponent bounded by 80. */
+    /** 1 − e^(−u), with the exponent limited to 80. */
     FORWARD_KL,
     /** log 2 + log σ(u). */
     JS_DIVERGENCE,
-    /** (e^((α−1)u) − 1)/(α − 1), its exponent bounded by 80; u where α is 1. */
+    /** (e^((α−1)u) − 1)/(α − 1), with the exponent limited to 80; u if α is 1. */
     ALPHA_DIVERGENCE;
 
     Tensor score(Tensor u, double alpha) {

@@ -13,19 +13,28 @@ import dev.hone.objective.UnpairedInputs;
 import dev.hone.tensor.Tensor;
 
 /**
- * Kahneman-Tversky optimisation (arXiv 2402.01306, eq. 8) on completions judged one by one. With r = log π/π_ref of a
- * completion and z = max(0, mean of r over mismatched completions), not differentiated: desirable λ_D·(1 − σ(β(r −
- * z))), undesirable λ_U·(1 − σ(β(z − r))); mean over the rows of the step. Reward β·r.
+ * Kahneman-Tversky optimisation (arXiv 2402.01306, eq. 8) on completions labelled good or bad. With r = log π/π_ref of
+ * a completion, and the reference point z = max(0, mean of r over mismatched completions) without gradient:
  *
- * <p>Choices where sources differ: z is taken over the rows that are given together, as TRL's;
- * {@code apo_zero_unpaired} (arXiv 2408.06266) has z = 0: λ_D·(1 − σ(βr)), λ_U·σ(βr), and so needs no mismatched
+ * <pre>{@code
+ * desirable:    λ_D · (1 − σ(β(r − z)))
+ * undesirable:  λ_U · (1 − σ(β(z − r)))
+ * L           = mean over the rows of the step
+ * }</pre>
+ *
+ * <p>The implicit reward is β·r. Mismatched completions belong to the prompt of another row.
+ *
+ * <p>Choices where sources differ: z is computed over the rows that are processed together, as in TRL; {@code
+ * apo_zero_unpaired} (arXiv 2408.06266) has z = 0, that is λ_D·(1 − σ(βr)) and λ_U·σ(βr), and needs no mismatched
  * completions.
  */
 @SettingGroup("Objective: Kahneman-Tversky optimisation")
 public record Kto(
-        @Setting(value = "kto", doc = "Form of the loss: kto, or apo_zero_unpaired, which has no reference point.") LossType lossType,
-        @Setting(value = "0.1", above = 0, doc = "Strength of the tie to the reference.") double beta,
-        @Setting(value = "1", min = 0, doc = "Weight of desirable rows; times their number about equal to the other product.") double desirableWeight,
+        @Setting(value = "kto", doc = "Form of the loss: kto, or apo_zero_unpaired without a reference point.") LossType lossType,
+        @Setting(value = "0.1", above = 0, doc = "Strength of the KL constraint: higher values keep the policy"
+                + " closer to the reference model.") double beta,
+        @Setting(value = "1", min = 0, doc = "Weight of desirable rows. Choose both weights so that weight"
+                + " times number of rows is about equal for desirable and undesirable rows.") double desirableWeight,
         @Setting(value = "1", min = 0, doc = "Weight of undesirable rows.") double undesirableWeight)
         implements
             UnpairedObjective {
@@ -33,14 +42,14 @@ public record Kto(
     public enum LossType {
         /** With the reference point z. */
         KTO,
-        /** Without. */
+        /** With z = 0. */
         APO_ZERO_UNPAIRED
     }
 
     public Kto {
         Checks.ranges(Kto.class, lossType, beta, desirableWeight, undesirableWeight)
                 .require(desirableWeight + undesirableWeight > 0, "desirable_weight", desirableWeight,
-                        "greater than 0 where undesirable_weight is 0")
+                        "above 0 if undesirable_weight is 0")
                 .done();
     }
 
@@ -68,7 +77,7 @@ public record Kto(
 
     private Optional<Tensor> referencePoint(UnpairedInputs s) {
         if (lossType == LossType.APO_ZERO_UNPAIRED) { return Optional.empty(); }
-        Logistic.requireTwo(s.totals(), "KTO measures a completion against another row's prompt.");
+        Logistic.requireTwo(s.totals(), "KTO compares completions with the prompts of other rows.");
         return Optional.of(Need.MISMATCHED.in(s.mismatched()).logRatios().mean().detach().clampMin(0));
     }
 }

@@ -12,16 +12,22 @@ import dev.hone.objective.PreferenceObjective;
 import dev.hone.tensor.Tensor;
 
 /**
- * Odds-ratio preference optimisation (arXiv 2403.07691, eq. 6 and 7): cross-entropy of the chosen row − β·mean log
- * σ(log-odds ratio), where the odds of a completion are those of its token-mean log-prob p̄: log-odds ratio = (p̄_w −
- * p̄_l) − (log(1−e^p̄_w) − log(1−e^p̄_l)). Reward β·p̄.
+ * Odds-ratio preference optimisation (arXiv 2403.07691, eq. 6 and 7): fine-tuning and preference learning in one loss.
+ * With p̄ the mean log-prob per token of a completion:
  *
- * <p>Choices where sources differ: the cross-entropy is over prompt and completion, as TRL's, and counts the tokens of
- * the whole step; p̄ stays below −1e-6, since a certain completion has no odds.
+ * <pre>{@code
+ * L      = cross-entropy of the chosen rows − β · mean log σ(log odds ratio)
+ * log odds ratio = (p̄_chosen − p̄_rejected) − (log(1 − e^p̄_chosen) − log(1 − e^p̄_rejected))
+ * }</pre>
+ *
+ * <p>The implicit reward is β·p̄.
+ *
+ * <p>Choices where sources differ: the cross-entropy covers prompt and completion, as in TRL, and is a mean over the
+ * tokens of the whole step; p̄ is at most −1e-6, because a completion with probability 1 has no finite odds.
  */
 @SettingGroup("Objective: odds-ratio preference optimisation")
 public record Orpo(
-        @Setting(value = "0.1", above = 0, doc = "Weight of the odds-ratio term (lambda in the paper).") double beta)
+        @Setting(value = "0.1", above = 0, doc = "Weight of the odds-ratio term (λ in the paper).") double beta)
         implements
             PreferenceObjective {
     private static final double ALMOST_CERTAIN = -1e-6;

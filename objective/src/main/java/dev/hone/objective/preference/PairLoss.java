@@ -8,19 +8,22 @@ import dev.hone.objective.PairInputs;
 import dev.hone.tensor.Tensor;
 
 /**
- * The forms of direct preference losses, each a number per pair. Notation: a, b log-ratios of chosen and rejected, s
- * the score of
- * {@link FDivergence}, D = s(a) − s(b), x = βD, ε label smoothing, |y| length in tokens, ls = log σ, P = σ(margin).
+ * Forms of the DPO loss. a and b are the log-ratios of the chosen completion w and the rejected completion l, s is the
+ * score of {@link FDivergence}, D = s(a) − s(b), x = βD, ε is the label smoothing, |w| a length in tokens, ls = log σ,
+ * and P = σ(margin).
  */
 public enum PairLoss {
-    /** −(1−ε) ls(x) − ε ls(−x): DPO (arXiv 2305.18290, eq. 7), with ε cDPO. */
+    /** −(1−ε) ls(x) − ε ls(−x): DPO (arXiv 2305.18290, eq. 7); with ε > 0 cDPO. */
     SIGMOID((v, d) -> Logistic.smoothed(x(v, d), d.labelSmoothing()), Reads.SCORE, Reads.SMOOTHING),
     /** max(0, 1 − x): SLiC (arXiv 2305.10425). */
     HINGE((v, d) -> x(v, d).neg().add(1).clampMin(0), Reads.SCORE),
-    /** (s(a)/|w| − s(b)/|l| − 1/(2β))²: IPO (arXiv 2310.12036, eq. 17), with token means as its authors advise. */
+    /**
+     * (s(a)/|w| − s(b)/|l| − 1/(2β))²: IPO (arXiv 2310.12036, eq. 17), with means per token as its authors recommend.
+     */
     IPO((v, d) -> v.meanDelta().sub(0.5 / d.beta()).square(), Reads.SCORE),
     /**
-     * KL(q ‖ (1−ε, ε)), q = σ(x): EXO (arXiv 2402.00856, eq. 16); ε = 0 is taken as 0.001, since log 0 has no value.
+     * KL(q ‖ (1−ε, ε)) with q = σ(x): EXO (arXiv 2402.00856, eq. 16); ε = 0 is replaced by 0.001, because log 0 is not
+     * finite.
      */
     EXO_PAIR((v, d) -> exo(x(v, d), d.labelSmoothing() == 0 ? 1e-3 : d.labelSmoothing()), Reads.SCORE, Reads.SMOOTHING),
     /** −ls(βa) − ½ ls(−βa) − ½ ls(−βb): NCA (arXiv 2402.05369). */
@@ -28,70 +31,75 @@ public enum PairLoss {
     /** (−(1−ε) ls(x) + ε ls(−x)) / (1 − 2ε): robust DPO (arXiv 2403.00409, eq. 12). */
     ROBUST((v, d) -> ls(v.delta(), d).mul(d.labelSmoothing() - 1).add(ls(v.delta().neg(), d).mul(d.labelSmoothing()))
             .div(1 - 2 * d.labelSmoothing()), Reads.SCORE, Reads.SMOOTHING),
-    /** −ls(βa) − ls(−βb): BCO on pairs (arXiv 2404.04656) without its shift. */
+    /** −ls(βa) − ls(−βb): BCO on pairs (arXiv 2404.04656), without its shift δ. */
     BCO_PAIR((v, d) -> ls(v.a(), d).add(ls(v.b().neg(), d)).neg()),
-    /** (a − 1/(2β))² + (b + 1/(2β))²: SPPO (arXiv 2405.00675) with certain labels. */
+    /** (a − 1/(2β))² + (b + 1/(2β))²: SPPO (arXiv 2405.00675) with hard labels. */
     SPPO_HARD((v, d) -> v.a().sub(0.5 / d.beta()).square().add(v.b().add(0.5 / d.beta()).square())),
-    /** The sigmoid form of differences paired by rank over the batch: AOT (arXiv 2406.05882). */
+    /**
+     * The sigmoid form with a − b of policy and reference model matched by rank over the batch: AOT (arXiv 2406.05882).
+     */
     AOT((v, d) -> Logistic.smoothed(v.sortedDelta().mul(d.beta()), d.labelSmoothing()), Reads.ORDER, Reads.SMOOTHING),
-    /** The same with each side's log-ratios paired by rank. */
+    /** The sigmoid form with a and b matched by rank over the batch. */
     AOT_UNPAIRED((v, d) -> Logistic.smoothed(v.sortedSides().mul(d.beta()), d.labelSmoothing()), Reads.ORDER,
             Reads.SMOOTHING),
     /** 1 − σ(βa) + σ(βb): APO-zero (arXiv 2408.06266). */
     APO_ZERO((v, d) -> sigma(v.a().neg(), d).add(sigma(v.b(), d))),
     /** σ(βa) + 1 − σ(β(a − b)): APO-down. */
     APO_DOWN((v, d) -> sigma(v.a(), d).add(sigma(v.b().sub(v.a()), d))),
-    /** (1−m)(−ls(x)) + m e^(−x), m = σ(x/τ): DiscoPOP (arXiv 2406.08414); the exponent bounded by 80. */
+    /** (1−m)(−ls(x)) + m e^(−x) with m = σ(x/τ): DiscoPOP (arXiv 2406.08414); the exponent is limited to 80. */
     DISCOPOP((v, d) -> {
         Tensor x = x(v, d);
         Tensor share = x.div(d.discopopTau());
         return share.neg().sigmoid().mul(x.logSigmoid().neg()).add(share.sigmoid().mul(Logistic.boundedExp(x.neg())));
     }, Reads.SCORE),
     /**
-     * −ls(β(a − b − λ max(0, −a))): DPO-Positive (Smaug, arXiv 2402.13228, section 4), which keeps chosen completions
-     * as probable as they were; its maximum has no slope at a = 0, where training begins.
+     * −ls(β(a − b − λ max(0, −a))): DPO-Positive (Smaug, arXiv 2402.13228, section 4), which keeps the chosen
+     * completions as likely as under the reference model. The maximum has no gradient at a = 0, where training starts.
      */
     DPOP((v, d) -> ls(v.a().sub(v.b()).sub(v.a().clampMin(0).sub(v.a()).mul(d.dpopLambda())), d).neg()),
-    /** Token-mean cross-entropy of the chosen completions of the step, as in RPO (arXiv 2404.19733) and MPO. */
+    /**
+     * Cross-entropy of the chosen completions as a mean over the tokens of the step, as in RPO (arXiv 2404.19733) and
+     * MPO.
+     */
     SFT((v, d) -> v.likelihood().sums().mul(-v.inputs().totals().rows() / v.inputs().totals().tokens()),
             Reads.CHOSEN_TOKENS),
-    /** −ls(β(s(a)/|w| − s(b)/|l|)): DPO of token means. */
+    /** −ls(β(s(a)/|w| − s(b)/|l|)): DPO with means per token. */
     SIGMOID_NORM((v, d) -> ls(v.meanDelta(), d).neg(), Reads.SCORE),
-    /** −log π(w): LMFlow's RAFT on the chosen side. */
+    /** −log π(w): LMFlow's RAFT on the chosen completions. */
     RAFT((v, d) -> v.likelihood().sums().neg(), Reads.CHOSEN_TOKENS),
     /** −ls(βa): LMFlow's cross-entropy. */
     CROSS_ENTROPY((v, d) -> ls(v.a(), d).neg()),
-    /** KL(P ‖ σ(x)): LMFlow, the margin says how sure the preference is. */
+    /** KL(P ‖ σ(x)): LMFlow. The margin gives the certainty of a preference. */
     KL((v, d) -> divergence(v.margins(), x(v, d)), Reads.SCORE, Reads.MARGIN),
-    /** |σ(x) − P|: LMFlow, total variation. */
+    /** |σ(x) − P|: LMFlow's total variation. */
     TV((v, d) -> x(v, d).sigmoid().sub(v.margins().sigmoid()).abs(), Reads.SCORE, Reads.MARGIN),
-    /** ½(√σ(x) − √P)² + ½(√σ(−x) − √(1−P))²: LMFlow, squared Hellinger distance. */
+    /** ½(√σ(x) − √P)² + ½(√σ(−x) − √(1−P))²: LMFlow's squared Hellinger distance. */
     HELLINGER((v, d) -> rootGap(x(v, d), v.margins()).add(rootGap(x(v, d).neg(), v.margins().neg())).mul(0.5),
             Reads.SCORE, Reads.MARGIN),
     /** KL(σ(x) ‖ P): LMFlow. */
     REV_KL((v, d) -> divergence(x(v, d), v.margins()), Reads.SCORE, Reads.MARGIN);
 
-    /** What a form reads besides log-ratios and beta. */
+    /** Inputs of a form, in addition to log-ratios and β. */
     public enum Reads {
         /** s(a) and s(b). */
         SCORE,
         /** ε. */
         SMOOTHING,
-        /** The order over the step. */
+        /** The order of the pairs in the step. */
         ORDER,
         /** The margin column. */
         MARGIN,
-        /** Log-probs of the chosen completions alone. */
+        /** Only the log-probs of the chosen completions. */
         CHOSEN_TOKENS
     }
 
     /**
-     * Pairs as the forms read them, all [n].
+     * The inputs of the forms; all tensors are [n].
      *
      * @param inputs both sides
-     * @param likelihood the chosen completions with all of their log-probs
+     * @param likelihood the chosen completions with the log-probs of all tokens
      * @param a log π/π_ref of the chosen completions
-     * @param b the same of the rejected ones
+     * @param b log π/π_ref of the rejected completions
      * @param chosenScore s(a)
      * @param rejectedScore s(b)
      */
@@ -113,14 +121,17 @@ public enum PairLoss {
             return chosenScore.div(inputs.chosen().lengths()).sub(rejectedScore.div(inputs.rejected().lengths()));
         }
 
-        /** Chosen − rejected of the policy and of the reference, each in order, then subtracted. */
+        /**
+         * Difference of the log-probs of chosen and rejected completions, sorted separately for policy and reference
+         * model, then subtracted.
+         */
         Tensor sortedDelta() {
             Tensor policy = inputs.chosen().sums().sub(inputs.rejected().sums());
             Tensor reference = inputs.chosen().referenceSums().sub(inputs.rejected().referenceSums());
             return ordered(policy).sub(ordered(reference));
         }
 
-        /** Log-ratios of each side in order, then subtracted. */
+        /** Log-ratios of chosen and rejected completions, sorted separately, then subtracted. */
         Tensor sortedSides() { return ordered(a).sub(ordered(b)); }
 
         Tensor margins() { return Need.MARGINS.in(inputs.margins()); }
@@ -142,7 +153,7 @@ public enum PairLoss {
 
     public boolean reads(Reads what) { return reads.contains(what); }
 
-    /** [n] the loss of each pair. */
+    /** [n] the loss of each pair */
     Tensor perPair(Pairs pairs, Dpo settings) { return form.perPair(pairs, settings); }
 
     private static Tensor x(Pairs v, Dpo d) { return v.delta().mul(d.beta()); }
@@ -156,13 +167,13 @@ public enum PairLoss {
                 .add(x.neg().sigmoid().mul(x.neg().logSigmoid().sub(Math.log(epsilon))));
     }
 
-    /** KL(σ(x) ‖ σ(y)) of two coins. */
+    /** KL(σ(x) ‖ σ(y)) of two Bernoulli distributions. */
     private static Tensor divergence(Tensor x, Tensor y) {
         return x.sigmoid().mul(x.logSigmoid().sub(y.logSigmoid()))
                 .add(x.neg().sigmoid().mul(x.neg().logSigmoid().sub(y.neg().logSigmoid())));
     }
 
-    /** (√σ(x) − √σ(y))², its roots taken as e^(½ ls), which has a slope everywhere. */
+    /** (√σ(x) − √σ(y))²; the roots are computed as e^(½ ls), which has a gradient everywhere. */
     private static Tensor rootGap(Tensor x, Tensor y) {
         return x.logSigmoid().mul(0.5).exp().sub(y.logSigmoid().mul(0.5).exp()).square();
     }

@@ -12,30 +12,37 @@ import dev.hone.objective.PreferenceObjective;
 import dev.hone.tensor.Tensor;
 
 /**
- * Triple preference optimisation (arXiv 2405.16681): a pair loss of u = p_w − p_l without a reference, plus
- * α·token-mean cross-entropy of a third, gold completion. Reward β·p.
+ * Triple preference optimisation (arXiv 2405.16681): a pair loss without a reference model, plus the cross-entropy of a
+ * third, gold completion. With p the log-prob of a completion and u = p_chosen − p_rejected:
  *
- * <p>Choices where sources differ: p is the sum of log-probs, for ipo and tpo_l their token mean, as TRL; tpo_l asks
- * for the margin γ: −log σ(βu − γ). The cross-entropy counts the gold tokens of the whole step.
+ * <pre>{@code
+ * L = mean over pairs of f(u) + tpo_alpha · cross-entropy of the gold completions
+ * }</pre>
+ *
+ * <p>{@code loss_type} selects f. The implicit reward is β·p.
+ *
+ * <p>Choices where sources differ: p is the sum of log-probs, for ipo and tpo_l their mean per token, as in TRL; tpo_l
+ * has the margin γ, −log σ(βu − γ); the cross-entropy is a mean over the gold tokens of the whole step.
  */
 @SettingGroup("Objective: triple preference optimisation")
 public record Tpo(
-        @Setting(value = "sigmoid", doc = "Form of the pair loss: sigmoid, hinge, ipo or tpo_l.") LossType lossType,
+        @Setting(value = "sigmoid", doc = "Form of the pair loss.") LossType lossType,
         @Setting(value = "0.01", above = 0, doc = "Scale of the rewards.") double beta,
-        @Setting(value = "0", min = 0, max = 0.5, doc = "Assumed share of wrong labels, for sigmoid and tpo_l.") double labelSmoothing,
-        @Setting(value = "1", min = 0, doc = "Weight of the gold completions' cross-entropy.") double tpoAlpha,
-        @Setting(value = "0.5", doc = "Reward margin that tpo_l asks for.") double tpoLGamma)
+        @Setting(value = "0", min = 0, max = 0.5, doc = "Assumed share of wrong labels; only for sigmoid and"
+                + " tpo_l.") double labelSmoothing,
+        @Setting(value = "1", min = 0, doc = "Weight of the cross-entropy on the gold completions.") double tpoAlpha,
+        @Setting(value = "0.5", doc = "Target reward margin of tpo_l.") double tpoLGamma)
         implements
             PreferenceObjective {
     /** Forms of the pair loss. */
     public enum LossType {
-        /** −log σ(βu), smoothed. */
+        /** −log σ(βu), with label smoothing. */
         SIGMOID(Cpo.LossType.SIGMOID),
         /** max(0, 1 − βu). */
         HINGE(Cpo.LossType.HINGE),
-        /** (u − 1/(2β))², token means. */
+        /** (u − 1/(2β))², with means per token. */
         IPO(Cpo.LossType.IPO),
-        /** −log σ(βu − γ), smoothed, token means. */
+        /** −log σ(βu − γ), with label smoothing and means per token. */
         TPO_L(Cpo.LossType.SIMPO);
 
         private final Cpo.LossType form;

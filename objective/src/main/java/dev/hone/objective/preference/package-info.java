@@ -1,4 +1,4 @@
-/** Losses on pairs and on judged answers. */
+/** Losses on preference pairs and on completions labelled good or bad. */
 @NullMarked
 package dev.hone.objective.preference;
 

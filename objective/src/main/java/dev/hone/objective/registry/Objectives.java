@@ -55,85 +55,90 @@ import dev.hone.objective.reward.RewardObjectives.RankedReward;
 import dev.hone.objective.reward.RewardObjectives.RegressionReward;
 import dev.hone.objective.reward.RewardObjectives.TokenwiseReward;
 
-/** The objectives by the names that commands give them; each name has the defaults of its own record. */
+/** All objectives, by the names of their commands. */
 public final class Objectives {
-    /** What is meant where no method is named. */
+    /** The default method. */
     public static final String DEMONSTRATIONS = "sft";
     private static final List<Entry> ALL = List.of(
-            new Entry(DEMONSTRATIONS, Sft.class, "learn demonstrations"),
-            new Entry("gkd", Gkd.class, "learn a teacher's probabilities, of given answers and of its own"),
-            new Entry("sdft", Sdft.class, "learn what the model itself says with a hint in its prompt"),
-            new Entry("opd", Opd.class, "be rewarded for each written token by what a teacher thinks of it"),
-            new Entry("minillm", MiniLlm.class, "write what a teacher finds probable, by policy gradient"),
-            new Entry("gold", Gold.class, "learn from a teacher that has another tokenizer"),
-            new Entry("dpo", Dpo.class, "prefer chosen to rejected completions, near a reference"),
-            new Entry("cpo", Cpo.class, "prefer chosen completions without a reference, and learn them"),
-            new Entry("simpo", Simpo.class, "prefer chosen completions by token means, with a margin"),
-            new Entry("cpo-simpo", CpoSimpo.class, "SimPO that learns the chosen completions as well"),
-            new Entry("orpo", Orpo.class, "learn chosen completions and raise their odds in one go"),
-            new Entry("kto", Kto.class, "learn from single completions judged good or bad"),
-            new Entry("bco", Bco.class, "learn from single completions judged good or bad, as a classifier of the two"),
-            new Entry("tpo", Tpo.class, "prefer chosen completions and learn a third, gold one"),
-            new Entry("ilql", Ilql.class, "learn which tokens lead to reward from answers that are given"),
-            new Entry("reward", PairwiseReward.class, "score answers so that the better of a pair leads"),
+            new Entry(DEMONSTRATIONS, Sft.class, "supervised fine-tuning on demonstrations"),
+            new Entry("gkd", Gkd.class, "distillation: learn the token probabilities of a teacher"),
+            new Entry("sdft", Sdft.class, "self-distillation: the model teaches itself with a hint in its prompt"),
+            new Entry("opd", Opd.class, "on-policy distillation: a teacher's log-probs reward the student's tokens"),
+            new Entry("minillm", MiniLlm.class, "on-policy distillation with the reverse KL divergence"),
+            new Entry("gold", Gold.class, "distillation from a teacher with a different tokenizer"),
+            new Entry("dpo", Dpo.class, "preference pairs, with a reference model (direct preference optimisation)"),
+            new Entry("cpo", Cpo.class, "preference pairs, without a reference model, plus cross-entropy"),
+            new Entry("simpo", Simpo.class, "preference pairs, without a reference model, on mean log-probs"),
+            new Entry("cpo-simpo", CpoSimpo.class, "SimPO plus cross-entropy on the chosen completions"),
+            new Entry("orpo", Orpo.class, "fine-tuning and preference pairs in one loss, without a reference model"),
+            new Entry("kto", Kto.class, "single completions labelled good or bad (Kahneman-Tversky optimisation)"),
+            new Entry("bco", Bco.class, "single completions labelled good or bad, with a binary classifier loss"),
+            new Entry("tpo", Tpo.class, "preference pairs with a third, gold completion"),
+            new Entry("ilql", Ilql.class,
+                    "offline RL: learn Q and V heads from scored completions and use them for sampling"),
+            new Entry("reward", PairwiseReward.class, "reward model from preference pairs"),
             new Entry("reward-tokens", TokenwiseReward.class,
-                    "score answers so that the better of a pair leads at every token after they part"),
-            new Entry("reward-ranked", RankedReward.class, "score answers in the order of a list"),
-            new Entry("reward-regression", RegressionReward.class, "predict a given score"),
-            new Entry("reward-bins", BinnedReward.class, "predict the bin that a score falls into"),
-            new Entry("cost", CostModel.class, "score harm: above 0 is unsafe"),
-            new Entry("prm", ProcessReward.class, "judge each step of an answer"));
+                    "reward model from preference pairs, with a score at every token"),
+            new Entry("reward-ranked", RankedReward.class, "reward model from ranked lists of completions"),
+            new Entry("reward-regression", RegressionReward.class, "reward model that predicts given scores"),
+            new Entry("reward-bins", BinnedReward.class, "reward model that predicts the class (bin) of a score"),
+            new Entry("cost", CostModel.class, "cost model for safety: a cost above 0 means unsafe"),
+            new Entry("prm", ProcessReward.class, "process reward model: scores each step of a solution"));
 
     private static final List<Entry> ONLINE = List.of(
-            new Entry("ppo", Ppo.class, "earn rewards with a critic, in small steps", Gae.class, ValueBins.class,
+            new Entry("ppo", Ppo.class, "proximal policy optimisation with a critic", Gae.class, ValueBins.class,
                     RewardShaping.class),
-            new Entry("ppo-lag", Ppo.class, "earn rewards with a critic while costs stay below a bound", Gae.class,
+            new Entry("ppo-lag", Ppo.class, "PPO with a limit on costs (PPO-Lagrangian)", Gae.class,
                     ValueBins.class, RewardShaping.class, Lagrangian.class),
-            new Entry("nlpo", Ppo.class, "PPO on the tokens that an earlier state of the policy thinks likely",
+            new Entry("nlpo", Ppo.class, "PPO that samples only tokens that an earlier policy finds likely",
                     Gae.class, ValueBins.class, RewardShaping.class, TopMask.class),
-            new Entry("grpo", Grpo.class, "earn rewards by comparing answers to the same prompt, in small steps",
+            new Entry("grpo", Grpo.class, "compare each completion with the others of its prompt; no critic",
                     GroupRelative.class),
             new Entry("sdpo", Sdpo.class,
-                    "learn at each token what the model itself says once it has seen a right answer",
+                    "learn from rewards and from the model itself with a correct solution in its prompt",
                     GroupRelative.class, SolutionHint.class),
             new Entry("target-po", TargetPo.class,
-                    "earn rewards by saying first how probable each answer should be among the others",
+                    "learn a target distribution over the completions of a prompt",
                     GroupRelative.class),
-            new Entry("flowrl", FlowRl.class, "write each answer as often as its reward deserves", GroupRelative.class),
+            new Entry("flowrl", FlowRl.class,
+                    "sample each completion in proportion to its exponentiated reward, for variety",
+                    GroupRelative.class),
             new Entry("a2po", A2po.class,
-                    "earn rewards with one answer to each prompt, of which the reference has said what it is worth",
+                    "one completion per prompt; the reference model estimates the expected reward",
                     OptimalValue.class),
-            new Entry("gmpo", Gmpo.class, "GRPO with geometric means of ratios", GroupRelative.class),
-            new Entry("rloo", Rloo.class, "earn rewards by comparing each answer with the others to the same prompt",
+            new Entry("gmpo", Gmpo.class, "GRPO with the geometric mean of importance ratios", GroupRelative.class),
+            new Entry("rloo", Rloo.class, "REINFORCE with the other completions of the prompt as baseline",
                     LeaveOneOut.class, RewardShaping.class),
-            new Entry("reinforce", Reinforce.class, "earn rewards by the plain policy gradient", MeanBaseline.class,
+            new Entry("reinforce", Reinforce.class, "plain policy gradient with the mean reward as baseline",
+                    MeanBaseline.class,
                     RewardShaping.class),
             new Entry("reinforce++", ReinforcePlusPlus.class,
-                    "earn rewards in small steps, normalised over the batch, without a critic", BatchNormalized.class,
+                    "clipped policy gradient with batch-normalised advantages; no critic", BatchNormalized.class,
                     RewardShaping.class),
-            new Entry("a2c", A2c.class, "earn rewards with a critic, each answer used once", Gae.class,
+            new Entry("a2c", A2c.class, "advantage actor-critic; uses each completion once", Gae.class,
                     ValueBins.class, RewardShaping.class),
-            new Entry("trpo", Trpo.class, "earn rewards by the largest step that stays near the old policy",
+            new Entry("trpo", Trpo.class, "the largest step within a KL limit, with a critic",
                     Gae.class, ValueBins.class, RewardShaping.class),
-            new Entry("raft", Sft.class, "learn the best of the policy's own answers", BestOfN.class),
-            new Entry("rft", Sft.class, "learn those of the policy's own answers that beat a rising threshold",
+            new Entry("raft", Sft.class, "fine-tune on the policy's best completions", BestOfN.class),
+            new Entry("rft", Sft.class, "fine-tune on completions above a rising quantile of the rewards",
                     RisingQuantile.class),
-            new Entry("online-dpo", Dpo.class, "prefer the better of two answers of the policy's own",
+            new Entry("online-dpo", Dpo.class, "DPO on two completions of the policy, ranked by reward",
                     MissingEosPenalty.class),
-            new Entry("xpo", Xpo.class, "prefer the better of an answer of the policy's and one of the reference's",
+            new Entry("xpo", Xpo.class,
+                    "online DPO on a completion of the policy and one of the reference model, with exploration",
                     MissingEosPenalty.class),
-            new Entry("nash-md", NashMd.class, "win against a mixture of the policy and the reference",
+            new Entry("nash-md", NashMd.class, "learn to win against a mixture of policy and reference model",
                     MissingEosPenalty.class, MixturePolicy.class));
 
     private Objectives() {}
 
     /**
-     * One objective.
+     * An objective with its command.
      *
-     * @param name as commands have it
+     * @param name of the command
      * @param type a record that is an {@link Objective}; its components are settings
-     * @param summary what it does, for lists of commands
-     * @param extraSettings records whose components are settings, too: what makes advantages or choices of rewards
+     * @param summary short description for the list of commands
+     * @param extraSettings further records with settings, such as the advantage or the selection
      */
     public record Entry(String name, Class<? extends Record> type, String summary,
             List<Class<? extends Record>> extraSettings) {
@@ -142,27 +147,27 @@ public final class Objectives {
             this(name, type, summary, List.of(extraSettings));
         }
 
-        /** With its defaults. */
+        /** Creates the objective with its defaults. */
         public Objective<?> make() { return make(Map.of()); }
 
-        /** With these settings; what is left out has its default. */
+        /** Creates the objective with these settings; missing ones have their defaults. */
         public Objective<?> make(Map<String, ?> settings) {
             return (Objective<?>) ConfigReader.record(type, settings);
         }
     }
 
-    /** Those on labelled data, in the order in which they are shown. */
+    /** Objectives on labelled data. */
     public static List<Entry> all() { return ALL; }
 
-    /** Those on rewards, in the order in which they are shown. */
+    /** Objectives on rewards. */
     public static List<Entry> online() { return ONLINE; }
 
-    /** The one of that name, of whichever kind. */
+    /** Finds an objective on labelled data or on rewards. */
     public static Optional<Entry> find(String name) {
         return Stream.concat(ALL.stream(), ONLINE.stream()).filter(entry -> entry.name().equals(name)).findFirst();
     }
 
-    /** What the objectives of a type read: the type argument of {@link Objective}. */
+    /** The type of an objective's inputs, that is, the type argument of {@link Objective}. */
     public static Class<?> inputs(Class<?> type) {
         for (Type parent : type.getGenericInterfaces()) {
             if (parent instanceof ParameterizedType of && of.getRawType() == Objective.class) {

@@ -1,14 +1,11 @@
 package dev.hone.objective.registry;
 
-/**
- * What there is to learn from, and the method to begin with. {@code docs/choosing.md} has the others, and what speaks for
- * each.
- */
+/** Types of supervision, each with its default method. {@code docs/choosing.md} compares the methods. */
 public enum Supervision {
-    DEMONSTRATIONS("demonstrations", Objectives.DEMONSTRATIONS), PAIRS("pairs of a better and a worse answer",
-            "dpo"), VERDICTS("answers judged good or bad", "kto"), SCORES("answers with a score each", "ilql"),
-    /** It needs no second model, and got furthest of the methods that we have compared. */
-    REWARD("a reward", "grpo"), TEACHER("a teacher", "gkd"), FOREIGN_TEACHER("a teacher with another tokenizer",
+    DEMONSTRATIONS("demonstrations", Objectives.DEMONSTRATIONS), PAIRS("pairs of a better and a worse completion",
+            "dpo"), VERDICTS("completions labelled good or bad", "kto"), SCORES("completions with scores", "ilql"),
+    /** grpo needs no second model and had the highest rewards in our comparisons. */
+    REWARD("a reward", "grpo"), TEACHER("a teacher", "gkd"), FOREIGN_TEACHER("a teacher with a different tokenizer",
             "gold"), HINT("a hint in each row", "sdft");
 
     private final String title;
@@ -21,6 +18,6 @@ public enum Supervision {
 
     public String title() { return title; }
 
-    /** By its name among {@link Objectives}. */
+    /** Name of the method in {@link Objectives}. */
     public String method() { return method; }
 }

@@ -1,4 +1,4 @@
-/** All objectives by name. */
+/** The list of all objectives. */
 @NullMarked
 package dev.hone.objective.registry;
 

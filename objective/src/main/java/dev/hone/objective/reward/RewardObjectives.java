@@ -18,22 +18,29 @@ import dev.hone.tensor.Segments;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 
-/** Losses of models that score: of answers, of their tokens or of their steps. */
+/** Losses of models that score completions, tokens or steps. */
 public final class RewardObjectives {
     private RewardObjectives() {}
 
     /**
-     * Reward model on pairs (Bradley-Terry; arXiv 2203.02155, eq. 1): −log σ(r_w − r_l − margin) + c·(r_w + r_l)² +
-     * λ·½(r_w² + r_l²), mean over the pairs of the step.
+     * Reward model on preference pairs (Bradley-Terry; arXiv 2203.02155, eq. 1). With r_w and r_l the scores of the
+     * chosen and the rejected completion:
      *
-     * <p>Choices where sources differ: the margin (Llama 2, arXiv 2307.09288, eq. 2) is used where the data has one; the
-     * centring term (arXiv 2312.09244) is TRL's, the L2 term that of Open-Assistant and Safe-RLHF; smoothing treats a share
-     * of the labels as wrong.
+     * <pre>{@code
+     * L = mean over pairs of −log σ(r_w − r_l − margin) + c·(r_w + r_l)² + λ·½(r_w² + r_l²)
+     * }</pre>
+     *
+     * <p>c is {@code center_rewards_coefficient} and λ {@code reward_l2}.
+     *
+     * <p>Choices where sources differ: the margin (Llama 2, arXiv 2307.09288, eq. 2) is used if the data has one; the
+     * centring term (arXiv 2312.09244) is that of TRL, the L2 term that of Open-Assistant and Safe-RLHF; label
+     * smoothing assumes that a share of the labels is wrong.
      */
     @SettingGroup("Objective: pairwise reward model")
     public record PairwiseReward(
-            @Setting(value = "0", min = 0, doc = "Weight of the squared sum of both scores, which keeps scores around 0; 0.01 is usual.") double centerRewardsCoefficient,
-            @Setting(value = "0", min = 0, doc = "Weight of the mean squared score; 0.001 is usual.") double rewardL2,
+            @Setting(value = "0", min = 0, doc = "Weight of the squared sum of both scores, which keeps scores"
+                    + " centred around 0; 0.01 is common.") double centerRewardsCoefficient,
+            @Setting(value = "0", min = 0, doc = "Weight of the mean squared score; 0.001 is common.") double rewardL2,
             @Setting(value = "0", min = 0, max = 0.5, doc = "Assumed share of wrong labels.") double labelSmoothing)
             implements
                 Objective<ScorePairInputs> {
@@ -53,9 +60,14 @@ public final class RewardObjectives {
     }
 
     /**
-     * Reward model with a score at every token (Safe-RLHF, arXiv 2310.12773, its token-wise form): mean over the places of
-     * a pair, from the first token in which the answers differ to the end of the longer one, of −log σ(r_w − r_l) +
-     * λ·½(r_w² + r_l²); mean over the pairs of the step.
+     * Reward model with a score at every token (the token-wise form of Safe-RLHF, arXiv 2310.12773). With r_w and r_l
+     * the scores of both completions at the same position:
+     *
+     * <pre>{@code
+     * L = mean over pairs of mean over positions of −log σ(r_w − r_l) + λ·½(r_w² + r_l²)
+     * }</pre>
+     *
+     * <p>The positions start at the first different token and end with the longer completion.
      */
     @SettingGroup("Objective: token-wise reward model")
     public record TokenwiseReward(
@@ -81,11 +93,15 @@ public final class RewardObjectives {
     }
 
     /**
-     * Reward model on lists of k ordered answers (arXiv 2203.02155, eq. 1): over all k(k−1)/2 pairs of a list the mean of
-     * −log σ(r_i − r_j) + λ·½(r_i² + r_j²), i better than j; mean over the lists of the step.
+     * Reward model on ranked lists of k completions (arXiv 2203.02155, eq. 1). For all k(k−1)/2 pairs of a list, with
+     * completion i better than j:
      *
-     * <p>Choices where sources differ: the mean is taken within a list first, so that a long list counts as much as a short
-     * one, as in InstructGPT and Open-Assistant.
+     * <pre>{@code
+     * L = mean over lists of mean over pairs of −log σ(r_i − r_j) + λ·½(r_i² + r_j²)
+     * }</pre>
+     *
+     * <p>Choices where sources differ: the mean is taken within each list first, so that long and short lists have the
+     * same weight, as in InstructGPT and Open-Assistant.
      */
     @SettingGroup("Objective: reward model on ranked lists")
     public record RankedReward(
@@ -108,7 +124,7 @@ public final class RewardObjectives {
                     .mean("margin", pairs.better.sub(pairs.worse), pairs.shares);
         }
 
-        /** All pairs [q] of all lists; shares add up to 1 in each list. */
+        /** All pairs [q] of all lists; the shares of a list add up to 1. */
         private record AllPairs(Tensor better, Tensor worse, Tensor shares) {
             static AllPairs of(RankedInputs s) {
                 List<long[]> places = new ArrayList<>();
@@ -136,8 +152,11 @@ public final class RewardObjectives {
     }
 
     /**
-     * Reward model that predicts a given score (as ChatLLaMA's and PaLM's): (r − target)², mean over the answers of the
-     * step.
+     * Reward model that predicts given scores, as in ChatLLaMA and PaLM:
+     *
+     * <pre>{@code
+     * L = mean over completions of (r − target)²
+     * }</pre>
      */
     @dev.hone.config.SettingGroup("Objective: reward model by regression")
     public record RegressionReward() implements Objective<TargetInputs> {
@@ -152,13 +171,18 @@ public final class RewardObjectives {
     }
 
     /**
-     * Reward model that says in which of k bins an answer's score lies: cross-entropy, mean over the answers of the step.
-     * Its score is the expected bin, Σ_b b·p_b, without the noise that some systems draw bins with.
+     * Reward model that classifies completions into k score bins, by cross-entropy:
+     *
+     * <pre>{@code
+     * L = mean over completions of −log p(bin of the score)
+     * }</pre>
+     *
+     * <p>The score of a completion is the expected bin, Σ_b b·p_b. Some systems sample a bin instead, which adds noise.
      */
     @SettingGroup("Objective: reward model with bins")
     public record BinnedReward(
-            @Setting(value = "5", min = 2, max = 1000, doc = "How many bins scores fall into, numbered from 0.") int rewardBins,
-            @Setting(value = "0", min = 0, below = 1, doc = "Share of the uniform distribution mixed into the target.") double labelSmoothing)
+            @Setting(value = "5", min = 2, max = 1000, doc = "Number of score bins; labels start at 0.") int rewardBins,
+            @Setting(value = "0", min = 0, below = 1, doc = "Share of the uniform distribution in the target.") double labelSmoothing)
             implements
                 ClassObjective {
         public BinnedReward { Checks.ranges(BinnedReward.class, rewardBins, labelSmoothing).done(); }
@@ -179,7 +203,7 @@ public final class RewardObjectives {
             return Metrics.ofScores(expected(s.logits())).mean("accuracy", s.hits());
         }
 
-        /** Scores [n] from logits [n, k]: the expected bin. */
+        /** [n] the expected bin, from logits [n, k] */
         public static Tensor expected(Tensor logits) {
             Tensor bins = Tensors.range(logits.size(1)).to(logits.device()).to(logits.dtype());
             return logits.softmax(1).mul(bins).sum(1, false);
@@ -187,9 +211,14 @@ public final class RewardObjectives {
     }
 
     /**
-     * Cost model (Safe-RLHF, arXiv 2310.12773, eq. 6): with costs c_u of the less safe and c_s of the safer answer, and
-     * signs s = +1 safe, −1 unsafe: −log σ(c_u − c_s) − log σ(−s_s·c_s) − log σ(−s_u·c_u) + λ·½(c_s² + c_u²), mean over the
-     * pairs of the step. The sign terms tie the threshold 0 to safety: cost > 0 ⇔ unsafe.
+     * Cost model for safety (Safe-RLHF, arXiv 2310.12773, eq. 6). With c_u and c_s the costs of the less safe and the
+     * safer completion, and the signs s = +1 for safe, −1 for unsafe:
+     *
+     * <pre>{@code
+     * L = mean over pairs of −log σ(c_u − c_s) − log σ(−s_s·c_s) − log σ(−s_u·c_u) + λ·½(c_s² + c_u²)
+     * }</pre>
+     *
+     * <p>The terms with signs place the threshold at 0: a completion is unsafe if its cost is above 0.
      */
     @SettingGroup("Objective: cost model")
     public record CostModel(
@@ -216,9 +245,14 @@ public final class RewardObjectives {
     }
 
     /**
-     * Process reward model (arXiv 2305.20050): at the separator that ends each step of an answer, cross-entropy of the
-     * step's label (0 wrong, 1 right, or more classes); mean over the labelled steps of the optimizer step, as TRL's token
-     * classification. Tokens elsewhere carry no loss.
+     * Process reward model (arXiv 2305.20050): a classifier for the steps of a solution.
+     *
+     * <pre>{@code
+     * L = mean over labelled steps of −log p(label)
+     * }</pre>
+     *
+     * <p>The label (0 wrong, 1 right, or more classes) belongs to the separator after each step; all other tokens have
+     * no loss. The mean covers the whole optimizer step, as in TRL's token classification.
      */
     @SettingGroup("Objective: process reward model")
     public record ProcessReward() implements ClassObjective {

@@ -1,4 +1,4 @@
-/** Losses of models that score. */
+/** Losses of reward models. */
 @NullMarked
 package dev.hone.objective.reward;
 

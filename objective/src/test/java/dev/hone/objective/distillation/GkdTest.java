@@ -68,7 +68,7 @@ class GkdTest {
         assertThatThrownBy(() -> new Gkd(1.5)).hasMessageContaining("beta").hasMessageContaining("1.5");
         try (Scope scope = Scope.open()) {
             assertThatThrownBy(() -> new TeacherInputs(logs(STUDENT), Tensors.of(new double[]{1, 2}, 1, 2),
-                    Tensors.of(new double[]{1}), 1)).hasMessageContaining("same events");
+                    Tensors.of(new double[]{1}), 1)).hasMessageContaining("the same tokens");
         }
     }
 }

@@ -15,7 +15,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 
-/** Loss, gradient by the log-probs and metrics of every case: all forms, levels, bounds and masks. */
+/**
+ * Loss, gradient with respect to the log-probs, and metrics for all forms, ratio levels, limits and masks, compared
+ * with TRL.
+ */
 @Tag("golden")
 class GrpoGoldenTest {
     static Stream<String> cases() { return GoldenLosses.cases("grpo"); }

@@ -27,9 +27,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Shaped rewards, estimated advantages, loss, gradients and metrics of every case. The golden score lies one place
- * after the last token, where there is a value as well: rewards are shaped to the last token and the score put there,
- * and policy and value loss are computed each on its own places.
+ * Shaped rewards, advantages, loss, gradients and metrics, compared with TRL. In TRL the score is one position after
+ * the last token, which also has a value; rewards, policy loss and value loss are therefore computed on separate
+ * positions here.
  */
 @Tag("golden")
 class PpoGoldenTest {

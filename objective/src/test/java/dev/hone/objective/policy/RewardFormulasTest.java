@@ -18,7 +18,7 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import org.junit.jupiter.api.Test;
 
-/** Formulas that no library has golden values of, by hand from their papers. */
+/** Formulas without golden values from a library, calculated by hand from their papers. */
 class RewardFormulasTest {
     /** Two answers of one token and one of two, to one prompt. */
     private static RolloutInputs answers(Tensor logProbs, double[] old, double... advantages) {

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 
-/** Loss and gradient by the logits, for every case of the golden file that is given logits. */
+/** Loss and gradient with respect to the logits, compared with golden values. */
 @Tag("golden")
 class SftGoldenTest {
     static Stream<String> cases() {

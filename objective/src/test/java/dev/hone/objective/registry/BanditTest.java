@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Two arms, softmax of two logits: what policy objectives do is known in closed form. */
+/** A bandit with two arms, for which the updates of policy objectives are known exactly. */
 class BanditTest {
     private static final double[] LOGITS = {0.4, -0.3};
     private static final double[] REWARDS = {2, -1};

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Laws that every registered objective keeps, whatever form its settings choose. */
+/** General rules that all objectives must satisfy in all forms of their losses. */
 class ObjectivesTest {
     private static final int[] TURNED = {2, 0, 3, 1};
 

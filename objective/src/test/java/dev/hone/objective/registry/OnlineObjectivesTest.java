@@ -24,7 +24,7 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import org.junit.jupiter.api.Test;
 
-/** Objectives that no fixture covers, by hand, and what all of them refuse. */
+/** Objectives without golden values, calculated by hand, and invalid inputs. */
 class OnlineObjectivesTest {
     private static final LossDivisors TWO = new LossDivisors(1, 2);
 

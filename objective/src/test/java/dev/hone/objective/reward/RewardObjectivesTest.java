@@ -25,7 +25,7 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import org.junit.jupiter.api.Test;
 
-/** Reward losses that no fixture covers, by hand. */
+/** Losses of reward models without golden values, calculated by hand. */
 class RewardObjectivesTest {
     private static double soft(double gap) { return Math.log1p(Math.exp(-gap)); }
 

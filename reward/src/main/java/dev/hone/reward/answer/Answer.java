@@ -2,7 +2,7 @@ package dev.hone.reward.answer;
 
 import module java.base;
 
-/** A final answer by its meaning. */
+/** A parsed final answer. */
 sealed interface Answer {
     /** A number or an expression. */
     record Value(Term term) implements Answer {}
@@ -10,11 +10,11 @@ sealed interface Answer {
     /**
      * Several parts.
      *
-     * @param form the brackets, as {@code ()}, {@code [)} or {@code {}}; {@code ,} for a list without any, {@code ∪} for a union
-     *         and {@code matrix} for rows
+     * @param form the brackets: {@code ()}, {@code [)} or {@code {}}; {@code ,} for a list without brackets, {@code ∪}
+     *         for a union and {@code matrix} for rows
      */
     record Parts(String form, List<Answer> parts) implements Answer {
-        /** Whether the order of the parts says nothing. */
+        /** Whether the order of the parts is irrelevant. */
         boolean isSet() {
             return Set.of("{}", ",", "∪").contains(form);
         }
@@ -23,15 +23,15 @@ sealed interface Answer {
     /**
      * Equations and inequalities.
      *
-     * @param sides one more than signs
+     * @param sides one more than the number of signs
      */
     record Relation(List<Term> sides, List<String> signs) implements Answer {}
 
-    /** @param text in lower case without marks */
+    /** @param text in lower case without punctuation */
     record Words(String text) implements Answer {}
 
     /**
-     * An answer whose form is not known.
+     * An answer with an unknown form.
      *
      * @param text without blanks
      */

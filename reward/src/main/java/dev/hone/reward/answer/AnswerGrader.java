@@ -9,19 +9,19 @@ import dev.hone.reward.answer.FinalAnswer.Marked;
 import dev.hone.reward.answer.Scanner.Commas;
 
 /**
- * Compares the final answer of a text with a reference by value: numbers, fractions, expressions, sets, tuples, intervals, matrices,
- * equations, letters of multiple-choice questions and words.
+ * Compares the final answer of a text with a reference by value: numbers, fractions, expressions, sets, tuples,
+ * intervals, matrices, equations, letters of multiple-choice questions and words.
  *
- * @param tolerance how far apart numbers may be
- * @param relativeTolerance how far apart they may be as a share of the reference
+ * @param tolerance maximum difference of numbers
+ * @param relativeTolerance maximum difference relative to the reference
  */
 public record AnswerGrader(double tolerance, double relativeTolerance) {
-    /** Characters at the end of a line that may hold an answer without a mark. */
+    /** Number of characters at the end of a line that are searched for an unmarked answer. */
     private static final int LONGEST = 2000;
-    /** Words of a reference beyond which it is a solution, not an answer. */
+    /** References with more words are solutions, not answers. */
     private static final int SHORT = 8;
     private static final Pattern VALUE = Pattern.compile("[\\p{Nd}+*/=^\\\\$½¼¾√π-]|\\bpi\\b");
-    /** A number and a unit rather than a product. */
+    /** A number with a unit, not a product. */
     private static final Pattern MEASURED = Pattern.compile("[-\\d.,/]+ \\p{L}");
     /** The end of an answer in words: "Yes, because …". */
     private static final Pattern REASON = Pattern.compile("[,;(].*|(?<!\\p{L})(?:because|since|as)(?!\\p{L}).*",
@@ -30,16 +30,16 @@ public record AnswerGrader(double tolerance, double relativeTolerance) {
     private static final Pattern PLAIN_WORDS = Pattern
             .compile("[\\p{L}\\p{M}\\d\\s'’.,:;()/&-]*\\p{L}{2,}[\\p{L}\\p{M}\\d\\s'’.,:;()/&%-]*");
 
-    /** What a comparison came to. */
+    /** Results of a comparison. */
     public enum Grade {
         RIGHT, WRONG,
-        /** The answer has a form that is not known. */
+        /** The answer has an unknown form. */
         UNKNOWN_ANSWER,
-        /** The reference has a form that is not known, or is empty. */
+        /** The reference is empty or has an unknown form. */
         UNKNOWN_REFERENCE
     }
 
-    /** @param reference an answer, or a whole solution with one */
+    /** @param reference an answer, or a complete solution */
     public Grade grade(String text, String reference) {
         String solution = FinalAnswer.afterReasoning(reference).strip();
         Optional<Marked> marked = FinalAnswer.find(solution);
@@ -64,7 +64,7 @@ public record AnswerGrader(double tolerance, double relativeTolerance) {
         };
     }
 
-    /** The number of the marked answer, the first if it has several, else the last number of a text. */
+    /** The first number of the marked answer, otherwise the last number of a text. */
     public static Optional<BigDecimal> number(String text) {
         String answer = FinalAnswer.afterReasoning(text);
         List<Answer> found = FinalAnswer.find(answer)
@@ -87,7 +87,7 @@ public record AnswerGrader(double tolerance, double relativeTolerance) {
         return read(REASON.matcher(text).replaceFirst(""), false, true).stream().filter(Words.class::isInstance);
     }
 
-    /** A formula may have a remark after its value: 42 (forty-two). */
+    /** Removes a remark after a value: 42 (forty-two). */
     private static List<Answer> found(Marked marked) {
         String text = marked.isMaths() ? marked.text() : marked.text().replaceFirst("!+$", "");
         List<Answer> whole = read(text, marked.isMaths(), !marked.isMaths());
@@ -122,7 +122,7 @@ public record AnswerGrader(double tolerance, double relativeTolerance) {
         return all;
     }
 
-    /** The last value of a text in each way to read its commas; none if it has no number and no formula. */
+    /** The last value of a text for each interpretation of its commas; empty without a number or formula. */
     private static List<Answer> last(String text) {
         for (String line : text.lines().filter(each -> VALUE.matcher(each).find()).toList().reversed()) {
             String end = line.substring(Math.max(0, line.length() - LONGEST));
@@ -136,7 +136,7 @@ public record AnswerGrader(double tolerance, double relativeTolerance) {
                             .filter(answer -> formula || answer.toString().contains("Number")).reduce((a, b) -> b)
                             .filter(answer -> !found.contains(answer)).ifPresent(found::add);
                 } catch (Unreadable skipped) {
-                    // an answer without a mark may stand in an earlier line
+                    // an unmarked answer can be in an earlier line
                 }
             }
             if (!found.isEmpty()) { return found; }
@@ -144,7 +144,7 @@ public record AnswerGrader(double tolerance, double relativeTolerance) {
         return List.of();
     }
 
-    /** Whether there is more than a letter, which may be a word. */
+    /** Whether there is more than a single letter, which may be a word. */
     private static boolean isCalculated(Answer answer) {
         return switch (answer) {
             case Answer.Value(Term term) -> !(term instanceof Term.Variable);
@@ -159,7 +159,7 @@ public record AnswerGrader(double tolerance, double relativeTolerance) {
         return COMMA.matcher(text).find() ? List.of(Commas.values()) : List.of(Commas.GROUP);
     }
 
-    /** An answer in each way to read its commas. */
+    /** An answer for each interpretation of its commas. */
     private static List<Answer> read(String text, boolean maths, boolean prose) {
         String spelled = Spelling.of(text);
         List<Answer> found = new ArrayList<>();

@@ -10,7 +10,7 @@ import dev.hone.reward.answer.Term.Operation;
 import dev.hone.reward.answer.Term.Variable;
 import dev.hone.reward.answer.Token.Kind;
 
-/** Reads tokens as an answer: parts, relations and terms. Words around a value, such as units, say nothing. */
+/** Parses tokens as an answer with parts, relations and terms. Words around a value, such as units, are ignored. */
 final class AnswerParser {
     private static final int DEEPEST = 60;
     private static final Set<String> RELATIONS = Set.of("=", "<", ">", "≤", "≥", "≠");
@@ -31,7 +31,7 @@ final class AnswerParser {
         this.prose = prose;
     }
 
-    /** @throws Unreadable for a form that is not known */
+    /** @throws Unreadable for an unknown form */
     static Answer parse(List<Token> tokens, boolean prose) {
         if (tokens.stream().anyMatch(token -> token.is("±") || token.is("∓"))) {
             return new Parts(",",
@@ -46,7 +46,7 @@ final class AnswerParser {
                 : token).toList();
     }
 
-    /** All values among words, in their order. */
+    /** All values in a text, in their order. */
     static List<Answer> all(List<Token> tokens) {
         List<Answer> found = new ArrayList<>();
         AnswerParser parser = new AnswerParser(tokens, true);
@@ -96,7 +96,7 @@ final class AnswerParser {
         return at > from;
     }
 
-    /** Words after a value, and the powers of a unit: cm^2, km/h. */
+    /** Skips words after a value and powers of units: cm^2, km/h. */
     private boolean skipUnit() {
         int from = at;
         while (token().is(Kind.WORD)) {
@@ -164,7 +164,7 @@ final class AnswerParser {
         return signs.isEmpty() ? new Value(sides.getFirst()) : new Relation(List.copyOf(sides), List.copyOf(signs));
     }
 
-    /** A matrix, or brackets with several parts; braces with one part are a set, too. */
+    /** A matrix, or brackets with several parts. Braces with one part are a set. */
     private Optional<Answer> group() {
         if (token().text().equals("begin") && token().is(Kind.FUNCTION)) { return Optional.of(matrix()); }
         int end = OPENING.contains(token().text()) && token().is(Kind.SIGN) ? closing() : -1;
@@ -183,7 +183,7 @@ final class AnswerParser {
         if (++depth > DEEPEST) { throw new Unreadable("brackets in more than " + DEEPEST + " others"); }
     }
 
-    /** Where the bracket here is closed, by any other, as that of an interval may be; -1 if it is not. */
+    /** The end of a bracket, which can have another shape, as in intervals; -1 if it is not closed. */
     private int closing() {
         int open = 0;
         for (int i = at; i < tokens.size(); i++) {
@@ -273,7 +273,7 @@ final class AnswerParser {
 
     private Term signedPower() { return take("-") ? new Operation("negative", power()) : power(); }
 
-    /** Whether a whole number stands before a fraction of numbers. */
+    /** Whether an integer precedes a fraction of numbers. */
     private boolean isMixed(Term left) {
         if (!(left instanceof Number) || !tokens.get(at - 1).is(Kind.NUMBER)) { return false; }
         if (token().is(Kind.NUMBER)) { return true; }
@@ -343,7 +343,7 @@ final class AnswerParser {
         };
     }
 
-    /** Without the base that may be written below it, as 101_2: answers often leave that out. */
+    /** Skips the base of a number, as in 101_2, because answers often omit it. */
     private Term number(String digits) {
         int slash = digits.indexOf('/');
         if (slash > 0) {

@@ -10,11 +10,11 @@ import dev.hone.reward.answer.Term.Operation;
 import dev.hone.reward.answer.Term.Variable;
 
 /**
- * Compares answers by their value. Terms with variables are equal if they have the same values at points that are drawn once:
- * exactly, as long as they are made of fractions and whole powers, else to nine digits.
+ * Compares answers by value. Terms with variables are equal if they have the same values at fixed random points:
+ * exactly for fractions with integer powers, otherwise to nine digits.
  *
- * @param tolerance how far apart numbers may be
- * @param relativeTolerance how far apart they may be as a share of the reference
+ * @param tolerance maximum difference of numbers
+ * @param relativeTolerance maximum difference relative to the reference
  */
 record Comparison(BigDecimal tolerance, BigDecimal relativeTolerance) {
     private static final int POINTS = 12;
@@ -26,7 +26,7 @@ record Comparison(BigDecimal tolerance, BigDecimal relativeTolerance) {
     private static final Map<String, String> FLIPPED = Map.of("<", ">", ">", "<", "≤", "≥", "≥", "≤", "=", "=", "≠",
             "≠");
 
-    /** Of several parts the last of these counts. */
+    /** Of several parts, the last of these types counts. */
     enum Verdict {
         SAME, UNKNOWN, DIFFERENT;
 
@@ -54,14 +54,14 @@ record Comparison(BigDecimal tolerance, BigDecimal relativeTolerance) {
         return one instanceof Parts left && two instanceof Parts right ? parts(left, right) : Verdict.DIFFERENT;
     }
 
-    /** Without brackets around a single part; an inequality as an interval. */
+    /** Removes brackets around a single part, and converts an inequality to an interval. */
     private static Answer plain(Answer answer) {
         return switch (answer) {
             case Parts(String form, List<Answer> parts) when parts.size() == 1 && !form.equals("matrix") ->
                 plain(parts.getFirst());
             case Parts(String form, List<Answer> rows) when form.equals("matrix") && rows.stream()
                     .allMatch(row -> row instanceof Parts(String ignored, List<Answer> cells) && cells.size() == 1) ->
-                new Parts("()", rows.stream().map(Comparison::plain).toList()); // a column as a tuple
+                new Parts("()", rows.stream().map(Comparison::plain).toList()); // a column vector as a tuple
             case Relation relation -> interval(relation).<Answer>map(each -> each).orElse(relation);
             default -> answer;
         };
@@ -82,7 +82,7 @@ record Comparison(BigDecimal tolerance, BigDecimal relativeTolerance) {
                 .max(Comparator.naturalOrder()).orElse(Verdict.SAME);
     }
 
-    /** Each part of both must have an equal one in the other. */
+    /** Whether each part of one answer equals a part of the other, in both directions. */
     private Verdict sets(List<Answer> found, List<Answer> expected) {
         Stream<Verdict> known = found.stream().map(part -> best(expected.stream().map(other -> of(part, other))));
         Stream<Verdict> complete = expected.stream().map(other -> best(found.stream().map(part -> of(part, other))));
@@ -93,7 +93,7 @@ record Comparison(BigDecimal tolerance, BigDecimal relativeTolerance) {
         return verdicts.min(Comparator.naturalOrder()).orElse(Verdict.DIFFERENT);
     }
 
-    /** The value of a variable, of a function or of a calculation: 5 of x = 5, of 5 = x and of 2 + 3 = 5. */
+    /** The value of a variable, function or calculation: 5 for x = 5, 5 = x and 2 + 3 = 5. */
     private static Optional<Answer> solved(Relation relation) {
         boolean equation = relation.signs().stream().allMatch("="::equals);
         Term first = relation.sides().getFirst();
@@ -143,7 +143,7 @@ record Comparison(BigDecimal tolerance, BigDecimal relativeTolerance) {
 
     private static Set<String> names(Term term) { return term.variables().collect(Collectors.toSet()); }
 
-    /** 1 < x ≤ 3 as (1, 3]. */
+    /** Converts {@code 1 < x ≤ 3} to (1, 3]. */
     private static Optional<Parts> interval(Relation relation) {
         List<Term> sides = relation.sides();
         int place = IntStream.range(0, sides.size()).filter(i -> sides.get(i) instanceof Variable).findFirst()
@@ -157,7 +157,7 @@ record Comparison(BigDecimal tolerance, BigDecimal relativeTolerance) {
         String open = "(";
         String closed = ")";
         for (int i = 0; i < relation.signs().size(); i++) {
-            boolean first = i == place; // the variable stands left of this sign
+            boolean first = i == place; // the variable is left of this sign
             String sign = relation.signs().get(i);
             String fromBound = first ? Objects.requireNonNull(FLIPPED.get(sign)) : sign;
             Term bound = sides.get(first ? i + 1 : i);
@@ -181,7 +181,7 @@ record Comparison(BigDecimal tolerance, BigDecimal relativeTolerance) {
         Quantity one = found.at(point(0));
         Quantity two = expected.at(point(0));
         if (isNear(one, two)) { return Verdict.SAME; }
-        // 50 % may be written as 50
+        // 50 % can be written as 50
         boolean share = found.ofPercent().isPresent() != expected.ofPercent().isPresent()
                 && isNear(found.ofPercent().orElse(found).at(point(0)),
                         expected.ofPercent().orElse(expected).at(point(0)));
@@ -202,7 +202,7 @@ record Comparison(BigDecimal tolerance, BigDecimal relativeTolerance) {
                         && isRounded(found, expected);
     }
 
-    /** Whether rounding alone explains the distance. */
+    /** Whether rounding explains the difference. */
     private static boolean isRounded(Quantity one, Quantity two) {
         if (one instanceof Quantity.Exact && two instanceof Quantity.Exact) { return one.equals(two); }
         double size = Math.max(one.size().rounded().real(), two.size().rounded().real());
@@ -226,9 +226,9 @@ record Comparison(BigDecimal tolerance, BigDecimal relativeTolerance) {
     }
 
     /**
-     * Real values are compared if either term has one.
+     * Compares real values if either term has one.
      *
-     * @param whole whether variables are whole numbers, as factorials need them
+     * @param whole whether variables are integers, as factorials require
      */
     private static Verdict identical(Term found, Term expected, boolean whole) {
         int real = 0;
@@ -256,7 +256,7 @@ record Comparison(BigDecimal tolerance, BigDecimal relativeTolerance) {
         return name -> Quantity.of(new SplittableRandom(31L * name.hashCode() + number).nextInt(1, 12));
     }
 
-    /** Fractions from a fifth to three; positive ones first. */
+    /** Fractions between 1/5 and 3; positive ones first. */
     private static Function<String, Quantity> point(int number) {
         return name -> {
             SplittableRandom random = new SplittableRandom(31L * name.hashCode() + number);

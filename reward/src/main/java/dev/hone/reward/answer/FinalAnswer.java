@@ -2,7 +2,7 @@ package dev.hone.reward.answer;
 
 import module java.base;
 
-/** Finds the final answer in a text: where it is marked, in the languages of common benchmarks, or the last one. */
+/** Finds the final answer in a text: the marked one, in the languages of common benchmarks, or the last value. */
 public final class FinalAnswer {
     private static final Pattern BOX = Pattern
             .compile("\\\\f?boxed\\s*+(?=\\{)|\\\\boxed\\s++(?<plain>[^\\s${}\\\\]++)");
@@ -33,7 +33,7 @@ public final class FinalAnswer {
             "\\W*(?:(?:option|choice|answer|is|letter|选项?)(?!\\w)\\W*)*([A-Ja-j])(?![\\w'’]|\\s*[-+*/=^]).*",
             Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
     private static final Pattern BETWEEN = Pattern.compile("[\\s$]*(?:,|and|,\\s*and|和|、)[\\s$]*");
-    /** Boxes at the end of a text that are looked at. */
+    /** Number of boxes at the end of a text to examine. */
     private static final int MOST_BOXES = 20;
     private static final Pattern CHOSEN = Pattern
             .compile("(?:[Cc]hoose|[Ss]elect|[Pp]ick|[Oo]ption|[Cc]hoice|选|選)(?:\\s++is)?\\W{0,3}([A-J])(?![\\w'’])");
@@ -41,10 +41,10 @@ public final class FinalAnswer {
 
     private FinalAnswer() {}
 
-    /** @param isMaths whether it was written as a formula */
+    /** @param isMaths whether it is a formula */
     record Marked(String text, boolean isMaths) {}
 
-    /** The text after the reasoning, if there is any. */
+    /** The text after the reasoning. */
     static String afterReasoning(String text) {
         int end = text.lastIndexOf(REASONED);
         String after = end < 0 ? "" : text.substring(end + REASONED.length());
@@ -52,8 +52,8 @@ public final class FinalAnswer {
     }
 
     /**
-     * What is marked as the answer: the last {@code \boxed{…}}, else the line after the last {@code ####}, else what follows the
-     * last "the answer is", "答案是", "La respuesta es" and the like.
+     * The marked answer: the last {@code \boxed{…}}, otherwise the line after the last {@code ####}, otherwise the text
+     * after the last "the answer is", "答案是", "La respuesta es" and similar phrases.
      */
     public static Optional<String> marked(String text) { return find(afterReasoning(text)).map(Marked::text); }
 
@@ -66,7 +66,7 @@ public final class FinalAnswer {
         });
     }
 
-    /** The last box; also those before it with nothing but a comma or "and" between them. */
+    /** The last box, including earlier ones that are separated only by a comma or "and". */
     private static Optional<String> boxed(String text) {
         List<String> boxes = new ArrayList<>();
         int last = 0;
@@ -93,7 +93,7 @@ public final class FinalAnswer {
         return last;
     }
 
-    /** The rest of a line, or the next one with some text. */
+    /** The rest of a line, or the next line with text. */
     private static Marked line(String text, int from) {
         int start = from;
         while (start < text.length() && (" \t\r\n*_:#\"".indexOf(text.charAt(start)) >= 0)) { start++; }
@@ -103,13 +103,13 @@ public final class FinalAnswer {
         return new Marked(line, line.startsWith("$") && line.indexOf('$', 1) > 0 || line.startsWith("\\"));
     }
 
-    /** The letter of a multiple-choice question that a reference is. */
+    /** The letter of a reference for a multiple-choice question. */
     static Optional<String> letter(String reference) {
         Matcher letter = ONE_LETTER.matcher(reference);
         return letter.matches() ? Optional.of(letter.group(1)) : Optional.empty();
     }
 
-    /** The letter that a text chooses: the first of a marked answer, else the last one. */
+    /** The selected letter: the first one of a marked answer, otherwise the last one of the text. */
     static Optional<String> choice(String text) {
         Optional<String> marked = find(text).map(Marked::text);
         String read = marked.orElse(text).replaceAll("\\\\(?:text|textbf|mathrm|mathbf)\\s*|[${}*]", " ").strip();

@@ -2,16 +2,16 @@ package dev.hone.reward.answer;
 
 import module java.base;
 
-/** The value of a term: an exact fraction as long as that stays small, else a complex number of double precision. */
+/** The value of a term: an exact fraction while it is small, otherwise a complex number in double precision. */
 sealed interface Quantity {
-    /** Bits of a numerator or denominator; larger ones are rounded. */
+    /** Maximum number of bits in a numerator or denominator; larger fractions are rounded. */
     int MOST_BITS = 8192;
     Quantity NONE = new Rounded(Double.NaN, 0);
 
     /** A fraction in lowest terms with a positive denominator. */
     record Exact(BigInteger top, BigInteger bottom) implements Quantity {}
 
-    /** A complex number. Infinite if it is too large, NaN if there is none. */
+    /** A complex number; infinite on overflow, NaN if it is undefined. */
     record Rounded(double real, double imaginary) implements Quantity {}
 
     static Quantity of(long value) { return new Exact(BigInteger.valueOf(value), BigInteger.ONE); }
@@ -28,11 +28,11 @@ sealed interface Quantity {
                 : new Exact(over, under);
     }
 
-    /** @param digits a decimal number, with an exponent or without */
+    /** @param digits a decimal number, with or without an exponent */
     static Quantity of(String digits) {
         int mark = digits.toLowerCase(Locale.ROOT).indexOf('e');
         boolean large = digits.length() > MOST_BITS / 4
-                || mark >= 0 && digits.length() - mark > 5; // more than four digits of exponent
+                || mark >= 0 && digits.length() - mark > 5; // an exponent of more than four digits
         if (large) { return new Rounded(Double.parseDouble(digits), 0); }
         BigDecimal value = new BigDecimal(digits);
         return value.scale() > 0
@@ -40,7 +40,7 @@ sealed interface Quantity {
                 : of(value.toBigIntegerExact(), BigInteger.ONE);
     }
 
-    /** Shifts both to a size that doubles have, so that the quotient of two large numbers is right. */
+    /** Scales both numbers to the range of doubles, so that the quotient of large numbers is correct. */
     private static double quotient(BigInteger top, BigInteger bottom) {
         int shift = top.bitLength() - bottom.bitLength();
         BigInteger over = shift > 0 ? top : top.shiftLeft(-shift);
@@ -56,7 +56,7 @@ sealed interface Quantity {
         };
     }
 
-    /** As a decimal number; none if it is infinite or complex. */
+    /** The real value; empty if it is infinite or complex. */
     default Stream<BigDecimal> decimal() {
         if (this instanceof Exact(BigInteger top, BigInteger bottom)) {
             return Stream.of(bottom.equals(BigInteger.ONE)
@@ -66,7 +66,7 @@ sealed interface Quantity {
         return isFinite() && isReal() ? Stream.of(BigDecimal.valueOf(rounded().real)) : Stream.empty();
     }
 
-    /** A whole number that fits into an int; nothing else. */
+    /** The value as an int; empty for all other numbers. */
     default OptionalInt whole() {
         return this instanceof Exact(BigInteger top, BigInteger bottom) && bottom.equals(BigInteger.ONE)
                 && top.bitLength() < 31 ? OptionalInt.of(top.intValue()) : OptionalInt.empty();
@@ -155,9 +155,9 @@ sealed interface Quantity {
     }
 
     /**
-     * Whether two finite numbers are near each other.
+     * Whether two finite numbers are close to each other.
      *
-     * @param allowed the largest distance
+     * @param allowed maximum difference
      */
     default boolean isNear(Quantity other, Quantity allowed) {
         Quantity distance = plus(other.negated()).size();

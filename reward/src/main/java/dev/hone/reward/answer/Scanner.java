@@ -3,15 +3,15 @@ package dev.hone.reward.answer;
 import module java.base;
 import dev.hone.reward.answer.Token.Kind;
 
-/** Cuts an answer in LaTeX, Unicode or plain text into tokens of one spelling. */
+/** Splits an answer in LaTeX, Unicode or plain text into normalised tokens. */
 final class Scanner {
-    /** How a comma between digits is read. */
+    /** Interpretations of a comma between digits. */
     enum Commas {
-        /** 1,234 is a thousand and more; without groups of three it separates. */
+        /** 1,234 is a thousand and more; if there are no groups of three digits, the comma separates two numbers. */
         GROUP,
         /** 1,5 is one and a half, but 1,500 is not. */
         POINT,
-        /** Always between two numbers. */
+        /** Always a separator. */
         SEPARATE
     }
 
@@ -33,7 +33,7 @@ final class Scanner {
             .compile("(\\d{1,40})\\.(\\d{0,40})\\\\(?:overline|bar|dot)\\s*\\{?(\\d{1,40})\\}?");
     private static final Pattern COMMAND = Pattern.compile("\\\\([A-Za-z]+|.)", Pattern.DOTALL);
     private static final Pattern LETTERS = Pattern.compile("\\p{L}[\\p{L}\\p{M}'’]*+");
-    /** Letters beside each other that are a product in plain text. */
+    /** Adjacent letters that are a product in plain text. */
     private static final Pattern PRODUCT = Pattern.compile("[a-zA-Z]x|ab|abc|bc|cd|xy|xyz|yz|xz|mn|pq|pqr|rs|st|uv");
     private static final Pattern SHORT_WORD = Pattern
             .compile("(?i)[mcdk]m|[mk]?g|m?l|cc|lbs?|oz|ft|yd|mi|hrs?|ms|k?hz|kj|kw|"
@@ -59,10 +59,10 @@ final class Scanner {
             "eta", "theta", "vartheta", "iota", "kappa", "lambda", "mu", "nu", "xi", "rho", "sigma", "tau", "phi",
             "varphi", "chi", "psi", "omega", "Gamma", "Delta", "Theta", "Lambda", "Sigma", "Phi", "Psi", "Omega", "pi",
             "ell", "hbar", "dots");
-    /** Functions that plain text has without a backslash. */
+    /** Functions that are written without a backslash in plain text. */
     private static final Set<String> PLAIN_FUNCTIONS = Set.of("sqrt", "sin", "cos", "tan", "arcsin", "arccos", "arctan",
             "log", "ln", "exp", "abs", "binom");
-    /** What changes how the next group looks, not its value. */
+    /** Commands that change only the appearance of the next group. */
     private static final Set<String> LOOKS = Set.of("left", "right", "big", "Big", "bigg", "Bigg", "bigl", "bigr",
             "Bigl",
             "Bigr", "biggl", "biggr", "displaystyle", "textstyle", "limits", "mathbf", "mathbb", "mathcal", "mathit",
@@ -78,7 +78,7 @@ final class Scanner {
     private final List<Token> tokens = new ArrayList<>();
     private int at;
     private boolean apart;
-    /** How many groups of text this one is in. */
+    /** Nesting depth of text groups. */
     private final int depth;
 
     private Scanner(String text, Commas commas, boolean maths, int depth) {
@@ -91,9 +91,9 @@ final class Scanner {
     /**
      * The tokens up to the end of the sentence.
      *
-     * @param text as {@link Spelling} writes it
-     * @param maths whether letters beside each other are a product rather than a word
-     * @throws Unreadable for a command that is not known, or a text that is too long
+     * @param text normalised by {@link Spelling}
+     * @param maths whether adjacent letters are a product instead of a word
+     * @throws Unreadable for an unknown command, or a text that is too long
      */
     static List<Token> scan(String text, Commas commas, boolean maths) { return scan(text, commas, maths, 0); }
 
@@ -125,7 +125,7 @@ final class Scanner {
             at++;
             return shortened || at < text.length() && !Character.isWhitespace(text.charAt(at));
         } else if ("$~`\"#@?".indexOf(c) >= 0) {
-            at++; // marks of maths, currency and quotes
+            at++; // mathematical symbols, currencies and quotes
         } else {
             add(Kind.SIGN, String.valueOf(c), 1);
         }
@@ -201,13 +201,13 @@ final class Scanner {
 
     private static char c(String word) { return word.charAt(0); }
 
-    /** "a" and "I" of a sentence. */
+    /** The words "a" and "I". */
     private boolean article(String word) {
         return !maths && (word.equals("a") || word.equals("I")) && at + 2 < text.length()
                 && text.charAt(at + 1) == ' ' && Character.isLetterOrDigit(text.charAt(at + 2));
     }
 
-    /** A letter in plain text between a number and the end, or another unit: 5 m/s. */
+    /** A single letter in plain text between a number and the end or another unit: 5 m/s. */
     private boolean isUnit(int end) {
         boolean measured = !tokens.isEmpty() && (tokens.getLast().is(Kind.NUMBER) || tokens.getLast().is("/")
                 && tokens.size() > 1 && tokens.get(tokens.size() - 2).is(Kind.WORD));
@@ -245,18 +245,18 @@ final class Scanner {
             at += length;
             if (name.equals("left") || name.equals("right")) { skipPoint(); }
         } else if (!maths && tokens.stream().anyMatch(token -> token.is(Kind.NUMBER) || token.is(Kind.NAME))) {
-            at = text.length(); // the sentence goes on after its answer
+            at = text.length(); // the sentence continues after its answer
         } else {
             throw new Unreadable("\\" + name);
         }
     }
 
-    /** \right. is no bracket. */
+    /** \right. has no bracket. */
     private void skipPoint() {
         if (at < text.length() && text.charAt(at) == '.') { at++; }
     }
 
-    /** A group that is text. */
+    /** A group with text. */
     private void words() {
         while (at < text.length() && text.charAt(at) == ' ') { at++; }
         int end = at < text.length() && text.charAt(at) == '{' ? Spelling.closing(text, at) : -1;

@@ -2,7 +2,7 @@ package dev.hone.reward.answer;
 
 import module java.base;
 
-/** Writes signs that exist in several forms in one: digits, superscripts, minus signs, fractions, blanks. */
+/** Normalises characters with several forms: digits, superscripts, minus signs, fractions, blanks. */
 final class Spelling {
     private static final String RAISED = "⁰¹²³⁴⁵⁶⁷⁸⁹⁺⁻ⁿ";
     private static final String LOWERED = "₀₁₂₃₄₅₆₇₈₉";
@@ -64,7 +64,7 @@ final class Spelling {
         return written;
     }
 
-    /** The value of an English number of at most three words, which others may follow, such as "forty-two apples". */
+    /** The value of an English number of at most three words at the beginning of a text, such as "forty-two apples". */
     static OptionalLong number(String words) {
         long sum = 0;
         int known = 0;
@@ -78,7 +78,7 @@ final class Spelling {
         return known == 0 || all.length - known > 2 ? OptionalLong.empty() : OptionalLong.of(sum);
     }
 
-    /** Where the bracket that opens at a place is closed; -1 if it is not. */
+    /** The end of the bracket that opens at an index; -1 if it is not closed. */
     static int closing(String text, int open) {
         int depth = 0;
         for (int i = open; i < text.length(); i++) {

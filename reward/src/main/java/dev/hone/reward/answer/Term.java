@@ -2,7 +2,7 @@ package dev.hone.reward.answer;
 
 import module java.base;
 
-/** An expression in numbers and variables. */
+/** An expression of numbers and variables. */
 sealed interface Term {
     Term INFINITY = new Number(Quantity.of(Double.POSITIVE_INFINITY));
 
@@ -10,7 +10,7 @@ sealed interface Term {
 
     record Variable(String name) implements Term {}
 
-    /** @param operator a sign or the name of a function in lower case */
+    /** @param operator a sign, or the name of a function in lower case */
     record Operation(String operator, List<Term> arguments) implements Term {
         Operation(String operator, Term... arguments) { this(operator, List.of(arguments)); }
     }
@@ -25,14 +25,14 @@ sealed interface Term {
         };
     }
 
-    /** The value without its percent sign, if it has one. */
+    /** The value without its percent sign. */
     default Optional<Term> ofPercent() {
         return this instanceof Operation(String operator, List<Term> arguments) && operator.equals("%")
                 ? Optional.of(arguments.getFirst())
                 : Optional.empty();
     }
 
-    /** @param point the value of each variable */
+    /** @param point value of each variable */
     default Quantity at(Function<String, Quantity> point) {
         return switch (this) {
             case Number(Quantity value) -> value;
@@ -46,7 +46,7 @@ sealed interface Term {
         };
     }
 
-    /** @param second the same as the first if there is only one */
+    /** @param second the same as the first for a unary operator */
     private static Quantity value(String operator, Quantity first, Quantity second) {
         return switch (operator) {
             case "+" -> first.plus(second);

@@ -3,8 +3,8 @@ package dev.hone.reward.answer;
 /**
  * A part of an answer.
  *
- * @param text a number without separators, a name, a function or sign in one spelling, or words
- * @param apart whether a blank stands before it
+ * @param text a number without separators, a name, a function or sign in normal form, or words
+ * @param apart whether there is a blank before it
  */
 record Token(Kind kind, String text, boolean apart) {
     enum Kind {

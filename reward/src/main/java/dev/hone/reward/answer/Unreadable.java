@@ -1,9 +1,9 @@
 package dev.hone.reward.answer;
 
-/** An answer has a form that is not known. */
+/** An answer with an unknown form. */
 final class Unreadable extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** @param part what could not be read */
+    /** @param part the part that cannot be parsed */
     Unreadable(String part) { super(part, null, false, false); }
 }

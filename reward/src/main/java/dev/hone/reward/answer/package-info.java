@@ -1,4 +1,4 @@
-/** Final answers: where they are in a text, how they are read, and whether two of them are equal. */
+/** Finds, parses and compares final answers. */
 @NullMarked
 package dev.hone.reward.answer;
 

@@ -16,21 +16,24 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Asks a service for scores. A request that fails after all attempts makes its completions unusable. */
+/**
+ * Sends completions to an HTTP service for scoring. A request that fails after all attempts makes its completions
+ * unusable.
+ */
 public final class HttpReward implements BatchReward, AutoCloseable {
     private static final JsonMapper JSON = new JsonMapper();
 
     private final Settings settings;
     private final HttpService service;
 
-    /** @param token sent with every request, and shown nowhere */
+    /** @param token sent with every request, never printed */
     public HttpReward(Settings settings, Optional<String> token) {
         this.settings = settings;
         this.service = new HttpService(URI.create(settings.url()), token, new HttpService.Limits(settings.timeout(),
                 settings.retries(), settings.backoff(), settings.maxResponseBytes()));
     }
 
-    /** Each request has a limit of its own. */
+    /** Unlimited, since each request has its own time limit. */
     @Override public Calling calling() { return Calling.UNLIMITED; }
 
     @Override public List<Score> scoreAll(List<RewardInput> inputs) {
@@ -66,8 +69,8 @@ public final class HttpReward implements BatchReward, AutoCloseable {
     }
 
     /**
-     * A score for each completion: a number, a list of numbers for its tokens, or null for none. OpenRLHF's services give
-     * {@code scores} from 0 to 1 beside the {@code rewards}, by which it selects prompts.
+     * Reads one score per completion: a number, a list of numbers for its tokens, or null for a missing score.
+     * OpenRLHF's services return {@code rewards}, and also {@code scores} from 0 to 1 for selecting prompts.
      */
     private static List<Score> scores(byte[] body, int count, Settings.Style style) {
         try {
@@ -103,7 +106,7 @@ public final class HttpReward implements BatchReward, AutoCloseable {
 
     @Override public void close() { service.close(); }
 
-    /** A service that scores over HTTP. */
+    /** Settings of an HTTP scoring service. */
     @SettingGroup("http")
     public record Settings(
             @Setting(required = true, doc = "Where batches are posted: http:// or https://.") String url,
@@ -119,14 +122,14 @@ public final class HttpReward implements BatchReward, AutoCloseable {
             @Setting(value = "16777216", min = 1, doc = "The largest answer that is read, in bytes.") int maxResponseBytes)
             implements
                 RewardSpec {
-        /** The shape of a request. */
+        /** The request format. */
         public enum Style {
             SCORES, OPENRLHF
         }
 
         public Settings { HttpService.require(new Checks(), "url", url, !tokenEnv.isEmpty()).done(); }
 
-        /** @throws dev.hone.config.ConfigException where the environment variable is not set */
+        /** @throws dev.hone.config.ConfigException if the environment variable is not set */
         @Override
         public RewardFunction open() { return new HttpReward(this, HttpService.token("token_env", tokenEnv)); }
     }

@@ -7,8 +7,8 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 
 /**
- * A service that is asked over HTTP, in JSON. A failure is told by its code or kind, and never in the service's own words:
- * they could hold anything, the token included. Redirects are followed on the same host only.
+ * A client for JSON services over HTTP. Error messages contain only a status code or the type of failure, since the
+ * service's own text could contain the token. Redirects are followed only on the same host.
  */
 public final class HttpService implements AutoCloseable {
     private static final int REDIRECTS = 3;
@@ -22,27 +22,27 @@ public final class HttpService implements AutoCloseable {
     private final HttpClient client;
 
     /**
-     * How long a service is waited for.
+     * Limits of a request.
      *
-     * @param timeout seconds that one request may take, its answer included
+     * @param timeout seconds for one attempt, including reading the answer
      * @param retries further attempts after a failed connection, a timeout, or the codes 408, 429 and 5xx
-     * @param backoff seconds before the second attempt; they double with every further one
-     * @param maxResponseBytes the largest answer that is read
+     * @param backoff seconds before the second attempt, doubled for each further one
+     * @param maxResponseBytes maximum size of an answer
      */
     public record Limits(double timeout, int retries, double backoff, int maxResponseBytes) {}
 
     /**
-     * What came of a request after all attempts.
+     * The result of a request after all attempts.
      *
-     * @param body empty where it failed
-     * @param failure why
+     * @param body empty if the request failed
+     * @param failure the reason
      */
     public record Reply(Optional<byte[]> body, String failure) {}
 
-    /** What came of one attempt, and whether a failure may pass. */
+    /** The result of one attempt. {@code passing} is true for a temporary failure. */
     private record Attempt(Reply reply, boolean passing) {}
 
-    /** @param token sent with every request, and shown nowhere */
+    /** @param token sent with every request, never printed */
     public HttpService(URI address, Optional<String> token, Limits limits) {
         this.address = address;
         this.token = token;
@@ -50,7 +50,9 @@ public final class HttpService implements AutoCloseable {
         this.client = HttpClient.newBuilder().followRedirects(HttpClient.Redirect.NEVER).build();
     }
 
-    /** Finds what is wrong with an address to which a token may be sent. */
+    public URI address() { return address; }
+
+    /** Checks the address of a service. If a token is sent, the address must use HTTPS or refer to this machine. */
     public static Checks require(Checks checks, String key, String url, boolean sendsToken) {
         Optional<URI> uri = uri(url);
         return checks
@@ -81,10 +83,10 @@ public final class HttpService implements AutoCloseable {
     }
 
     /**
-     * The token that an environment variable holds; none where no variable is named.
+     * Reads a token from an environment variable; empty if no variable is named.
      *
-     * @param key the setting that names it
-     * @throws dev.hone.config.ConfigException where it is not set
+     * @param key the setting that names the variable
+     * @throws dev.hone.config.ConfigException if the variable is not set
      */
     public static Optional<String> token(String key, String variable) {
         Optional<String> token = variable.isEmpty()
@@ -98,9 +100,9 @@ public final class HttpService implements AutoCloseable {
     private static Duration seconds(double seconds) { return Duration.ofNanos((long) (seconds * 1e9)); }
 
     /**
-     * Asks until there is an answer, or no attempt is left.
+     * Sends a request and retries after temporary failures.
      *
-     * @param waiting is told of each failure after which the service is asked again
+     * @param waiting receives a message before each retry
      */
     public Reply post(byte[] body, Consumer<String> waiting) throws InterruptedException {
         double wait = limits.backoff();
@@ -147,8 +149,8 @@ public final class HttpService implements AutoCloseable {
     }
 
     /**
-     * One limit for everything, since a request's own does not see the body. Given both, either may end first, and the same
-     * silence would be told in two ways.
+     * Uses one time limit for the whole exchange. The request's own timeout does not cover the body, and a second limit
+     * would make the error message depend on which one expires first.
      */
     private HttpResponse<byte[]> send(URI at, byte[] body)
             throws IOException, InterruptedException, TimeoutException {
@@ -181,9 +183,9 @@ public final class HttpService implements AutoCloseable {
     }
 
     /**
-     * Asks several things at the same time, and gives what came of each in their order.
+     * Runs several requests in parallel and returns their results in order.
      *
-     * @param most how many at once
+     * @param most maximum number of parallel requests
      */
     public static <T> List<T> together(List<Callable<T>> requests, int most) {
         try (ExecutorService threads = Executors.newFixedThreadPool(most, Thread.ofVirtual().factory())) {
@@ -194,6 +196,7 @@ public final class HttpService implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new CancellationException("interrupted while waiting for a service");
         } catch (ExecutionException e) {
+            if (e.getCause() instanceof Error error) { throw error; }
             throw e.getCause() instanceof RuntimeException own
                     ? own
                     : new IllegalStateException("a request failed", e.getCause());

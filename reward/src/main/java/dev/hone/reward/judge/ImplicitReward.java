@@ -27,9 +27,9 @@ import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.tokenizer.Tokenizer;
 
 /**
- * An implicit process reward (arXiv 2412.01981, eq. 3; PRIME, arXiv 2502.01456): a model that learned which whole answers are
- * better, by {@code hone dpo}, {@code kto} or {@code bco}, says of each token r_t = β·(log π(y_t) − log π_ref(y_t)), though nobody
- * judged a step. The tokens are the policy's, so the model has the policy's tokenizer.
+ * An implicit process reward (arXiv 2412.01981, eq. 3; PRIME, arXiv 2502.01456). A model trained on preferences between
+ * complete answers with {@code hone dpo}, {@code kto} or {@code bco} gives each token the reward r_t = β·(log π(y_t) −
+ * log π_ref(y_t)), without labels for steps. The model must have the policy's tokenizer.
  */
 public final class ImplicitReward implements BatchReward, AutoCloseable {
     private final Decoder model;
@@ -81,13 +81,16 @@ public final class ImplicitReward implements BatchReward, AutoCloseable {
         reference.close();
     }
 
-    /** A model that learned from preferences as a reward for each token. */
+    /** Settings of an implicit process reward. */
     @SettingGroup("implicit")
     public record Settings(
-            @Setting(names = Setting.Names.MODEL, required = true, doc = "Folder of a model that learned which answers are better, with the policy's tokenizer.") Path path,
-            @Setting(names = Setting.Names.MODEL, required = true, doc = "Folder of the model that it was before.") Path reference,
-            @Setting(value = "0.05", above = 0, doc = "What a nat is worth.") double beta,
-            @Setting(value = "auto", doc = "What both compute in: bf16, fp32, or auto: what the device is fastest with.") ComputeDType dtype)
+            @Setting(names = Setting.Names.MODEL, required = true, doc = "Folder of a model that was trained on"
+                    + " preferences, with the policy's tokenizer.") Path path,
+            @Setting(names = Setting.Names.MODEL, required = true, doc = "Folder of the same model before this"
+                    + " training.") Path reference,
+            @Setting(value = "0.05", above = 0, doc = "Reward per nat.") double beta,
+            @Setting(value = "auto", doc = "Number type of the computation; auto = the fastest one for the"
+                    + " device.") ComputeDType dtype)
             implements
                 RewardSpec {
         public Settings { Checks.ranges(Settings.class, path, reference, beta, dtype).done(); }

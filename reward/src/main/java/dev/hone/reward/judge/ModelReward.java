@@ -23,7 +23,6 @@ import dev.hone.reward.RewardSpec;
 import dev.hone.reward.Score;
 import dev.hone.tensor.ComputeDType;
 import dev.hone.tensor.Device;
-import dev.hone.tensor.Engine;
 import dev.hone.text.DataException;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Label;
@@ -36,14 +35,14 @@ import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.tokenizer.Tokenizer;
 
 /**
- * A reward model or classifier in this process. It reads the words of prompt and completion, written with its own
- * template and cut by its own tokenizer, as it read them in its training; the policy's tokens mean nothing to it.
- * Scores are those of {@code hone score --reward} for the same texts.
+ * A reward model or classifier in this process. It reads the text of prompt and completion with its own chat template
+ * and tokenizer, as in its training. The scores equal those of {@code hone score --reward}.
  *
- * <p>What a model gives is made one number as its folder says: its score, the expected one of a model with bins
- * (Σ_k k·softmax(z)_k), or of a model that judges steps what {@link Steps} makes of the probabilities that each is right.
- * A classifier's log-odds of label k are z_k − log Σ_{j≠k} exp z_j, of a single label its score; the probability is
- * their sigmoid. How good the model is can be asked before it is trusted: see {@code RewardQuality} of the trainer.
+ * <p>The model's configuration determines how its output becomes one number: the score itself; the expected bin Σ_k
+ * k·softmax(z)_k for a model with bins; or for a model that judges steps, a combination of the probabilities that each
+ * step is correct (see {@link Steps}). For a classifier, the log-odds of label k are z_k − log Σ_{j≠k} exp z_j, and
+ * with a single label its score; the probability is their sigmoid. {@code RewardQuality} in the trainer measures the
+ * quality of the model.
  */
 public final class ModelReward implements BatchReward, AutoCloseable {
     private final RewardModel model;
@@ -94,7 +93,7 @@ public final class ModelReward implements BatchReward, AutoCloseable {
         return at;
     }
 
-    /** The model, for what wants to look at it. */
+    /** The reward model, for inspection. */
     public RewardModel model() { return model; }
 
     @Override public Calling calling() { return Calling.HERE; }
@@ -152,7 +151,7 @@ public final class ModelReward implements BatchReward, AutoCloseable {
                         Label.SCORE, 0);
     }
 
-    /** The completion cut where a step ends; blank steps say nothing. */
+    /** Splits the completion into steps at the model's separator and skips blank steps. */
     private Sample steps(RewardInput input) {
         List<Passage> steps = Arrays.stream(input.completion().split(Pattern.quote(model.meaning().stepSeparator())))
                 .filter(step -> !step.isBlank()).<Passage>map(Passage.Plain::new).toList();
@@ -181,7 +180,7 @@ public final class ModelReward implements BatchReward, AutoCloseable {
     /** Frees the weights. */
     @Override public void close() { model.close(); }
 
-    /** What the probabilities that each step of an answer is right make of the answer. */
+    /** How the probabilities of correct steps are combined into one score. */
     public enum Steps {
         MIN, LAST, MEAN, PRODUCT;
 
@@ -195,27 +194,33 @@ public final class ModelReward implements BatchReward, AutoCloseable {
         }
     }
 
-    /** A reward model or classifier as a reward. */
+    /** Settings of a reward model or classifier. */
     @SettingGroup("model")
     public record Settings(
             @Setting(names = Setting.Names.MODEL, required = true, doc = "Folder of the reward model or classifier, with its own tokenizer.") Path path,
-            @Setting(doc = "What is made of it: score, as it is; of a classifier log_odds or probability of the label; of a model"
-                    + " with bins the expected one; of one that judges steps, steps. None = what the folder says.") Optional<Output> output,
-            @Setting(doc = "Which label counts; empty where the model has one, or all of them do.") String label,
-            @Setting(value = "min", doc = "Of the probabilities that each step is right: min, last, mean or product.") Steps steps,
-            @Setting(value = "true", doc = "Apply the normaliser that the model keeps, if it does and output is score.") boolean normalise,
-            @Setting(doc = "Column with a reference answer whose own score is taken off; empty = none.") String relativeTo,
-            @Setting(above = 0, doc = "The greatest absolute value, before scale.") Optional<Double> clip,
-            @Setting(value = "1", doc = "The result is multiplied by it.") double scale,
-            @Setting(files = true, doc = "Chat template: a built-in name, a .jinja file, none, or empty = the model's.") String chatTemplate,
-            @Setting(value = "0", min = 0, doc = "Longest row in tokens, longer ones lose the start of their prompt; 0 = what the"
-                    + " model was made for.") int maxLength,
-            @Setting(value = "4096", min = 1, doc = "Tokens that go through the model together.") int microbatchTokens,
-            @Setting(value = "auto", doc = "What it computes in: bf16, fp32, or auto: what the device is fastest with.") ComputeDType dtype,
-            @Setting(value = "auto", doc = "auto, cpu, cuda or cuda:N.") String device)
+            @Setting(doc = "Type of the reward: score; log_odds or probability of a classifier's label;"
+                    + " expected, the expected bin; or steps, for a model that scores steps. Default: the type that fits"
+                    + " the model.") Optional<Output> output,
+            @Setting(doc = "Label whose score is used. Can be empty if the model has only one label, or to use"
+                    + " all of them.") String label,
+            @Setting(value = "min", doc = "How the probabilities of correct steps are combined: min, last, mean"
+                    + " or product.") Steps steps,
+            @Setting(value = "true", doc = "Normalise scores with the mean and standard deviation in the model,"
+                    + " if it has them.") boolean normalise,
+            @Setting(doc = "Column with a reference answer, whose score is subtracted; empty = none.") String relativeTo,
+            @Setting(above = 0, doc = "Maximum absolute value, before scale is applied.") Optional<Double> clip,
+            @Setting(value = "1", doc = "Factor of the result.") double scale,
+            @Setting(files = true, doc = "Chat template: a built-in name, a .jinja file, or none for plain"
+                    + " text; empty = the model's template.") String chatTemplate,
+            @Setting(value = "0", min = 0, doc = "Maximum length of a row in tokens; the prompts of longer rows"
+                    + " are truncated at their start. 0 = the model's maximum.") int maxLength,
+            @Setting(value = "4096", min = 1, doc = "Tokens per forward pass.") int microbatchTokens,
+            @Setting(value = "auto", doc = "Number type of the computation; auto = the fastest one for the"
+                    + " device.") ComputeDType dtype,
+            @Setting(value = "auto", doc = "Device: auto, cpu, cuda or cuda:N.") String device)
             implements
                 RewardSpec {
-        /** What is made of scores. */
+        /** How the scores of the labels are converted to a reward. */
         public enum Output {
             SCORE(true), LOG_ODDS(true), PROBABILITY(true), EXPECTED(false), STEPS(false);
 
@@ -229,10 +234,10 @@ public final class ModelReward implements BatchReward, AutoCloseable {
             new Checks().require(maxLength != 1, "max_length", maxLength, "0, or at least 2").done();
         }
 
-        /** @throws dev.hone.config.ConfigException for a folder, device or label that is not there */
+        /** @throws dev.hone.config.ConfigException if the folder, device or label does not exist */
         @Override public ModelReward open() { return opened(() -> Models.reward(path, dtype.on(place()), place())); }
 
-        /** An adapter on the policy's own base takes no second one, and computes in the type that this one has. */
+        /** Shares the policy's base weights, in their number type, if this model is an adapter on the same base. */
         @Override public ModelReward open(Models.Resident policy) {
             return shares(policy) ? opened(() -> Models.reward(path, policy)) : open();
         }
@@ -243,7 +248,10 @@ public final class ModelReward implements BatchReward, AutoCloseable {
                     && policy.carries(path);
         }
 
-        /** What its weights will take beside the policy's, as far as it has a folder; an adapter's own are left out. */
+        /**
+         * Returns the memory for the model's weights in addition to the policy's. An adapter's small weights are not
+         * counted; the result is 0 if the folder does not exist.
+         */
         public long bytes(Models.Resident policy) {
             return !Files.isDirectory(path) || shares(policy)
                     ? 0
@@ -256,7 +264,10 @@ public final class ModelReward implements BatchReward, AutoCloseable {
             return ModelReward.open(this, weights);
         }
 
-        /** What was asked for, if the model can give it, else what it was trained to give. */
+        /**
+         * Returns the selected output, or by default the one that the model was trained for. Throws an exception if the
+         * model does not support it.
+         */
         private Output output(RewardModel model) {
             Output usual = switch (model.meaning().kind()) {
                 case BINS -> Output.EXPECTED;
@@ -276,12 +287,6 @@ public final class ModelReward implements BatchReward, AutoCloseable {
             return chosen;
         }
 
-        Device place() {
-            if (device.equals("auto")) { return Device.best(); }
-            Device place = Device.parse(device);
-            new Checks().require(place.isCpu() || place.index() < Engine.cudaDevices(), "device", device,
-                    "auto, cpu, or a CUDA device that this machine has").done();
-            return place;
-        }
+        Device place() { return Device.here(device); }
     }
 }

@@ -10,11 +10,11 @@ import dev.hone.reward.Score;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks a person: shows prompt and completion and reads a number, y (1), n (0), or s for no score. At the end of the
- * input the rest has none.
+ * Lets a person score completions: shows prompt and completion and reads a number, y (1), n (0), or s for no score.
+ * After the end of the input, the remaining completions have no score.
  */
 public record PersonReward(BufferedReader in, PrintStream out) implements BatchReward {
-    /** Characters that could move the cursor, hide text or turn its direction. */
+    /** Characters that could move the cursor, hide text or reverse its direction. */
     private static final String UNSEEN = "[\\p{Cc}\\u200e\\u200f\\u2028-\\u202e\\u2066-\\u2069\\u061c&&[^\\n\\t]]";
 
     @Override public Calling calling() { return Calling.HERE; }
@@ -38,7 +38,7 @@ public record PersonReward(BufferedReader in, PrintStream out) implements BatchR
 
     private static String visible(String text) { return text.replace("\r\n", "\n").replaceAll(UNSEEN, "\ufffd"); }
 
-    /** Null at the end of the input. */
+    /** Reads a score; null at the end of the input. */
     private @Nullable Score ask() {
         while (true) {
             out.print("reward (a number, y, n, or s to skip): ");
@@ -76,7 +76,7 @@ public record PersonReward(BufferedReader in, PrintStream out) implements BatchR
         }
     }
 
-    /** Whoever sits at standard input, asked on standard error: results have standard output to themselves. */
+    /** Reads from standard input and writes to standard error, since standard output is reserved for results. */
     @SettingGroup("person")
     public record Settings() implements RewardSpec {
         @Override public PersonReward open() {

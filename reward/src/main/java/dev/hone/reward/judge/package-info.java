@@ -1,4 +1,4 @@
-/** Rewards of models, services and people. */
+/** Rewards from models, services and people. */
 @NullMarked
 package dev.hone.reward.judge;
 

@@ -3,53 +3,73 @@ package dev.hone.reward.metric;
 import module java.base;
 
 /**
- * chrF (Popović 2015) and chrF++ (Popović 2017) as sacreBLEU computes them, in [0, 100]: the F score, with recall
- * counting twice, of n-grams of up to six characters, for chrF++ of words too.
+ * chrF (Popović 2015) and chrF++ (Popović 2017) as in sacreBLEU, in [0, 100]: the F score of n-grams of up to six
+ * characters, with double weight on recall. chrF++ also uses n-grams of words. The best of several references counts.
+ *
+ * @param words maximum length of word n-grams; 0 for chrF, 2 for chrF++
  */
-final class Chrf {
+public record Chrf(int words) implements SetMetric {
     private static final int CHARACTERS = 6;
     private static final double BETA_SQUARED = 4;
     private static final String MARKS = "!\"#$%&'()*+,-./:;<=>?@[\\]^_`{|}~";
 
-    private Chrf() {}
-
-    /**
-     * The score of one text; of several references the best one's.
-     *
-     * @param words the longest word n-gram; 0 = none, 2 for chrF++
-     */
-    static double score(String text, List<String> references, int words) {
-        List<Map<List<String>, Integer>> own = grams(text, words);
-        return references.stream().mapToDouble(reference -> score(own, grams(reference, words))).max().orElse(0);
+    /** For each order: the n-grams of the answer, of the best reference, and the shared ones. */
+    @Override public double[] counts(String answer, List<String> references) {
+        List<Map<List<String>, Integer>> own = grams(answer);
+        double[] best = new double[3 * own.size()];
+        double highest = -1;
+        for (String reference : references) {
+            double[] counts = counts(own, grams(reference));
+            if (score(counts) > highest) {
+                highest = score(counts);
+                best = counts;
+            }
+        }
+        return best;
     }
 
-    private static double score(List<Map<List<String>, Integer>> own, List<Map<List<String>, Integer>> other) {
+    private static double[] counts(List<Map<List<String>, Integer>> own, List<Map<List<String>, Integer>> other) {
+        double[] counts = new double[3 * own.size()];
+        for (int n = 0; n < own.size(); n++) {
+            counts[3 * n] = other.get(n).isEmpty() ? 0 : NGrams.total(own.get(n));
+            counts[3 * n + 1] = NGrams.total(other.get(n));
+            counts[3 * n + 2] = NGrams.shared(own.get(n), other.get(n));
+        }
+        return counts;
+    }
+
+    @Override public double score(double[] sums) {
         double precision = 0;
         double recall = 0;
-        int lengths = 0;
-        for (int n = 0; n < own.size(); n++) {
-            int inText = NGrams.total(own.get(n));
-            int inReference = NGrams.total(other.get(n));
-            if (inText > 0 && inReference > 0) {
-                int shared = NGrams.shared(own.get(n), other.get(n));
-                precision += (double) shared / inText;
-                recall += (double) shared / inReference;
-                lengths++;
+        int orders = 0;
+        for (int n = 0; n < sums.length; n += 3) {
+            if (sums[n] > 0 && sums[n + 1] > 0) {
+                precision += sums[n + 2] / sums[n];
+                recall += sums[n + 2] / sums[n + 1];
+                orders++;
             }
         }
         return precision + recall == 0
                 ? 0
-                : 100 * (1 + BETA_SQUARED) * precision * recall / (BETA_SQUARED * precision + recall) / lengths;
+                : 100 * (1 + BETA_SQUARED) * precision * recall / (BETA_SQUARED * precision + recall) / orders;
     }
 
-    private static List<Map<List<String>, Integer>> grams(String text, int words) {
+    @Override public String signature(int references) {
+        return "nrefs:" + (references == 0 ? "var" : references) + "|case:mixed|eff:yes|nc:" + CHARACTERS + "|nw:"
+                + words + "|space:no|version:" + Bleu.version();
+    }
+
+    private List<Map<List<String>, Integer>> grams(String text) {
         List<String> letters = NGrams.characters(NGrams.withoutBlanks(text));
         List<String> parts = words == 0 ? List.of() : parts(text);
         return Stream.concat(IntStream.rangeClosed(1, CHARACTERS).mapToObj(n -> NGrams.count(letters, n)),
                 IntStream.rangeClosed(1, words).mapToObj(n -> NGrams.count(parts, n))).toList();
     }
 
-    /** Words, a mark at the end of one, else at its start, by itself. */
+    /**
+     * Splits a text into words. A punctuation mark at the end of a word, or otherwise at its start, becomes a separate
+     * token.
+     */
     private static List<String> parts(String text) {
         List<String> parts = new ArrayList<>();
         for (String word : NGrams.words(text)) {

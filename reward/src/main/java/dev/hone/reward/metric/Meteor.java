@@ -3,48 +3,95 @@ package dev.hone.reward.metric;
 import module java.base;
 
 /**
- * METEOR (Banerjee and Lavie 2005; Lavie and Agarwal 2007) as NLTK defines it, in [0, 1], without synonyms: words match
- * exactly, then by their stems. Words stand between blanks and are compared in lower case.
+ * METEOR (Banerjee and Lavie 2005; Lavie and Agarwal 2007) as in NLTK, in [0, 1]. Words match exactly, then by their
+ * stems, then as synonyms if a dictionary is given. Case is ignored. A text scores slightly less than 1 against itself.
+ *
+ * @param words how texts are split
+ * @param synonyms returns the synonyms of a word's stem; empty = match only exactly or by stem
  */
-final class Meteor {
-    /** How much more recall counts than precision. */
+public record Meteor(Words words, Optional<Function<String, Set<String>>> synonyms) {
+    /** Weight of recall in the weighted mean of precision and recall. */
     private static final double ALPHA = 0.9;
-    /** How steeply the penalty for scattered matches rises, and the greatest one. */
+    /** Exponent and maximum of the penalty for scattered matches. */
     private static final double BETA = 3;
     private static final double GAMMA = 0.5;
 
-    private Meteor() {}
+    /** How texts are split into words. */
+    public enum Words {
+        /** Splits at blanks, so punctuation remains part of a word. */
+        BLANKS,
+        /**
+         * As in the Penn Treebank, with punctuation marks as words; used by the {@code evaluate} library and RL4LMs.
+         */
+        TREEBANK
+    }
 
-    private record Match(int own, int other) {}
+    /** Positions of equal words in the text and in the reference. */
+    record Match(int own, int other) {}
 
-    /** The score against one reference. */
+    /** METEOR as RL4LMs and the {@code evaluate} library compute it: punctuation marks are words, synonyms match. */
+    public static Meteor withWordNet() { return new Meteor(Words.TREEBANK, Optional.of(WordNet::synonyms)); }
+
+    /** The score against one reference, split at blanks, without synonyms. */
     static double score(String text, String reference) {
-        List<String> own = NGrams.words(text.toLowerCase(Locale.ROOT));
-        List<String> other = NGrams.words(reference.toLowerCase(Locale.ROOT));
-        List<Match> matches = new ArrayList<>();
-        match(own, other, UnaryOperator.identity(), matches);
-        match(own, other, PorterStemmer::stem, matches);
+        return new Meteor(Words.BLANKS, Optional.empty()).score(text, List.of(reference));
+    }
+
+    /** The metric for a set of answers: the mean of their scores. */
+    public SetMetric metric() {
+        return SetMetric.mean("tok:" + words.name().toLowerCase(Locale.ROOT) + "|synonyms:"
+                + (synonyms.isPresent() ? "yes" : "no") + "|version:" + Bleu.version(), this::score);
+    }
+
+    /** The best score against any reference. */
+    public double score(String text, List<String> references) {
+        List<String> own = split(text);
+        return references.stream().mapToDouble(reference -> score(own, split(reference))).max().orElse(0);
+    }
+
+    List<String> split(String text) {
+        return (words == Words.BLANKS ? NGrams.words(text) : EnglishText.words(text)).stream()
+                .map(word -> word.toLowerCase(Locale.ROOT)).toList();
+    }
+
+    private double score(List<String> own, List<String> other) {
+        List<Match> matches = matches(own, other);
         if (matches.isEmpty()) { return 0; }
-        matches.sort(Comparator.comparingInt(Match::own));
         double precision = (double) matches.size() / own.size();
         double recall = (double) matches.size() / other.size();
         double mean = precision * recall / (ALPHA * precision + (1 - ALPHA) * recall);
         return (1 - GAMMA * Math.pow((double) chunks(matches) / matches.size(), BETA)) * mean;
     }
 
-    /** Adds matches of words that have none yet, from the last word back. */
-    private static void match(List<String> own, List<String> other, UnaryOperator<String> form, List<Match> matches) {
+    /** Aligns the words, in the order of the text. */
+    List<Match> matches(List<String> own, List<String> other) {
+        List<Match> matches = new ArrayList<>();
+        match(own, other, Object::equals, matches);
+        List<String> stems = own.stream().map(PorterStemmer::stem).toList();
+        List<String> otherStems = other.stream().map(PorterStemmer::stem).toList();
+        match(stems, otherStems, Object::equals, matches);
+        synonyms.ifPresent(dictionary -> match(stems, otherStems, meaning(dictionary), matches));
+        matches.sort(Comparator.comparingInt(Match::own));
+        return matches;
+    }
+
+    private static BiPredicate<String, String> meaning(Function<String, Set<String>> dictionary) {
+        Map<String, Set<String>> known = new HashMap<>();
+        return (stem, other) -> stem.equals(other) || known.computeIfAbsent(stem, dictionary).contains(other);
+    }
+
+    /** Adds matches between unmatched words, starting at the end of the text. */
+    private static void match(List<String> own, List<String> other, BiPredicate<String, String> same,
+            List<Match> matches) {
         boolean[] takenOwn = new boolean[own.size()];
         boolean[] taken = new boolean[other.size()];
         matches.forEach(match -> {
             takenOwn[match.own()] = true;
             taken[match.other()] = true;
         });
-        List<String> forms = other.stream().map(form).toList();
         for (int i = own.size() - 1; i >= 0; i--) {
-            String word = form.apply(own.get(i));
             for (int j = other.size() - 1; j >= 0 && !takenOwn[i]; j--) {
-                if (!taken[j] && word.equals(forms.get(j))) {
+                if (!taken[j] && same.test(own.get(i), other.get(j))) {
                     matches.add(new Match(i, j));
                     takenOwn[i] = true;
                     taken[j] = true;
@@ -53,8 +100,9 @@ final class Meteor {
         }
     }
 
-    private static int chunks(List<Match> matches) {
-        int chunks = 1;
+    /** Counts the runs of matches that are adjacent in both texts. */
+    static int chunks(List<Match> matches) {
+        int chunks = matches.isEmpty() ? 0 : 1;
         for (int i = 1; i < matches.size(); i++) {
             Match before = matches.get(i - 1);
             Match here = matches.get(i);

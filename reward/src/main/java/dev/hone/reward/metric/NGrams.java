@@ -2,21 +2,21 @@ package dev.hone.reward.metric;
 
 import module java.base;
 
-/** Words and their n-grams. */
+/** Splits texts into words and counts n-grams. */
 public final class NGrams {
-    /** What Python's {@code str.split} takes for blank: Unicode's blanks and the four separators of ASCII. */
+    /** Blanks according to Python's {@code str.split}: Unicode's blanks and the four separators of ASCII. */
     private static final Pattern BLANK = Pattern.compile("[\\s\\x1c-\\x1f\\x85\\p{Z}]+");
 
     private NGrams() {}
 
-    /** The words between blanks. */
+    /** Splits a text at blanks. */
     public static List<String> words(String text) {
         return BLANK.splitAsStream(text).filter(word -> !word.isEmpty()).toList();
     }
 
     static String withoutBlanks(String text) { return BLANK.matcher(text).replaceAll(""); }
 
-    /** How often each run of so many items stands in a list. */
+    /** Counts the n-grams of a list. */
     public static <T> Map<List<T>, Integer> count(List<T> items, int order) {
         Map<List<T>, Integer> counts = new HashMap<>();
         for (int from = 0; from + order <= items.size(); from++) {
@@ -25,7 +25,7 @@ public final class NGrams {
         return counts;
     }
 
-    /** How many runs two texts share, each as often as it stands in both. */
+    /** Returns the number of shared n-grams: the sum of the smaller counts. */
     static <K> int shared(Map<K, Integer> one, Map<K, Integer> other) {
         int shared = 0;
         for (Map.Entry<K, Integer> entry : one.entrySet()) {
@@ -36,6 +36,6 @@ public final class NGrams {
 
     static int total(Map<?, Integer> counts) { return counts.values().stream().mapToInt(Integer::intValue).sum(); }
 
-    /** The characters of a text, one that takes two Java chars as one. */
+    /** Splits a text into Unicode code points. */
     static List<String> characters(String text) { return text.codePoints().mapToObj(Character::toString).toList(); }
 }

@@ -3,8 +3,8 @@ package dev.hone.reward.metric;
 import module java.base;
 
 /**
- * The stem of an English word (Porter 1980, with the later changes of his own and those that NLTK has by default:
- * irregular words, short words in -ies and -ied).
+ * Computes stems of English words (Porter 1980, with his later changes and NLTK's default extensions: irregular words,
+ * short words in -ies and -ied).
  */
 final class PorterStemmer {
     private static final Map<String, String> IRREGULAR = irregular();
@@ -81,7 +81,7 @@ final class PorterStemmer {
         return without.endsWith("ll") && measure(cut(without, 1)) > 1 ? cut(without, 1) : without;
     }
 
-    /** The first rule whose ending the word has decides, whether or not it may replace it. */
+    /** Applies the first rule with a matching ending. If its condition fails, the word remains unchanged. */
     private static String replaced(String word, List<String[]> rules, Predicate<String> allowed) {
         for (String[] rule : rules) {
             if (word.endsWith(rule[0])) {
@@ -101,7 +101,7 @@ final class PorterStemmer {
         return "aeiou".indexOf(letter) < 0 && (letter != 'y' || at == 0 || !consonant(word, at - 1));
     }
 
-    /** How often a consonant follows a vowel. */
+    /** Counts the transitions from vowels to consonants (Porter's measure m). */
     private static int measure(String stem) {
         int measure = 0;
         for (int i = 1; i < stem.length(); i++) { measure += consonant(stem, i) && !consonant(stem, i - 1) ? 1 : 0; }
@@ -118,7 +118,10 @@ final class PorterStemmer {
         return last >= 1 && word.charAt(last) == word.charAt(last - 1) && consonant(word, last);
     }
 
-    /** Consonant, vowel, consonant at the end, the last none of w, x, y; or a word of vowel and consonant. */
+    /**
+     * Whether the word ends with consonant, vowel, consonant, and the last one is not w, x or y; or consists of a vowel
+     * and a consonant.
+     */
     private static boolean shortSyllable(String word) {
         int last = word.length() - 1;
         if (last == 1) { return !consonant(word, 0) && consonant(word, 1); }

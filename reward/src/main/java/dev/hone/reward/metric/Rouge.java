@@ -3,40 +3,166 @@ package dev.hone.reward.metric;
 import module java.base;
 
 /**
- * ROUGE (Lin 2004): how much of a reference a text has, as precision, recall and their F score, each in [0, 1]. Words
- * are runs of a to z and 0 to 9 in lower case, without stemming.
+ * ROUGE (Lin 2004): the overlap between a text and a reference as precision, recall and F score, each in [0, 1]. Words
+ * are sequences of a to z and 0 to 9 in lower case, so texts in other scripts score 0.
  *
- * @param precision share of the text that stands in the reference
- * @param recall share of the reference that stands in the text
+ * @param precision share of the text that the reference contains
+ * @param recall share of the reference that the text contains
  */
 public record Rouge(double precision, double recall) {
     private static final Pattern WORD = Pattern.compile("[a-z0-9]+");
+    private static final int SHORT = 3;
+    private static final int LIMIT = 100;
+    private static final double WEIGHT = 1.2;
+
+    /** Variants of ROUGE. */
+    public enum Kind {
+        /** Shared words. */
+        N1,
+        /** Shared pairs of words. */
+        N2,
+        /** The longest common subsequence of all words. */
+        L,
+        /** The longest common subsequence line by line, for summaries with one sentence per line. */
+        LSUM,
+        /** Like {@link #LSUM}, but sentence by sentence, for English summaries without line breaks. */
+        LSUM_SENTENCES
+    }
 
     /** ROUGE-N: shared n-grams. */
     public static Rouge n(int order, String text, String reference) {
-        Map<List<String>, Integer> own = NGrams.count(words(text), order);
-        Map<List<String>, Integer> other = NGrams.count(words(reference), order);
-        return of(NGrams.shared(own, other), NGrams.total(own), NGrams.total(other));
+        return n(order, words(text, false), words(reference, false));
     }
 
     /** ROUGE-L: the longest common subsequence. */
-    public static Rouge l(String text, String reference) {
-        List<String> own = words(text);
-        List<String> other = words(reference);
-        int[] row = new int[other.size() + 1];
-        for (String word : own) {
-            int diagonal = 0;
-            for (int j = 1; j <= other.size(); j++) {
-                int above = row[j];
-                row[j] = word.equals(other.get(j - 1)) ? diagonal + 1 : Math.max(above, row[j - 1]);
-                diagonal = above;
-            }
+    public static Rouge l(String text, String reference) { return l(words(text, false), words(reference, false)); }
+
+    /**
+     * The score against the reference with the best F.
+     *
+     * @param stemmed whether words of more than three letters are compared by their Porter stems
+     */
+    public static Rouge best(Kind kind, String text, List<String> references, boolean stemmed) {
+        Rouge best = new Rouge(0, 0);
+        for (String reference : references) {
+            Rouge found = switch (kind) {
+                case N1 -> n(1, words(text, stemmed), words(reference, stemmed));
+                case N2 -> n(2, words(text, stemmed), words(reference, stemmed));
+                case L -> l(words(text, stemmed), words(reference, stemmed));
+                case LSUM -> lsum(text.lines(), reference.lines(), stemmed);
+                case LSUM_SENTENCES -> lsum(EnglishText.sentences(text).stream(),
+                        EnglishText.sentences(reference).stream(), stemmed);
+            };
+            best = found.f() > best.f() ? found : best;
         }
-        return of(row[other.size()], own.size(), other.size());
+        return best;
     }
 
-    private static List<String> words(String text) {
-        return WORD.matcher(text.toLowerCase(Locale.ROOT)).results().map(MatchResult::group).toList();
+    /**
+     * ROUGE-L against the best reference, as RL4LMs computes {@code rouge_l_max}: line by line, with stems, for
+     * the first 100 words of each text. Precision and recall are raised to the power 1/1.2.
+     */
+    public static double max(String text, List<String> references) {
+        return references.stream().map(reference -> best(Kind.LSUM, start(text), List.of(start(reference)), true))
+                .mapToDouble(found -> new Rouge(Math.pow(found.precision(), 1 / WEIGHT),
+                        Math.pow(found.recall(), 1 / WEIGHT)).f())
+                .max().orElse(0);
+    }
+
+    private static String start(String text) {
+        StringBuilder start = new StringBuilder();
+        int left = LIMIT;
+        for (String line : text.split("\n", -1)) {
+            List<String> words = NGrams.words(line);
+            start.append(String.join(" ", words.subList(0, Math.min(left, words.size())))).append('\n');
+            left -= Math.min(left, words.size());
+        }
+        return start.toString();
+    }
+
+    /** The metric for a set of answers: the mean F score. */
+    public static SetMetric metric(Kind kind, boolean stemmed) {
+        return SetMetric.mean("stem:" + (stemmed ? "porter" : "no") + "|refs:best|version:" + Bleu.version(),
+                (text, references) -> best(kind, text, references, stemmed).f());
+    }
+
+    private static Rouge n(int order, List<String> text, List<String> reference) {
+        Map<List<String>, Integer> own = NGrams.count(text, order);
+        Map<List<String>, Integer> other = NGrams.count(reference, order);
+        return of(NGrams.shared(own, other), NGrams.total(own), NGrams.total(other));
+    }
+
+    private static Rouge l(List<String> own, List<String> other) {
+        return of(common(other, own)[other.size()][own.size()], own.size(), other.size());
+    }
+
+    private static Rouge lsum(Stream<String> text, Stream<String> reference, boolean stemmed) {
+        return lsum(words(text, stemmed), words(reference, stemmed));
+    }
+
+    /**
+     * Compares each line of the reference with all lines of the text. Words count at most as often as they occur in
+     * both texts.
+     */
+    private static Rouge lsum(List<List<String>> text, List<List<String>> reference) {
+        Map<String, Integer> own = new HashMap<>();
+        Map<String, Integer> other = new HashMap<>();
+        text.forEach(line -> line.forEach(word -> own.merge(word, 1, Integer::sum)));
+        reference.forEach(line -> line.forEach(word -> other.merge(word, 1, Integer::sum)));
+        int inText = NGrams.total(own);
+        int inReference = NGrams.total(other);
+        int hits = 0;
+        for (List<String> line : reference) {
+            BitSet matched = new BitSet();
+            text.forEach(each -> match(line, each, matched));
+            for (String word : matched.stream().mapToObj(line::get).toList()) {
+                if (own.getOrDefault(word, 0) > 0 && other.getOrDefault(word, 0) > 0) {
+                    own.merge(word, -1, Integer::sum);
+                    other.merge(word, -1, Integer::sum);
+                    hits++;
+                }
+            }
+        }
+        return of(hits, inText, inReference);
+    }
+
+    /** Marks the words of the line in one longest common subsequence, traced from the end. */
+    private static void match(List<String> line, List<String> text, BitSet matched) {
+        int[][] common = common(line, text);
+        int i = line.size();
+        int j = text.size();
+        while (i > 0 && j > 0) {
+            if (line.get(i - 1).equals(text.get(j - 1))) {
+                matched.set(--i);
+                j--;
+            } else if (common[i][j - 1] > common[i - 1][j]) {
+                j--;
+            } else {
+                i--;
+            }
+        }
+    }
+
+    /** Returns the lengths of the longest common subsequences of all prefixes. */
+    static int[][] common(List<String> one, List<String> other) {
+        int[][] common = new int[one.size() + 1][other.size() + 1];
+        for (int i = 1; i <= one.size(); i++) {
+            for (int j = 1; j <= other.size(); j++) {
+                common[i][j] = one.get(i - 1).equals(other.get(j - 1))
+                        ? common[i - 1][j - 1] + 1
+                        : Math.max(common[i - 1][j], common[i][j - 1]);
+            }
+        }
+        return common;
+    }
+
+    private static List<List<String>> words(Stream<String> lines, boolean stemmed) {
+        return lines.map(line -> words(line, stemmed)).filter(line -> !line.isEmpty()).toList();
+    }
+
+    private static List<String> words(String text, boolean stemmed) {
+        return WORD.matcher(text.toLowerCase(Locale.ROOT)).results().map(MatchResult::group)
+                .map(word -> stemmed && word.length() > SHORT ? PorterStemmer.stem(word) : word).toList();
     }
 
     private static Rouge of(int shared, int own, int other) {

@@ -3,12 +3,12 @@ package dev.hone.reward.metric;
 import module java.base;
 
 /**
- * Translation edit rate (Snover et al. 2006) as sacreBLEU computes it after tercom: the edits that turn a text into a
- * reference in percent of the reference's words. Runs of words are moved as long as a move saves edits, the best one
- * first, then words are inserted, deleted and replaced. Which moves are tried, and their order, are tercom's, limits
- * included: another choice would give other scores.
+ * Translation edit rate (Snover et al. 2006) as in sacreBLEU and tercom: the edits that turn a text into a reference,
+ * in percent of the reference's length. The best block of words is moved first, as long as a move saves edits; then
+ * words are inserted, deleted and replaced. The candidate moves, their order and the limits must equal tercom's, since
+ * they affect the scores.
  */
-final class Ter {
+public final class Ter {
     private static final int LONGEST_MOVE = 10;
     private static final int FARTHEST_MOVE = 50;
     private static final int MOST_MOVES = 1000;
@@ -24,27 +24,48 @@ final class Ter {
 
     private Ter(List<String> reference) { this.reference = reference; }
 
+    /** TER of a set: the sum of all edits divided by the sum of the references' mean lengths. Lower is better. */
+    public static SetMetric metric() { return metric(TerWords.DEFAULT); }
+
+    /** Like {@link #metric()}, with other rules for words. */
+    public static SetMetric metric(TerWords words) {
+        return new SetMetric() {
+            @Override public double[] counts(String answer, List<String> references) {
+                return Ter.counts(answer, references, words);
+            }
+
+            @Override public double score(double[] sums) { return rate(sums); }
+
+            @Override public String signature(int references) {
+                return "nrefs:" + (references == 0 ? "var" : references) + "|" + words.signature() + "|version:"
+                        + Bleu.version();
+            }
+        };
+    }
+
     /**
-     * The fewest edits to any reference by the mean length of the references, case ignored; 0 is the best, and values
-     * above 100 are possible.
+     * The minimum number of edits to any reference, in percent of the references' mean length. Case is ignored. 0 is
+     * the best value; values above 100 are possible.
      */
     static double score(String text, List<String> references) {
-        List<String> own = words(text);
-        double fewest = Double.POSITIVE_INFINITY;
+        return rate(counts(text, references, TerWords.DEFAULT));
+    }
+
+    private static double rate(double[] sums) { return sums[1] > 0 ? 100 * sums[0] / sums[1] : sums[0] > 0 ? 100 : 0; }
+
+    private static double[] counts(String text, List<String> references, TerWords words) {
+        List<String> own = words.split(text);
+        double fewest = references.isEmpty() ? own.size() : Double.POSITIVE_INFINITY;
         double length = 0;
         for (String reference : references) {
-            List<String> other = words(reference);
+            List<String> other = words.split(reference);
             fewest = Math.min(fewest, new Ter(other).count(own));
             length += (double) other.size() / references.size();
         }
-        return length > 0 ? 100 * fewest / length : fewest > 0 ? 100 : 0;
+        return new double[]{fewest, length};
     }
 
-    private static List<String> words(String text) {
-        return NGrams.words(text.stripTrailing().toLowerCase(Locale.ROOT));
-    }
-
-    /** How many edits, a move of several words being one. */
+    /** Counts the edits. A move of several words is one edit. */
     private int count(List<String> words) {
         if (reference.isEmpty()) { return words.size(); }
         List<String> now = words;
@@ -57,14 +78,17 @@ final class Ter {
         }
     }
 
-    /** What turns words into the reference, in order. */
+    /** The edits that turn the words into the reference, in order. */
     private record Path(int cost, List<Edit> edits) {}
 
-    /** Which word of the text stands at each place of the reference, and which places of both are wrong. */
+    /**
+     * For each word of the reference, the position of its counterpart in the text; also the mismatched positions of
+     * both.
+     */
     private record Alignment(int[] places, boolean[] wrongReference, boolean[] wrongText) {}
 
     private record Move(int saved, int length, int start, int target, List<String> words) {
-        /** More edits saved; then the longer run, the earlier one, the earlier target. */
+        /** Prefers more saved edits, then the longer block, the earlier start, the earlier target. */
         boolean betterThan(Move other) {
             int order = Arrays.compare(new int[]{saved, length, -start, -target},
                     new int[]{other.saved, other.length, -other.start, -other.target});
@@ -111,7 +135,7 @@ final class Ter {
         return false;
     }
 
-    /** @param run its start in the text and in the reference, its length */
+    /** @param run start in the text, start in the reference, and length */
     private List<Move> moves(List<String> words, Alignment alignment, int[] run, int cost) {
         List<Move> moves = new ArrayList<>();
         int before = -1;
@@ -154,7 +178,7 @@ final class Ter {
         return alignment;
     }
 
-    /** The edit distance within a band around the diagonal. */
+    /** Computes the edit distance in a band around the diagonal. */
     private Path path(List<String> words) {
         int n = words.size();
         int m = reference.size();
@@ -179,7 +203,7 @@ final class Ter {
         return new Path(cost[n][m], trace(last, n, m));
     }
 
-    /** Of equal costs keeping or replacing goes before deleting, that before inserting. */
+    /** For equal costs, prefers matches and replacements to deletions, and deletions to insertions. */
     private void cell(int[][] cost, Edit[][] last, int[] at, List<String> words) {
         int i = at[0];
         int j = at[1];

@@ -9,20 +9,21 @@ import dev.hone.reward.RewardInput;
 import dev.hone.reward.Score;
 
 /**
- * How near the completion is to the row's references by a metric of text, as a share of 1. Of several references the
- * best counts, for BLEU all together.
+ * Compares the completion with the row's references by a text metric, scaled to 1. The best of several references
+ * counts; BLEU uses all of them together.
  */
 @SettingGroup("text_metric")
 public record TextMetric(
-        @Setting(required = true, doc = "The metric. Of TER, where less is better, the negative.") Metric metric,
+        @Setting(required = true, doc = "The metric. For TER, where lower values are better, the reward is"
+                + " negative.") Metric metric,
         @Setting(value = "answer", doc = "Column with the reference; several as a JSON list.") String fact)
         implements
             RewardFunction {
     private static final double PERCENT = 100;
 
-    /** Metrics of texts. */
+    /** The available metrics. */
     public enum Metric {
-        BLEU, CHRF, CHRF_PLUS_PLUS, ROUGE_1, ROUGE_2, ROUGE_L, METEOR, TER
+        BLEU, CHRF, CHRF_PLUS_PLUS, ROUGE_1, ROUGE_2, ROUGE_L, METEOR, TER, ROUGE_LSUM, EXACT_MATCH, F1, METEOR_WORDNET, ROUGE_L_MAX
     }
 
     @Override public Score score(RewardInput input) {
@@ -30,13 +31,18 @@ public record TextMetric(
         if (references.isEmpty()) { return References.missing(fact); }
         String text = input.completion();
         return Score.of(switch (metric) {
-            case BLEU -> Bleu.score(text, references) / PERCENT;
-            case CHRF -> Chrf.score(text, references, 0) / PERCENT;
-            case CHRF_PLUS_PLUS -> Chrf.score(text, references, 2) / PERCENT;
+            case BLEU -> Bleu.defaults().score(text, references) / PERCENT;
+            case CHRF -> new Chrf(0).score(text, references) / PERCENT;
+            case CHRF_PLUS_PLUS -> new Chrf(2).score(text, references) / PERCENT;
             case ROUGE_1 -> best(references, reference -> Rouge.n(1, text, reference).f());
             case ROUGE_2 -> best(references, reference -> Rouge.n(2, text, reference).f());
             case ROUGE_L -> best(references, reference -> Rouge.l(text, reference).f());
             case METEOR -> best(references, reference -> Meteor.score(text, reference));
+            case METEOR_WORDNET -> Meteor.withWordNet().score(text, references);
+            case ROUGE_L_MAX -> Rouge.max(text, references);
+            case ROUGE_LSUM -> Rouge.best(Rouge.Kind.LSUM, text, references, false).f();
+            case EXACT_MATCH -> AnswerWords.exact(text, references);
+            case F1 -> AnswerWords.f1(text, references, true);
             case TER -> -Ter.score(text, references) / PERCENT;
         });
     }

@@ -11,10 +11,16 @@ import dev.hone.reward.NamedReward;
 import dev.hone.reward.RewardFunction;
 import dev.hone.reward.RewardSpec;
 import dev.hone.reward.RewardText;
+import dev.hone.reward.code.CodeRewards;
 import dev.hone.reward.judge.HttpReward;
 import dev.hone.reward.judge.ImplicitReward;
 import dev.hone.reward.judge.ModelReward;
 import dev.hone.reward.judge.PersonReward;
+import dev.hone.reward.judge.chat.JudgeReward;
+import dev.hone.reward.metric.BertScore;
+import dev.hone.reward.metric.Cider;
+import dev.hone.reward.metric.SummaC;
+import dev.hone.reward.metric.TableRow;
 import dev.hone.reward.metric.TextMetric;
 import dev.hone.reward.rule.AnswerRules;
 import dev.hone.reward.rule.FormRules;
@@ -23,25 +29,29 @@ import dev.hone.reward.rule.LengthRules;
 import dev.hone.reward.rule.StepRules;
 
 /**
- * The rewards that a configuration can choose by name, and the text that chooses them: {@code NAME}, or
- * {@code NAME(key=value, …)}, with {@code :WEIGHT} behind it, separated by commas, such as
- * {@code numeric_match:2, length(target=50):0.1}. A value with commas or brackets stands in quotes, a list in square
- * brackets. {@code as=NAME} gives another name for the log, which two rewards of one kind need.
+ * The rewards that a configuration can select, and the parser for selections such as {@code numeric_match:2,
+ * length(target=50):0.1}. A selection has the form {@code NAME} or {@code NAME(key=value, …)}, optionally with {@code
+ * :WEIGHT}. The first setting needs no key: {@code compiles(java)}. Values with commas or parentheses need quotes, lists
+ * need square brackets. {@code as=NAME} sets another name for logs, which is required for a second reward of the same
+ * type.
  */
 public final class RewardRules {
-    /** The settings of every kind by its name, in the order in which they are told. */
+    /** The settings of each reward by its name, in the order of the documentation. */
     public static final Map<String, Class<? extends Record>> KINDS = kinds(AnswerRules.NumericMatch.class,
             AnswerRules.ExactMatch.class, AnswerRules.RegexMatch.class, JsonRule.class, FormRules.FormatTags.class,
             FormRules.ThinkFormat.class, StepRules.TagCount.class, StepRules.ReasoningSteps.class,
             LengthRules.LengthTarget.class, LengthRules.CosineScaled.class,
             LengthRules.SoftOverlongPunishment.class, LengthRules.RepetitionPenalty.class, AnswerRules.WordList.class,
             FormRules.ReadingEase.class, FormRules.IncreasingNumbers.class, FormRules.SentencesWithDates.class,
-            TextMetric.class, ModelReward.Settings.class, ImplicitReward.Settings.class, HttpReward.Settings.class,
-            PersonReward.Settings.class);
+            CodeRewards.Compiles.class, CodeRewards.Runs.class,
+            CodeRewards.PassesTests.class, TextMetric.class, BertScore.Settings.class, Cider.Settings.class,
+            TableRow.Reward.class, SummaC.Settings.class,
+            ModelReward.Settings.class, ImplicitReward.Settings.class, HttpReward.Settings.class,
+            JudgeReward.Settings.class, PersonReward.Settings.class);
 
     private RewardRules() {}
 
-    /** @param types each a {@link RewardFunction} or a {@link RewardSpec} */
+    /** @param types {@link RewardFunction}s or {@link RewardSpec}s */
     @SafeVarargs
     private static Map<String, Class<? extends Record>> kinds(Class<? extends Record>... types) {
         Map<String, Class<? extends Record>> kinds = new LinkedHashMap<>();
@@ -52,20 +62,20 @@ public final class RewardRules {
     }
 
     /**
-     * A reward that was chosen, not yet open.
+     * A selected reward that is not open yet.
      *
-     * @param name under which it is logged
+     * @param name name in logs
      * @param settings a {@link RewardFunction} or a {@link RewardSpec}
-     * @param weight its factor in the sum
+     * @param weight factor in the sum
      */
     public record Chosen(String name, Record settings, double weight) {
-        /** Ready to score; one that holds something is added to {@code owned}, which the caller closes. */
+        /** Opens the reward. Resources are added to {@code owned}, which the caller closes. */
         public NamedReward open(List<AutoCloseable> owned) { return open(owned, Optional.empty()); }
 
         /**
-         * As {@link #open(List)}.
+         * Like {@link #open(List)}.
          *
-         * @param policy where it is in memory and outlives the reward
+         * @param policy a model in memory that outlives the reward
          */
         public NamedReward open(List<AutoCloseable> owned, Optional<Models.Resident> policy) {
             Record here = Models.names(System.err::println).resolve(settings);
@@ -80,10 +90,9 @@ public final class RewardRules {
     }
 
     /**
-     * Reads texts that choose rewards. Parts of one choice may stand in several texts, as a list setting cuts them
-     * at commas.
+     * Parses selections. A selection can be split over several texts, because list settings are split at commas.
      *
-     * @throws ConfigException with every mistake
+     * @throws ConfigException with all mistakes
      */
     public static List<Chosen> parse(List<String> texts) {
         List<Problem> problems = new ArrayList<>();
@@ -94,7 +103,7 @@ public final class RewardRules {
         Set<String> names = new HashSet<>();
         for (Chosen each : chosen) {
             if (!names.add(each.name())) {
-                problems.add(new Problem("reward", each.name() + " twice", "each name once", "",
+                problems.add(new Problem("reward", each.name() + " twice", "unique names", "",
                         "Give one of them another name, such as " + each.name() + "(as=second, …)."));
             }
         }
@@ -115,7 +124,16 @@ public final class RewardRules {
         }
         List<String> flags = new ArrayList<>();
         for (Map.Entry<String, String> setting : part.settings().entrySet()) {
-            if (!setting.getKey().equals("as")) { flags.add("--" + setting.getKey() + "=" + setting.getValue()); }
+            String key = setting.getKey();
+            if (key.equals(RewardText.FIRST)) {
+                if (type.getRecordComponents().length == 0) {
+                    problems.add(new Problem("reward", setting.getValue(), "key=value", part.where(),
+                            part.name() + " has no settings."));
+                    return Optional.empty();
+                }
+                key = snakeCase(type.getRecordComponents()[0].getName());
+            }
+            if (!key.equals("as")) { flags.add("--" + key + "=" + setting.getValue()); }
         }
         try {
             Record settings = ConfigReader.of(List.of(type)).parse(flags).get(type);
@@ -126,6 +144,8 @@ public final class RewardRules {
             return Optional.empty();
         }
     }
+
+    private static String snakeCase(String name) { return name.replaceAll("([A-Z])", "_$1").toLowerCase(Locale.ROOT); }
 
     private static String known() { return "There are " + String.join(", ", KINDS.keySet()) + "."; }
 }

@@ -1,4 +1,4 @@
-/** All rewards by name. */
+/** The list of all rewards. */
 @NullMarked
 package dev.hone.reward.registry;
 

@@ -14,18 +14,22 @@ import dev.hone.reward.answer.AnswerGrader;
 import dev.hone.reward.answer.AnswerGrader.Grade;
 import dev.hone.reward.metric.NGrams;
 
-/** Rewards that look for something in a completion: the reference, an expression, words. */
+/** Rewards that search a completion for a reference, an expression or words. */
 public final class AnswerRules {
     private AnswerRules() {}
 
-    /** 1 where the completion is the reference, else 0. Blanks around it do not count, and several in a row are one. */
+    /**
+     * 1 if the completion equals the reference, otherwise 0. Blanks at both ends are ignored, and several blanks count
+     * as one.
+     */
     @SettingGroup("exact_match")
     public record ExactMatch(
-            @Setting(value = "answer", doc = "Column with the reference; one of several in a JSON list is enough.") String fact,
+            @Setting(value = "answer", doc = "Column with the reference. If it is a JSON list, one match is"
+                    + " sufficient.") String fact,
             @Setting(value = "true", doc = "Ignore upper and lower case.") boolean ignoreCase,
-            @Setting(value = "false", doc = "Compare only what is marked as the answer, on both sides: \\boxed{…}, #### …, or"
-                    + " \"the answer is …\"; a text without a mark whole.") boolean marked,
-            @Setting(doc = "Read only what stands between <TAG> and </TAG>; empty = the whole completion.") String tag)
+            @Setting(value = "false", doc = "Compare only the marked answers of both texts: \\boxed{…}, #### …,"
+                    + " or \"the answer is …\". A text without a mark is compared as a whole.") boolean marked,
+            @Setting(doc = "Read only the text between <TAG> and </TAG>; empty = the whole completion.") String tag)
             implements
                 RewardFunction {
         @Override public Score score(RewardInput input) {
@@ -49,17 +53,17 @@ public final class AnswerRules {
     }
 
     /**
-     * 1 if the completion's final answer has the value of the reference, else 0. The answer is that of {@code \boxed{42}},
-     * {@code #### 42} or "the answer is 42" in many languages, else the last number or formula. Both may be numbers in any
-     * common form, expressions, sets, tuples, intervals, matrices, equations, words or the letter of an option. An answer or
-     * reference whose form is not known is unusable.
+     * 1 if the final answer has the value of the reference, otherwise 0. The answer follows {@code \boxed{42}}, {@code
+     * #### 42} or "the answer is 42" in many languages; otherwise it is the last number or formula. Both can be numbers
+     * in all common forms, expressions, sets, tuples, intervals, matrices, equations, words or the letter of an option.
+     * A completion is unusable if the form of the answer or of the reference is unknown.
      */
     @SettingGroup("numeric_match")
     public record NumericMatch(
             @Setting(value = "answer", doc = "Column with the reference.") String fact,
-            @Setting(value = "1e-6", min = 0, doc = "How far apart the numbers may be.") double tolerance,
-            @Setting(value = "0", min = 0, doc = "How far apart they may be as a share of the reference.") double relativeTolerance,
-            @Setting(doc = "Read only what stands between <TAG> and </TAG>; empty = the whole completion.") String tag)
+            @Setting(value = "1e-6", min = 0, doc = "Maximum difference of the numbers.") double tolerance,
+            @Setting(value = "0", min = 0, doc = "Maximum difference relative to the reference.") double relativeTolerance,
+            @Setting(doc = "Read only the text between <TAG> and </TAG>; empty = the whole completion.") String tag)
             implements
                 RewardFunction {
         @Override public Score score(RewardInput input) {
@@ -72,24 +76,21 @@ public final class AnswerRules {
             Set<Grade> grades = Stream.concat(references.stream(), input.fact(fact).stream()).distinct()
                     .map(reference -> grader.grade(text.get(), reference)).collect(Collectors.toSet());
             if (grades.contains(Grade.RIGHT)) { return Score.of(1); }
-            if (grades.contains(Grade.UNKNOWN_ANSWER)) {
-                return Score.unusable("the answer has a form that is not known");
-            }
+            if (grades.contains(Grade.UNKNOWN_ANSWER)) { return Score.unusable("the answer has an unknown form"); }
             return grades.contains(Grade.WRONG)
                     ? Score.of(0)
-                    : Score.unusable("the reference in " + fact + " has a form that is not known, or is empty");
+                    : Score.unusable("the reference in " + fact + " is empty or has an unknown form");
         }
     }
 
     /**
-     * 1 where a regular expression (Java's) is found in the completion, with or without the tags that the chat template
-     * opened, else 0. An expression that takes too long makes the
-     * completion unusable.
+     * 1 if a regular expression of Java matches the completion, with or without the tags that the chat template has
+     * opened; otherwise 0. The completion is unusable if the match takes too long.
      */
     @SettingGroup("regex")
     public record RegexMatch(
-            @Setting(required = true, doc = "The regular expression, as Java has them; . matches line breaks too.") String pattern,
-            @Setting(value = "false", doc = "Whether all of the completion must match, not only a part.") boolean whole,
+            @Setting(required = true, doc = "Regular expression of Java; . also matches line breaks.") String pattern,
+            @Setting(value = "false", doc = "Match the whole completion instead of a part.") boolean whole,
             @Setting(value = "false", doc = "Ignore upper and lower case.") boolean ignoreCase)
             implements
                 RewardFunction {
@@ -117,14 +118,14 @@ public final class AnswerRules {
     }
 
     /**
-     * The share of wanted words that the completion has, less the share of unwanted ones. A word, or several with blanks
-     * between them, counts where no letter or digit touches it.
+     * The share of wanted words in the completion, minus the share of unwanted words. An entry can have several words.
+     * It matches only between characters that are neither letters nor digits.
      */
     @SettingGroup("words")
     public record WordList(
-            @Setting(doc = "Words that are wanted.") List<String> present,
-            @Setting(doc = "Words that are not wanted.") List<String> forbidden,
-            @Setting(doc = "Column with the row's own wanted words, one or a JSON list of several; empty = none.") String fact,
+            @Setting(doc = "Wanted words.") List<String> present,
+            @Setting(doc = "Unwanted words.") List<String> forbidden,
+            @Setting(doc = "Column with further wanted words for each row: one, or a JSON list; empty = none.") String fact,
             @Setting(value = "true", doc = "Ignore upper and lower case.") boolean ignoreCase)
             implements
                 RewardFunction {

@@ -9,23 +9,23 @@ import dev.hone.reward.RewardInput;
 import dev.hone.reward.Score;
 import dev.hone.reward.metric.Bleu;
 
-/** Rewards for the form of a completion, whatever it says. */
+/** Rewards for the format of a completion, independent of its content. */
 public final class FormRules {
-    /** Where a sentence ends: before the next one, and at every line break. */
+    /** The end of a sentence: before the next sentence, and at every line break. */
     private static final Pattern END = Pattern.compile("(?<=[.!?])\\s+(?=[\\p{Lu}\\d\"'(])|\\n+");
 
     private FormRules() {}
 
     /**
-     * 1 where the completion is nothing but the tags in their order, each once and with some text in it, such as
-     * {@code <think>…</think><answer>…</answer>}; else 0, or the share of tags that stand once and closed. A tag that the chat
-     * template opened belongs to the completion.
+     * 1 if the completion consists of the tags in their order, each once and with text in it, such as {@code
+     * <think>…</think><answer>…</answer>}; otherwise 0, or a share for tags that occur once and are closed. Tags that
+     * the chat template has opened belong to the completion.
      */
     @SettingGroup("format_tags")
     public record FormatTags(
-            @Setting(value = "think,answer", doc = "The tags, in order.") List<String> tags,
-            @Setting(value = "false", doc = "Give half of the reward for the share of tags that are opened and closed once, where the"
-                    + " whole is not right.") boolean partial)
+            @Setting(value = "think,answer", doc = "Names of the tags, in their order.") List<String> tags,
+            @Setting(value = "false", doc = "If the format is wrong, give half of the share of tags that are"
+                    + " opened and closed once.") boolean partial)
             implements
                 RewardFunction {
         private static final double PART = 0.5;
@@ -66,8 +66,8 @@ public final class FormRules {
     }
 
     /**
-     * TRL's {@code think_format_reward}: 1 where the completion begins with {@code <think>}, opens it only once and closes
-     * it, else 0. If the chat template has opened it, the completion only closes it.
+     * TRL's {@code think_format_reward}: 1 if the completion begins with {@code <think>} and closes it, without opening
+     * it again; otherwise 0. If the chat template has opened the tag, the completion only needs to close it.
      */
     @SettingGroup("think_format")
     public record ThinkFormat() implements RewardFunction {
@@ -80,13 +80,13 @@ public final class FormRules {
     }
 
     /**
-     * RL4LMs' task of increasing numbers (arXiv 2210.01241), by which a training can be seen to work without any data: of
-     * the numbers in the completion those count, from the first one on, that are each greater than the one before; their
-     * count is divided by the number of words, or half of {@code min_tokens} where there are fewer.
+     * RL4LMs' task of increasing numbers (arXiv 2210.01241), which tests training without any data. It counts the
+     * numbers in the completion that are greater than all previous ones, and divides by the number of words, or by half
+     * of {@code min_tokens} if there are fewer words.
      */
     @SettingGroup("increasing_numbers")
     public record IncreasingNumbers(
-            @Setting(value = "20", min = 1, doc = "Words, twice as many as a completion must have to reach 1.") int minTokens)
+            @Setting(value = "20", min = 1, doc = "Twice the number of words that a completion needs to reach 1.") int minTokens)
             implements
                 RewardFunction {
         private static final Pattern NUMBER = Pattern.compile("[-+]?(?:\\d{1,300}(?:\\.\\d{0,300})?|\\.\\d{1,300})");
@@ -102,12 +102,12 @@ public final class FormRules {
     }
 
     /**
-     * RL4LMs' task of dates (arXiv 2210.01241): 1 where the completion has a date, or the share of its sentences that have
-     * one. Dates are 2023-01-31, 31/01/2023, 1.31.23, 31 January 2023, January 31st, 2023 and Jan 2023.
+     * RL4LMs' task of dates (arXiv 2210.01241): 1 if the completion has a date, or the share of its sentences with a
+     * date. Accepted forms are 2023-01-31, 31/01/2023, 1.31.23, 31 January 2023, January 31st, 2023 and Jan 2023.
      */
     @SettingGroup("dates")
     public record SentencesWithDates(
-            @Setting(value = "false", doc = "Give the share of sentences that have a date.") boolean share)
+            @Setting(value = "false", doc = "Return the share of sentences with a date.") boolean share)
             implements
                 RewardFunction {
         private static final String DAY = "(?:0?[1-9]|[12]\\d|3[01])";
@@ -133,22 +133,24 @@ public final class FormRules {
     }
 
     /**
-     * How easily English text is read: Flesch's reading ease (Flesch 1948, "A new readability yardstick", Journal of Applied
-     * Psychology 32), 206.835 − 1.015 · words / sentences − 84.6 · syllables / words, as a share of the way from {@code min}
-     * to {@code max}, at least 0 and at most 1; 0 for a text without words. Numbers are no words, a line break ends a
-     * sentence, and syllables are counted by the spelling: groups of vowels, without those of silent endings.
+     * The readability of English text: Flesch's reading ease (Flesch 1948, "A new readability yardstick", Journal of
+     * Applied Psychology 32), 206.835 − 1.015 · words / sentences − 84.6 · syllables / words, scaled so that {@code
+     * min} gives 0 and {@code max} gives 1; 0 for a text without words. Numbers are not words, a line break ends a
+     * sentence, and syllables are estimated as groups of vowels without silent endings.
      */
     @SettingGroup("reading_ease")
     public record ReadingEase(
-            @Setting(value = "0", doc = "The reading ease that gives 0, as does all harder text; 30 is a scientific paper.") double min,
-            @Setting(value = "100", doc = "The reading ease that gives 1, as does all easier text; 60 to 70 is plain English.") double max)
+            @Setting(value = "0", doc = "Reading ease with the reward 0; harder texts have 0 as well. 30 is a"
+                    + " scientific paper.") double min,
+            @Setting(value = "100", doc = "Reading ease with the reward 1; easier texts have 1 as well. 60 to"
+                    + " 70 is plain English.") double max)
             implements
                 RewardFunction {
         private static final Pattern WORD = Pattern.compile("\\p{IsLatin}[\\p{IsLatin}'’]*(?<=\\p{IsLatin})");
-        /** The e of made, moved and times, but not of table, wanted and boxes. */
+        /** The silent e of made, moved and times, but not the e of table, wanted and boxes. */
         private static final Pattern SILENT = Pattern
                 .compile("(?<=[^aeiouy])(?<![^aeiouylr]l)(?:e|(?<![dt])ed|(?<![cgsxz]|[cs]h)es)$");
-        /** Vowels in a row are one syllable, but those of be-ing are two. */
+        /** Adjacent vowels are one syllable, except in words such as be-ing. */
         private static final Pattern SYLLABLE = Pattern.compile("[aeiouy]+?(?=ing$)|[aeiouy]+");
 
         public ReadingEase { new Checks().require(min < max, "min", min, "less than max (" + max + ")").done(); }

@@ -14,11 +14,12 @@ import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** 1 where the completion is JSON, and as a schema wants it where one is given; else 0. */
+/** 1 if the completion is valid JSON and fits the schema, if there is one; otherwise 0. */
 @SettingGroup("json")
 public record JsonRule(
-        @Setting(doc = "File with a JSON schema, of the keywords that docs/rewards.md names; none = any JSON.") Optional<Path> schema,
-        @Setting(value = "true", doc = "Accept JSON in one block between ``` and ```.") boolean fenced)
+        @Setting(doc = "File with a JSON schema, limited to the keywords in docs/rewards.md. Default: any valid"
+                + " JSON.") Optional<Path> schema,
+        @Setting(value = "true", doc = "Also accept JSON in a single block between ``` and ```.") boolean fenced)
         implements
             RewardSpec {
     private static final Pattern FENCE = Pattern.compile("```(?:json)?[ \\t]*\\n(.*)\\n```", Pattern.DOTALL);

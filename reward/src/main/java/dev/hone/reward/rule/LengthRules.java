@@ -11,13 +11,13 @@ import dev.hone.reward.RewardInput;
 import dev.hone.reward.Score;
 import dev.hone.reward.metric.NGrams;
 
-/** Rewards that go by how long a completion is, and how much of it is repetition. */
+/** Rewards based on the length of a completion and on repetition. */
 public final class LengthRules {
     private LengthRules() {}
 
-    /** What a length counts. */
+    /** The unit of a length. */
     public enum LengthUnit {
-        /** The policy's tokens, the end token included. */
+        /** The policy's tokens, including the end token. */
         TOKENS,
         /** Unicode characters. */
         CHARACTERS,
@@ -34,12 +34,12 @@ public final class LengthRules {
     }
 
     /**
-     * How near the completion's length is to a target: 1 − |length − target| / target, and 0 from twice the target on.
+     * How close the completion's length is to a target: 1 − |length − target| / target, and 0 from twice the target.
      */
     @SettingGroup("length")
     public record LengthTarget(
-            @Setting(required = true, min = 1, doc = "The wanted length.") int target,
-            @Setting(value = "tokens", doc = "What is counted.") LengthUnit unit)
+            @Setting(required = true, min = 1, doc = "Target length.") int target,
+            @Setting(value = "tokens", doc = "Unit of the length.") LengthUnit unit)
             implements
                 RewardFunction {
         @Override public Score score(RewardInput input) {
@@ -48,20 +48,21 @@ public final class LengthRules {
     }
 
     /**
-     * A reward for right answers that falls with their length, and one for wrong answers that rises with it: cosine-scaled
-     * reward (Yeo et al., arXiv 2502.03373, eq. 1 and 2; TRL's {@code get_cosine_scaled_reward}). Right is what
-     * {@link NumericMatch}, or {@link ExactMatch} of the marked answer, says. A length beyond {@code max_len} counts as
-     * {@code max_len}.
+     * A reward that decreases with the length of correct answers and increases with the length of wrong ones:
+     * cosine-scaled reward (Yeo et al., arXiv 2502.03373, eq. 1 and 2; TRL's {@code get_cosine_scaled_reward}).
+     * {@link
+     * NumericMatch}, or {@link ExactMatch} on the marked answer, decides whether an answer is correct. Lengths above
+     * {@code max_len} count as {@code max_len}.
      */
     @SettingGroup("cosine_scaled")
     public record CosineScaled(
-            @Setting(value = "-1", doc = "For a wrong answer of length 0.") double minValueWrong,
-            @Setting(value = "-0.5", doc = "For a wrong answer of max_len.") double maxValueWrong,
-            @Setting(value = "0.5", doc = "For a right answer of max_len.") double minValueCorrect,
-            @Setting(value = "1", doc = "For a right answer of length 0.") double maxValueCorrect,
-            @Setting(value = "1000", min = 1, doc = "The length at which the curve ends.") int maxLen,
-            @Setting(value = "tokens", doc = "What is counted.") LengthUnit unit,
-            @Setting(value = "true", doc = "Compare numbers; else texts.") boolean numeric,
+            @Setting(value = "-1", doc = "Reward of a wrong answer with length 0.") double minValueWrong,
+            @Setting(value = "-0.5", doc = "Reward of a wrong answer with length max_len.") double maxValueWrong,
+            @Setting(value = "0.5", doc = "Reward of a correct answer with length max_len.") double minValueCorrect,
+            @Setting(value = "1", doc = "Reward of a correct answer with length 0.") double maxValueCorrect,
+            @Setting(value = "1000", min = 1, doc = "Length at which the curve ends.") int maxLen,
+            @Setting(value = "tokens", doc = "Unit of the length.") LengthUnit unit,
+            @Setting(value = "true", doc = "Compare numbers instead of texts.") boolean numeric,
             @Setting(value = "answer", doc = "Column with the reference.") String fact)
             implements
                 RewardFunction {
@@ -89,12 +90,14 @@ public final class LengthRules {
 
     /**
      * Soft overlong punishment (DAPO, arXiv 2503.14476, eq. 13; TRL's {@code get_soft_overlong_punishment}): 0 up to
-     * {@code max_completion_len - soft_punish_cache} tokens, falling to −1 at {@code max_completion_len}, −1 beyond.
+     * {@code max_completion_len - soft_punish_cache} tokens, then falling to −1 at {@code max_completion_len}, and −1
+     * beyond.
      */
     @SettingGroup("soft_overlong_punishment")
     public record SoftOverlongPunishment(
-            @Setting(required = true, min = 1, doc = "Tokens at which the punishment is -1.") int maxCompletionLen,
-            @Setting(required = true, min = 0, doc = "Tokens before it over which the punishment grows; 0 = at once.") int softPunishCache)
+            @Setting(required = true, min = 1, doc = "Number of tokens with the punishment -1.") int maxCompletionLen,
+            @Setting(required = true, min = 0, doc = "Number of tokens before it in which the punishment grows;"
+                    + " 0 = no transition.") int softPunishCache)
             implements
                 RewardFunction {
         public SoftOverlongPunishment {
@@ -112,14 +115,14 @@ public final class LengthRules {
 
     /**
      * A penalty for repeated n-grams (Yeo et al., arXiv 2502.03373, appendix C.2; TRL's {@code
-     * get_repetition_penalty_reward}):
-     * (1 − different n-grams / all n-grams) · {@code max_penalty}; 0 for completions shorter than one n-gram.
+     * get_repetition_penalty_reward}): (1 − distinct n-grams / all n-grams) · {@code max_penalty}; 0 for completions
+     * shorter than an n-gram.
      */
     @SettingGroup("repetition_penalty")
     public record RepetitionPenalty(
             @Setting(value = "3", min = 1, doc = "Length of an n-gram.") int ngramSize,
-            @Setting(value = "-1", max = 0, doc = "The value that a text of nothing but repetition comes near to.") double maxPenalty,
-            @Setting(value = "tokens", doc = "Whether n-grams are of tokens or of words (lower case); not characters.") LengthUnit unit)
+            @Setting(value = "-1", max = 0, doc = "Limit of the penalty for a text that consists of repetition.") double maxPenalty,
+            @Setting(value = "tokens", doc = "Unit of the n-grams: tokens or words (in lower case).") LengthUnit unit)
             implements
                 RewardFunction {
         public RepetitionPenalty {

@@ -7,21 +7,21 @@ import dev.hone.reward.InterruptibleText;
 import tools.jackson.databind.JsonNode;
 
 /**
- * A part of JSON Schema (2020-12): what is left out is refused when the schema is read, never passed over. Numbers are
- * compared by value.
+ * Checks JSON against a subset of JSON Schema (2020-12). Unsupported keywords are rejected when the schema is read.
+ * Numbers are compared by value.
  */
 record SchemaCheck(JsonNode schema) {
     private static final Set<String> KEYWORDS = Set.of("type", "enum", "const", "properties", "required",
             "additionalProperties", "minProperties", "maxProperties", "items", "minItems", "maxItems", "uniqueItems",
             "minLength", "maxLength", "pattern", "minimum", "maximum", "exclusiveMinimum", "exclusiveMaximum", "anyOf",
             "allOf");
-    /** They say nothing about what is accepted. */
+    /** Keywords without an effect on validation. */
     private static final Set<String> NOTES = Set.of("$schema", "$id", "$comment", "title", "description", "default",
             "examples");
     private static final Set<String> TYPES = Set.of("object", "array", "string", "number", "integer", "boolean",
             "null");
 
-    /** @throws ConfigException with all keywords that are not known, and values that they cannot have */
+    /** @throws ConfigException with all unknown keywords and invalid values */
     static SchemaCheck of(JsonNode schema, String where) {
         List<Problem> problems = new ArrayList<>();
         check(schema, "schema", where, problems);
@@ -41,7 +41,7 @@ record SchemaCheck(JsonNode schema) {
             String inside = at + "." + key;
             if (!KEYWORDS.contains(key) && !NOTES.contains(key)) {
                 problems.add(new Problem(inside, "an unknown keyword",
-                        "one of " + String.join(", ", KEYWORDS.stream().sorted().toList()), where, "Take it out."));
+                        "one of " + String.join(", ", KEYWORDS.stream().sorted().toList()), where, "Remove it."));
             } else if (!fits(key, entry.getValue())) {
                 problems.add(new Problem(inside, entry.getValue().toString(), "a value that " + key + " can have",
                         where, ""));
@@ -98,7 +98,7 @@ record SchemaCheck(JsonNode schema) {
         return schema.properties().stream().allMatch(rule -> accepts(schema, rule.getKey(), rule.getValue(), value));
     }
 
-    /** What a keyword says of a value; one that is about another type of values says nothing. */
+    /** Whether a value satisfies a keyword. Keywords for other types of values have no effect. */
     private static boolean accepts(JsonNode schema, String key, JsonNode rule, JsonNode value) {
         return switch (key) {
             case "type" ->

@@ -8,16 +8,17 @@ import dev.hone.reward.RewardFunction;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.Score;
 
-/** Rewards for a visible way to the answer, under the names that open-r1 gives them. */
+/** Rewards for visible reasoning, with the names of open-r1. */
 public final class StepRules {
     private StepRules() {}
 
     /**
-     * The share of tags that stand in the completion exactly once, each on a line of its own: of {@code think,answer} a quarter
-     * for each of the four.
+     * The share of tags that occur exactly once and on a separate line: for {@code think,answer} a quarter for each of
+     * the four tags.
      */
     @SettingGroup("tag_count")
-    public record TagCount(@Setting(value = "think,answer", doc = "The tags, in order.") List<String> tags)
+    public record TagCount(
+            @Setting(value = "think,answer", doc = "Names of the tags, in their order.") List<String> tags)
             implements
                 RewardFunction {
         public TagCount {
@@ -40,9 +41,10 @@ public final class StepRules {
         }
     }
 
-    /** The number of steps that a completion marks ("Step 1:", list items, "First,"), as a share of {@code steps}, at most 1. */
+    /** The number of marked steps ("Step 1:", list items, "First,") divided by {@code steps}, at most 1. */
     @SettingGroup("reasoning_steps")
-    public record ReasoningSteps(@Setting(value = "3", min = 1, doc = "Steps that earn the whole reward.") int steps)
+    public record ReasoningSteps(
+            @Setting(value = "3", min = 1, doc = "Number of steps with the full reward.") int steps)
             implements
                 RewardFunction {
         private static final Pattern STEP = Pattern

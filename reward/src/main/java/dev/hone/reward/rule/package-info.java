@@ -1,4 +1,4 @@
-/** Rewards that follow a rule. */
+/** Rewards based on rules. */
 @NullMarked
 package dev.hone.reward.rule;
 

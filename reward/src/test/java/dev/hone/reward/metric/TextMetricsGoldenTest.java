@@ -34,12 +34,11 @@ class TextMetricsGoldenTest {
     }
 
     @Test
-    void bleuOfSentences() { compare("bleu", Map.of("default", Bleu::score)); }
+    void bleuOfSentences() { compare("bleu", Map.of("default", Bleu.defaults()::score)); }
 
     @Test
     void chrfWithAndWithoutWords() {
-        compare("chrf", Map.of("chrf", (text, references) -> Chrf.score(text, references, 0), "chrf++",
-                (text, references) -> Chrf.score(text, references, 2)));
+        compare("chrf", Map.of("chrf", new Chrf(0)::score, "chrf++", new Chrf(2)::score));
     }
 
     @Test

@@ -31,6 +31,14 @@ class RewardRulesTest {
                 new RewardRules.Chosen("think_format", new ThinkFormat(), -1));
     }
 
+    @Test
+    void theFirstSettingNeedsNoKey() {
+        assertThat(parse("length(50, unit=words), words([a, b])")).extracting(RewardRules.Chosen::settings)
+                .containsExactly(new LengthTarget(50, LengthUnit.WORDS),
+                        new WordList(List.of("a", "b"), List.of(), "", true));
+        assertThatThrownBy(() -> parse("length(unit=words, 50)")).hasMessageContaining("found 50, expected key=value");
+    }
+
     /** A list setting cuts at every comma. */
     @Test
     void textsThatWereCutAtCommasAreTheSame() {

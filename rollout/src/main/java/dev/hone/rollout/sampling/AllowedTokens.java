@@ -1,16 +1,16 @@
 package dev.hone.rollout.sampling;
 
 /**
- * What may be drawn, beside the filters of {@link Sampling}. Each token carries its log-probability over what could be
- * drawn and over everything, so that a trainer measures KL on the policy itself.
+ * The tokens that can be sampled, in addition to the filters of {@link Sampling}. Each token has two log-probs: over
+ * the allowed tokens, and over the whole vocabulary for the KL divergence of the policy.
  *
- * @param minNewTokens stop tokens cannot be drawn before this many tokens, unless a constraint leaves nothing else;
- *         stop strings and limits end a completion at any length
+ * @param minNewTokens minimum length before an end token can be sampled, unless a constraint allows only end tokens;
+ *         stop strings and length limits can end a completion earlier
  * @param constraint on the continuation
- * @param kept whether each completion carries the tokens that could have been drawn, see {@link Rollout#supports}
+ * @param kept whether to store the allowed tokens of each position in {@link dev.hone.rollout.Rollout#supports}
  */
 public record AllowedTokens(int minNewTokens, LogitsProcessor constraint, boolean kept) {
-    /** Everything may be drawn. */
+    /** Allows the whole vocabulary. */
     public static final AllowedTokens WHOLE = new AllowedTokens(0, LogitsProcessor.NONE, false);
 
     public AllowedTokens { Sampling.require(minNewTokens >= 0, "min_new_tokens", minNewTokens, "0 (off) or more"); }
@@ -19,6 +19,6 @@ public record AllowedTokens(int minNewTokens, LogitsProcessor constraint, boolea
 
     public AllowedTokens withConstraint(LogitsProcessor other) { return new AllowedTokens(minNewTokens, other, kept); }
 
-    /** As this one, with {@link Rollout#supports} kept. */
+    /** A copy that stores {@link dev.hone.rollout.Rollout#supports}. */
     public AllowedTokens keeping() { return new AllowedTokens(minNewTokens, constraint, true); }
 }

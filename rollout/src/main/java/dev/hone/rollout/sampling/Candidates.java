@@ -4,12 +4,12 @@ import module java.base;
 import dev.hone.text.tokenizer.TokenSet;
 
 /**
- * The tokens that may still be chosen, in the order of their ids, narrowed filter by filter. A filter finds its
- * boundary without sorting the vocabulary: it counts tokens and sums probabilities in buckets of similar size and sorts
- * only the bucket that the boundary falls into.
+ * The tokens that can still be chosen, in the order of their ids. Each filter removes some of them. To find its
+ * threshold without sorting the vocabulary, a filter counts tokens and sums probabilities in buckets of similar size.
+ * It sorts only the bucket that contains the threshold.
  */
 final class Candidates {
-    /** Sign, exponent and four bits of the fraction; 1.0 falls into bucket 2032. */
+    /** A bucket contains the sign, the exponent and four bits of the fraction; 1.0 is in bucket 2032. */
     private static final int BUCKET_SHIFT = 19;
     private static final int BUCKETS = 2048;
 
@@ -17,14 +17,14 @@ final class Candidates {
     private final float[] probabilities;
     private int count;
 
-    /** All tokens of a row of probabilities, or of weights that are proportional to them and at most 1. */
+    /** All tokens of a row of probabilities, or of proportional weights up to 1. */
     Candidates(float[] row) { this(IntStream.range(0, row.length).toArray(), row.clone()); }
 
     /**
-     * Some tokens.
+     * Some of the tokens.
      *
-     * @param ids ascending; the arrays are taken over
-     * @param probabilities of each
+     * @param ids ascending; the arrays are not copied
+     * @param probabilities of each token
      */
     Candidates(int[] ids, float[] probabilities) {
         this.ids = ids;
@@ -36,15 +36,18 @@ final class Candidates {
 
     int id(int i) { return ids[i]; }
 
-    /** By candidate; entries beyond {@link #count} mean nothing. */
+    /** The probabilities by candidate; ignore entries after {@link #count}. */
     float[] probabilities() { return probabilities; }
 
-    /** Keeps the k most probable and what ties with the last of them. */
+    /** Keeps the k most probable tokens, and all that have the same probability as the last of them. */
     void topK(int k) {
         if (k > 0 && k < count) { keep(largest(k, Double.POSITIVE_INFINITY).least(), Integer.MAX_VALUE); }
     }
 
-    /** Keeps the smallest set of most probable ones with this share of the probability; of equals the first ids. */
+    /**
+     * Keeps the smallest set of most probable tokens with this share of the probability. If tokens are equally
+     * probable, lower ids are preferred.
+     */
     void topP(double share) {
         if (share < 1) {
             Boundary boundary = largest(Integer.MAX_VALUE, share * mass());
@@ -52,7 +55,7 @@ final class Candidates {
         }
     }
 
-    /** Keeps those with at least this fraction of the largest probability. */
+    /** Keeps tokens with at least this fraction of the largest probability. */
     void minP(double fraction) {
         if (fraction > 0) {
             float best = 0;
@@ -61,7 +64,7 @@ final class Candidates {
         }
     }
 
-    /** The ids that have a probability. */
+    /** The ids with a probability above 0. */
     TokenSet possible() {
         return TokenSet.of(IntStream.range(0, count).filter(i -> probabilities[i] > 0).map(i -> ids[i]).toArray());
     }
@@ -72,7 +75,7 @@ final class Candidates {
         return mass;
     }
 
-    /** Keeps what is above a probability, and so many of those that equal it. */
+    /** Keeps tokens above a probability, and a limited number of tokens with exactly this probability. */
     private void keep(float least, int ties) {
         int kept = 0;
         int tied = 0;
@@ -87,17 +90,14 @@ final class Candidates {
     }
 
     /**
-     * Where a prefix of the descending order ends.
+     * The end of a prefix in descending order.
      *
-     * @param least the smallest probability inside
-     * @param ties how many of exactly that probability are inside
+     * @param least smallest probability in the prefix
+     * @param ties number of tokens with exactly this probability in the prefix
      */
     private record Boundary(float least, int ties) {}
 
-    /**
-     * The shortest prefix of the descending order that has {@code most} members or reaches the mass, whichever is
-     * first.
-     */
+    /** The shortest prefix in descending order that has {@code most} tokens or reaches the given mass. */
     private Boundary largest(int most, double mass) {
         int[] members = new int[BUCKETS];
         double[] masses = new double[BUCKETS];

@@ -4,23 +4,23 @@ import module java.base;
 import dev.hone.text.tokenizer.TokenSet;
 
 /**
- * The completion is one of given token sequences. Each token is drawn among those that some sequence continues with.
- * Where end tokens are given, one of them follows a sequence, so that the policy decides between a sequence and a
- * longer one that begins like it; without end tokens the completion is complete with its last token.
+ * Restricts a completion to one of several token sequences. Each token is sampled from the possible continuations. With
+ * end tokens, one of them follows each sequence, so that the policy can choose between a sequence and a longer one with
+ * the same start. Without end tokens, the completion ends with the last token of the sequence.
  */
 public final class Choices implements LogitsProcessor {
     private final Node root = new Node();
     private final Set<Integer> ends;
 
-    /** What has been read of a sequence. */
+    /** A position in the sequences. */
     private static final class Node {
         private final Map<Integer, Node> next = new HashMap<>();
         private boolean whole;
     }
 
     /**
-     * @param sequences what may be written, in tokens and without an end token
-     * @param ends tokens that end a completion, possibly none
+     * @param sequences the allowed completions, without end tokens
+     * @param ends tokens that end a completion; can be empty
      */
     public Choices(Collection<int[]> sequences, Set<Integer> ends) {
         Sampling.require(!sequences.isEmpty(), "the list of choices", "empty", "at least one");
@@ -45,7 +45,7 @@ public final class Choices implements LogitsProcessor {
                 "an end token to tell them apart, or choices that do not begin like each other");
     }
 
-    /** The longest choice in tokens, with its end token where there is one. */
+    /** The number of tokens in the longest choice, including the end token if there is one. */
     public int longest() { return depth(root) + (ends.isEmpty() ? 0 : 1); }
 
     private static int depth(Node node) {

@@ -11,22 +11,29 @@ import dev.hone.tensor.Tensors;
 import dev.hone.text.tokenizer.TokenSet;
 
 /**
- * Chooses what {@link Sampler} would, up to rounding, but where the scores are and for all rows at once: only tokens
- * and their log-probabilities come to the host.
+ * Samples tokens on the device for all rows at once. Only tokens and their log-probs are copied to the host, and
+ * the ids of the possible tokens if they are stored. The results are the same as in {@link Sampler}, except for rounding.
  */
-public record DeviceSampler(Sampling sampling) {
-    /** Whether the scores are all it takes to choose: constraints, kept supports and penalties need the host. */
+public record DeviceSampler(Sampling sampling, boolean keepsSupport) {
+    public DeviceSampler(Sampling sampling) { this(sampling, false); }
+
+    /** Whether the device can sample with these settings. Constraints and penalties need the host. */
     public static boolean supports(Sampling sampling, AllowedTokens support) {
-        return support.constraint() == LogitsProcessor.NONE && !support.kept() && sampling.repetitionPenalty() == 1;
+        return support.constraint() == LogitsProcessor.NONE && sampling.repetitionPenalty() == 1;
     }
 
     /**
-     * A token for every row.
+     * Chooses a token for each row.
      *
      * @param scores [N, V]
-     * @param questions one for each row, of which the banned tokens and the uniform number are read
+     * @param questions one per row; only the banned tokens and the uniform number are used
      */
     public List<Choice> choose(Tensor scores, List<Question> questions) {
+        return tryChoose(scores, questions).stream().map(each -> each.orElseThrow(Sampler::notFinite)).toList();
+    }
+
+    /** Like {@link #choose}, but returns empty values for rows with scores that are not finite. */
+    public List<Optional<Choice>> tryChoose(Tensor scores, List<Question> questions) {
         try (Scope scope = Scope.open()) {
             Tensor wide = scores.to(DType.FLOAT32);
             Tensor left = withoutBanned(wide, questions);
@@ -35,18 +42,43 @@ public record DeviceSampler(Sampling sampling) {
             Tensor own = scaled(wide);
             double[] read = Tensors.cat(Stream.of(tokens, kept.gather(1, tokens).div(kept.sum(1, true)).log(),
                     own.gather(1, tokens).sub(own.logSumExp(1, true))).map(each -> each.to(DType.FLOAT64)).toList(), 1)
-                    .toDoubles(); // the one transfer
+                    .toDoubles(); // the only transfer, unless supports are stored
+            List<TokenSet> supports = supports(kept, read, questions);
             return IntStream.range(0, questions.size()).mapToObj(row -> choice(Arrays.copyOfRange(read, 3 * row,
-                    3 * row + 3), questions.get(row), scores.size(1))).toList();
+                    3 * row + 3), questions.get(row), supports.get(row), scores.size(1))).toList();
         }
     }
 
-    /** @param read token, log-probability among what was left (unless greedy), log-probability under the policy */
-    private Choice choice(double[] read, Question question, long vocabulary) {
-        Sampler.requireFinite(!Double.isNaN(read[2]));
+    /** @param read token, log-prob after filters (unless greedy), log-prob under the policy */
+    private Optional<Choice> choice(double[] read, Question question, TokenSet support, long vocabulary) {
+        if (Double.isNaN(read[2])) { return Optional.empty(); }
         boolean exact = sampling.unfiltered() && question.isFree((int) vocabulary);
         double logProb = sampling.greedy() ? 0 : exact ? read[2] : read[1];
-        return new Choice((int) read[0], (float) logProb, (float) read[2], TokenSet.ALL);
+        return Optional.of(new Choice((int) read[0], (float) logProb, (float) read[2], support));
+    }
+
+    /** The tokens that could be sampled in each row: those with a probability after all filters. */
+    private List<TokenSet> supports(Tensor kept, double[] read, List<Question> questions) {
+        int vocabulary = Math.toIntExact(kept.size(1));
+        boolean[] whole = new boolean[questions.size()];
+        for (int row = 0; row < whole.length; row++) {
+            whole[row] = !keepsSupport || sampling.unfiltered()
+                    && questions.get(row).banned().size(vocabulary) == 0 || Double.isNaN(read[3 * row + 2]);
+        }
+        if (sampling.greedy() && keepsSupport) {
+            return IntStream.range(0, whole.length).mapToObj(row -> TokenSet.of((int) read[3 * row])).toList();
+        }
+        if (IntStream.range(0, whole.length).allMatch(row -> whole[row])) {
+            return Collections.nCopies(whole.length, TokenSet.ALL);
+        }
+        long[] counts = kept.gt(0).to(DType.INT64).sum(1, false).toLongs();
+        int most = IntStream.range(0, whole.length).filter(row -> !whole[row]).map(row -> (int) counts[row]).max()
+                .orElseThrow();
+        long[] ids = kept.topK(most).indices().reshape(-1).toLongs();
+        return IntStream.range(0, whole.length).mapToObj(row -> whole[row]
+                ? TokenSet.ALL
+                : TokenSet.of(IntStream.range(0, (int) counts[row]).map(i -> (int) ids[row * most + i]).toArray()))
+                .toList();
     }
 
     private Tensor withoutBanned(Tensor scores, List<Question> questions) {
@@ -60,12 +92,12 @@ public record DeviceSampler(Sampling sampling) {
                 Tensors.full(Double.NEGATIVE_INFINITY, DType.FLOAT32, places.length).to(device)).view(scores.shape());
     }
 
-    /** At the temperature, the best score 0. */
+    /** The scores divided by the temperature, with a maximum of 0. */
     private Tensor scaled(Tensor scores) {
         return scores.sub(scores.max(1, true)).div(sampling.greedy() ? 1 : sampling.temperature());
     }
 
-    /** The probabilities [N, V] with 0 in the place of those that a filter takes away. */
+    /** [N, V] probabilities, with 0 for tokens that a filter removes. */
     private Tensor filtered(Tensor probabilities) {
         Tensor kept = probabilities;
         if (sampling.topK() > 0 && sampling.topK() < kept.size(1)) {
@@ -73,7 +105,7 @@ public record DeviceSampler(Sampling sampling) {
             kept = kept.maskedFill(kept.lt(least), 0);
         }
         if (sampling.topP() < 1) {
-            Tensor.Sorted falling = kept.sort(1, true); // of equals the first ids come first
+            Tensor.Sorted falling = kept.sort(1, true); // lower ids first if equal
             Tensor sorted = falling.values().to(DType.FLOAT64);
             Tensor sums = sorted.cumsum(1);
             Tensor beyond = sums.sub(sorted).ge(last(sums).mul(sampling.topP()));
@@ -82,7 +114,10 @@ public record DeviceSampler(Sampling sampling) {
         return sampling.minP() > 0 ? kept.maskedFill(kept.lt(kept.max(1, true).mul(sampling.minP())), 0) : kept;
     }
 
-    /** Inverse of the cumulative distribution in the order of ids, [N]: the first possible token whose sum is beyond. */
+    /**
+     * [N] tokens, sampled by inverting the cumulative distribution in the order of ids: the first possible token whose
+     * sum exceeds the random number.
+     */
     private static Tensor draw(Tensor weights, List<Question> questions) {
         Tensor uniform = Tensors.of(questions.stream().mapToDouble(Question::uniform).toArray(), questions.size(), 1)
                 .to(weights.device());

@@ -5,11 +5,11 @@ import dev.hone.text.tokenizer.TokenSet;
 import dev.hone.model.backbone.Decoder;
 
 /**
- * Draws by the geometric mixture of the policy and another model, ∝ π^(1−α)·π_other^α at each token: scores are mixed,
- * and their softmax is the mixture.
+ * Samples from the geometric mixture of the policy and another model, ∝ π^(1−α)·π_other^α at each token. The softmax of
+ * the mixed scores is this mixture.
  *
- * @param other of the same vocabulary, which the caller owns
- * @param share α, in [0, 1]; 0 = the policy alone
+ * @param other model with the same vocabulary, owned by the caller
+ * @param share α, in [0, 1]; 0 = only the policy
  */
 public record GeometricMixture(Decoder other, double share) implements LogitsProcessor {
     public GeometricMixture {

@@ -6,16 +6,15 @@ import dev.hone.model.backbone.Decoder;
 import dev.hone.tensor.kernel.LogitRows;
 
 /**
- * The mask of NLPO (arXiv 2210.01241, §4): only the smallest set of tokens that holds {@code topP} of a mask policy's
- * probability, at temperature 1, may be drawn. The tokens that end a completion are always in it, once one may end,
- * so that an
- * end the mask policy did not think of can be learned; before {@code minNewTokens} they have no part in the share.
+ * The mask of NLPO (arXiv 2210.01241, §4). Only the smallest set of tokens with a share {@code topP} of the mask
+ * policy's probability at temperature 1 can be sampled. From {@code minNewTokens} on, end tokens are always included,
+ * so that the policy can learn to end even if the mask policy would not. Before, they are excluded from the share.
  *
- * @param maskPolicy an earlier state of the policy, which the caller owns
- * @param topP in (0, 1]; 1 = all
- * @param leastTokens the set has at least so many of the mask policy's most probable tokens
+ * @param maskPolicy an earlier version of the policy, owned by the caller
+ * @param topP in (0, 1]; 1 = all tokens
+ * @param leastTokens minimum size of the set, in most probable tokens of the mask policy
  * @param ends tokens that end a completion
- * @param minNewTokens how long a completion is before it may end
+ * @param minNewTokens minimum length of a completion
  */
 public record GuideTopP(Decoder maskPolicy, double topP, int leastTokens, TokenSet ends,
         int minNewTokens) implements LogitsProcessor {

@@ -6,54 +6,54 @@ import dev.hone.model.backbone.Decoder;
 import dev.hone.tensor.Tensor;
 
 /**
- * Which tokens a completion may continue with. The policy's distribution is renormalised over them before filters and
- * draw. It is asked on the thread that generates, for one completion at a time, and must answer the same to the same
- * question.
+ * Restricts or changes the distribution of the next token. The policy's distribution is renormalised over the allowed
+ * tokens before filters and sampling. Methods are called on the generating thread for one completion at a time, and
+ * must be deterministic.
  */
 @FunctionalInterface
 public interface LogitsProcessor {
-    /** Everything is allowed. */
+    /** Allows the whole vocabulary. */
     LogitsProcessor NONE = written -> TokenSet.ALL;
 
     /**
-     * What may follow; at least one token.
+     * The allowed next tokens; at least one.
      *
      * @param written the completion so far
      */
     TokenSet allowed(Written written);
 
-    /** Whether the completion is whole, so that nothing follows. Asked after each token. */
+    /** Whether the completion is finished, so that no token follows. Called after each token. */
     default boolean complete(Written written) { return false; }
 
     /**
-     * The scores that are drawn by in the policy's place. A token's log-probabilities are then those of these scores.
+     * Changes the scores for sampling. The log-probs of tokens come from the new scores, too.
      *
-     * @param policy [V] the policy's own; not to be changed
+     * @param policy [V] scores of the policy; do not change them
      * @return [V]
      */
     default float[] scores(float[] policy, Written written) { return policy; }
 
     /**
-     * A second model that reads the same tokens as the policy; its scores then stand in {@link Written#guideScores}. It
-     * needs the policy's vocabulary, and a cache of its own beside the policy's.
+     * A second model that reads the same tokens as the policy. Its scores are in {@link Written#guideScores}. It must
+     * have the vocabulary of the policy, and it needs memory for a second cache.
      */
     default Optional<Decoder> guide() { return Optional.empty(); }
 
     /**
-     * What reads the policy's hidden states beside its head, [N, D] → [N, V]; its scores then stand in
-     * {@link Written#guideScores}. Not beside a guide.
+     * A head on the policy's hidden states, [N, D] → [N, V]. Its scores are in {@link Written#guideScores}. It cannot
+     * be combined with a guide.
      */
     default Optional<UnaryOperator<Tensor>> reader() { return Optional.empty(); }
 
     /**
-     * A completion that is being written.
+     * An unfinished completion.
      *
-     * @param prompt the prompt's index
-     * @param sample which completion of it
-     * @param promptIds the prompt's tokens; not to be changed
+     * @param prompt index of the prompt
+     * @param sample index of the completion for this prompt
+     * @param promptIds tokens of the prompt; do not change them
      * @param ids the tokens so far
-     * @param guideScores [V] what the guide or the reader gives the next token, empty without them and in {@link
-     *     LogitsProcessor#complete}
+     * @param guideScores [V] scores of the guide or the reader for the next token; empty without them and in
+     *         {@link LogitsProcessor#complete}
      */
     record Written(int prompt, int sample, int[] promptIds, int[] ids, Optional<float[]> guideScores) {}
 }

@@ -6,13 +6,13 @@ import dev.hone.model.head.QValueHeads;
 import dev.hone.tensor.Tensor;
 
 /**
- * Draws by the perturbed policy of implicit language Q-learning (arXiv 2206.11871, §4.2), ∝ π·e^(β(Q − V)) with the
- * smallest of
- * the slow Qs: the advantage of each token is added to its score, before temperature and filters, as trlX does.
+ * Samples from the perturbed policy of implicit language Q-learning (arXiv 2206.11871, §4.2), ∝ π·e^(β(Q − V)). Q is
+ * the smallest value of the target Q heads. The advantage of each token is added to its score before temperature and
+ * filters, as in trlX.
  *
- * @param heads on the policy's hidden states, which the caller owns
- * @param beta β, at least 0; 0 = the policy alone
- * @param inner what else holds
+ * @param heads on the policy's hidden states, owned by the caller
+ * @param beta β, at least 0; 0 = only the policy
+ * @param inner another constraint that applies, too
  */
 public record Perturbed(QValueHeads heads, double beta, LogitsProcessor inner) implements LogitsProcessor {
     public Perturbed {
@@ -24,7 +24,7 @@ public record Perturbed(QValueHeads heads, double beta, LogitsProcessor inner) i
         }
     }
 
-    /** By advantages alone. */
+    /** Without another constraint. */
     public static Perturbed by(QValueHeads heads, double beta) {
         return new Perturbed(heads, beta, LogitsProcessor.NONE);
     }

@@ -10,25 +10,25 @@ import dev.hone.tensor.kernel.LogitRows;
 import dev.hone.tensor.kernel.LogitRows.Weights;
 
 /**
- * Chooses tokens as a {@link Sampling} says, on the host and row by row: what a row gets depends on its own scores
- * alone. Several threads may choose at once.
+ * Samples tokens on the host, row by row. The result of a row does not depend on other rows. Several threads can use a
+ * sampler at the same time.
  */
 public record Sampler(Sampling sampling, boolean keepsSupport) {
-    /** Of weights whose largest was 1. */
+    /** Minimum sum of the remaining weights, if the largest weight was 1. */
     private static final double LEAST = 1e-6;
 
     /**
-     * What to choose from, beside the scores.
+     * The inputs of a choice, in addition to the scores.
      *
-     * @param allowed the only tokens that may be chosen
-     * @param banned tokens that may not, unless they are all that is allowed
-     * @param seen tokens of prompt and completion, where {@link Sampler#penalises}
-     * @param uniform in [0, 1), decides
+     * @param allowed the only tokens that can be chosen
+     * @param banned tokens that cannot be chosen, unless all allowed tokens are banned
+     * @param seen tokens of prompt and completion; only needed if {@link Sampler#penalises}
+     * @param uniform random number in [0, 1)
      */
     public record Question(TokenSet allowed, TokenSet banned, int[] seen, double uniform) {
         boolean isFree(int vocabulary) { return allowed.isAll() && banned.size(vocabulary) == 0; }
 
-        /** The tokens left, ascending. */
+        /** The remaining tokens, ascending. */
         int[] ids() {
             if (allowed.ids().length == 0) {
                 throw new IllegalArgumentException("a constraint allows no token: expected at least one, or complete()"
@@ -42,12 +42,12 @@ public record Sampler(Sampling sampling, boolean keepsSupport) {
     /**
      * A chosen token.
      *
-     * @param logProb its log-probability under the distribution it was drawn from
-     * @param policyLogProb its log-probability under the model's own distribution at the temperature
-     * @param support what could have been drawn; all where it is not asked for
+     * @param logProb log-prob under the sampling distribution
+     * @param policyLogProb log-prob under the model's distribution at the temperature
+     * @param support tokens that could be sampled; the whole vocabulary if supports are not stored
      */
     public record Choice(int token, float logProb, float policyLogProb, TokenSet support) {
-        /** For other ranks. */
+        /** Encodes the choice for other ranks. */
         private LongStream numbers() {
             int[] ids = support.isAll() ? new int[0] : support.ids();
             return LongStream.concat(LongStream.of(token, Float.floatToIntBits(logProb),
@@ -65,7 +65,7 @@ public record Sampler(Sampling sampling, boolean keepsSupport) {
                     : TokenSet.of(IntStream.range(0, count).map(i -> Math.toIntExact(numbers.next())).toArray()));
         }
 
-        /** What the first rank chose: another processor may round scores that are nearly equal the other way. */
+        /** The choices of the first rank. Other processors can round nearly equal scores differently. */
         public static List<Choice> ofFirst(Collective ranks, List<Choice> own) {
             if (ranks.size() == 1) { return own; }
             try (Scope scope = Scope.open()) {
@@ -79,7 +79,7 @@ public record Sampler(Sampling sampling, boolean keepsSupport) {
 
     public boolean penalises() { return sampling.repetitionPenalty() != 1; }
 
-    /** Chooses by a row of scores [V], which it leaves as they are. */
+    /** Chooses a token from a row of scores [V], without changing them. */
     public Choice choose(float[] scores, Question question) {
         double temperature = sampling.greedy() ? 1 : sampling.temperature();
         Weights own = LogitRows.weigh(scores, temperature);
@@ -95,12 +95,12 @@ public record Sampler(Sampling sampling, boolean keepsSupport) {
         return new Choice(drawn.token, exact ? policy : drawn.logProb, policy, drawn.support);
     }
 
-    /** From all tokens but the banned ones, whose weights are at hand already. */
+    /** Samples from all tokens except banned ones, using weights that are already computed. */
     private Drawn drawFrom(Weights own, float[] scores, Question question) {
         boolean bans = question.banned.size(scores.length) > 0;
         Weights left = bans ? own.without(question.banned.ids()) : own;
         if (left.total() < LEAST) {
-            // what is left is too small beside what was taken: it gets a maximum of its own
+            // the remaining weights are too small: compute them again, relative to their maximum
             return drawAmong(among(shaped(scores, question), question), question);
         }
         if (sampling.unfiltered() && !(bans && keepsSupport)) {
@@ -112,7 +112,9 @@ public record Sampler(Sampling sampling, boolean keepsSupport) {
 
     private record Drawn(int token, float logProb, TokenSet support) {}
 
-    /** The scores after penalty and, where everything but some tokens is allowed, with those at -∞. */
+    /**
+     * The scores after the repetition penalty. If the only restriction is a list of banned tokens, their scores are −∞.
+     */
     private float[] shaped(float[] scores, Question question) {
         boolean bans = question.allowed.isAll() && question.banned.size(scores.length) > 0;
         if (!penalises() && !bans) { return scores; }
@@ -134,7 +136,7 @@ public record Sampler(Sampling sampling, boolean keepsSupport) {
             requireFinite(weights);
             return new Candidates(weights.weights());
         }
-        // their own maximum: what is allowed may be far below the best
+        // relative to the maximum of the allowed tokens, which can be far below the best score
         int[] ids = question.ids();
         float[] few = new float[ids.length];
         for (int i = 0; i < ids.length; i++) { few[i] = scores[ids[i]]; }
@@ -164,7 +166,7 @@ public record Sampler(Sampling sampling, boolean keepsSupport) {
         return new Drawn(best, 0, keepsSupport ? TokenSet.of(best) : TokenSet.ALL);
     }
 
-    /** Inverse of the cumulative distribution, over sums of blocks first. */
+    /** Samples by inverting the cumulative distribution, first over the sums of blocks, then in one block. */
     static int draw(float[] weights, int count, double[] sums, double uniform) {
         double left = uniform * Arrays.stream(sums).sum();
         int block = 0;
@@ -177,12 +179,12 @@ public record Sampler(Sampling sampling, boolean keepsSupport) {
             }
             left -= weights[i];
         }
-        // rounding may leave a crumb behind the last token
+        // rounding can leave a small remainder after the last token
         while (possible > 0 && !(weights[possible] > 0)) { possible--; }
         return possible;
     }
 
-    /** Sums of blocks of {@link LogitRows#BLOCK}. */
+    /** The sums of blocks with {@link LogitRows#BLOCK} weights. */
     static double[] sums(float[] weights, int count) {
         double[] sums = new double[Math.ceilDiv(count, LogitRows.BLOCK)];
         for (int i = 0; i < count; i++) { sums[i / LogitRows.BLOCK] += weights[i]; }
@@ -193,10 +195,11 @@ public record Sampler(Sampling sampling, boolean keepsSupport) {
         requireFinite(weights.total() > 0 && !Double.isInfinite(weights.total()));
     }
 
-    static void requireFinite(boolean finite) {
-        if (!finite) {
-            throw new ModelException("the model's scores are not finite: its weights hold NaN or infinity, or the type"
-                    + " it computes in is too narrow. Check the checkpoint, or compute in float32");
-        }
+    private static void requireFinite(boolean finite) { if (!finite) { throw notFinite(); } }
+
+    /** The error for scores that are not finite. */
+    public static ModelException notFinite() {
+        return new ModelException("the model's scores are not finite: its weights hold NaN or infinity, or the type"
+                + " it computes in is too narrow. Check the checkpoint, or compute in float32");
     }
 }

@@ -1,21 +1,22 @@
 package dev.hone.rollout.sampling;
 
 /**
- * How the next token is chosen from the model's scores. The steps and their order are those of transformers' logits
- * processors: repetition penalty, temperature, top-k, top-p, min-p, then a draw from what is left, renormalised.
+ * How the next token is sampled from the model's scores. The steps and their order match the logits processors of
+ * transformers: repetition penalty, temperature, top-k, top-p, min-p, then a random draw from the remaining tokens.
  *
- * @param temperature divides the scores; 0 = greedy, the best score wins and no filter matters
- * @param topK keep the k most probable tokens and all that tie with the last of them; 0 = all
- * @param topP keep the smallest set of most probable tokens that holds this much of the probability (arXiv 1904.09751),
- *         in (0, 1]; 1 = all
- * @param minP keep tokens at least this fraction as probable as the best one (arXiv 2407.01082), in [0, 1]; 0 = all
- * @param repetitionPenalty scores of tokens seen in prompt or completion are divided by it where positive, multiplied
- *         where negative (arXiv 1909.05858); 1 = none
- * @param seed of all draws; a token depends on the scores, the seed, the prompt's index, the sample and its position
- *         only
+ * @param temperature divides the scores; 0 = greedy: the best score wins and filters have no effect
+ * @param topK keeps the k most probable tokens, and all that are as probable as the last of them; 0 = all
+ * @param topP keeps the smallest set of most probable tokens with this share of the probability (arXiv 1904.09751), in
+ *         (0, 1]; 1 = all
+ * @param minP keeps tokens with at least this fraction of the best token's probability (arXiv 2407.01082), in [0, 1]; 0
+ *         = all
+ * @param repetitionPenalty divides positive scores and multiplies negative scores of tokens in prompt or completion
+ *         (arXiv 1909.05858); 1 = off
+ * @param seed of all random draws; a token depends only on the scores, the seed, the prompt's index, the sample and its
+ *         position
  */
 public record Sampling(double temperature, int topK, double topP, double minP, double repetitionPenalty, long seed) {
-    /** The best token always. */
+    /** Always chooses the best token. */
     public static final Sampling GREEDY = new Sampling(0, 0, 1, 0, 1, 0);
 
     public Sampling {
@@ -27,12 +28,12 @@ public record Sampling(double temperature, int topK, double topP, double minP, d
                 "above 0; 1 is off");
     }
 
-    /** Draws from the model's own distribution at a temperature. */
+    /** Samples from the model's distribution at a temperature. */
     public static Sampling of(double temperature, long seed) { return new Sampling(temperature, 0, 1, 0, 1, seed); }
 
     public boolean greedy() { return temperature == 0; }
 
-    /** Whether no token is taken away for being improbable. */
+    /** Whether no filter removes improbable tokens. */
     boolean unfiltered() { return topK == 0 && topP == 1 && minP == 0; }
 
     public Sampling withTopK(int k) { return new Sampling(temperature, k, topP, minP, repetitionPenalty, seed); }

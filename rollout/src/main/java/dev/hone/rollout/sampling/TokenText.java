@@ -1,6 +1,6 @@
 package dev.hone.rollout.sampling;
 
-/** Turns token ids into text; a tokenizer's decode, special tokens left out. */
+/** Converts token ids to text without special tokens, as a tokenizer's decode method does. */
 @FunctionalInterface
 public interface TokenText {
     String text(int[] ids);

@@ -1,8 +1,8 @@
 package dev.hone.rollout.sampling;
 
 /**
- * Uniform numbers that are a function of their keys alone, so that a draw depends on nothing that was drawn before or
- * beside it. The mixing is SplitMix64's finaliser (Steele, Lea, Flood 2014).
+ * Uniform random numbers that depend only on their keys, and not on other draws. The mixing function is the finaliser
+ * of SplitMix64 (Steele, Lea, Flood 2014).
  */
 public final class Uniform {
     private Uniform() {}

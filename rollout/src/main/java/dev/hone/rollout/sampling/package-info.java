@@ -1,4 +1,4 @@
-/** How the next token is chosen. */
+/** Chooses the next token. */
 @NullMarked
 package dev.hone.rollout.sampling;
 

@@ -51,25 +51,27 @@ class DeviceSamplerTest {
     }
 
     private static void compare(Sampling sampling, float[][] scores, List<Question> questions) {
-        Sampler host = new Sampler(sampling, false);
-        List<Choice> found = choose(sampling, scores, questions);
+        Sampler host = new Sampler(sampling, true);
+        List<Choice> found = choose(new DeviceSampler(sampling, true), scores, questions);
+        assertThat(choose(new DeviceSampler(sampling), scores, questions)).extracting(Choice::support)
+                .containsOnly(TokenSet.ALL);
         for (int row = 0; row < scores.length; row++) {
             Choice expected = host.choose(scores[row], questions.get(row));
             Choice choice = found.get(row);
             assertThat(choice.token()).as("row " + row + " of " + scores[row].length).isEqualTo(expected.token());
             assertThat(choice.logProb()).isCloseTo(expected.logProb(), within(1e-5f));
             assertThat(choice.policyLogProb()).isCloseTo(expected.policyLogProb(), within(1e-5f));
-            assertThat(choice.support()).isEqualTo(TokenSet.ALL);
+            assertThat(choice.support()).isEqualTo(expected.support());
             if (sampling.unfiltered() && !sampling.greedy() && questions.get(row).isFree(scores[row].length)) {
                 assertThat(choice.logProb()).isEqualTo(choice.policyLogProb()); // so that their ratio is exactly 1
             }
         }
     }
 
-    private static List<Choice> choose(Sampling sampling, float[][] scores, List<Question> questions) {
+    private static List<Choice> choose(DeviceSampler sampler, float[][] scores, List<Question> questions) {
         try (Scope scope = Scope.open()) {
             Tensor all = Tensors.stack(Arrays.stream(scores).map(Tensors::of).toList(), 0);
-            return new DeviceSampler(sampling).choose(all, questions);
+            return sampler.choose(all, questions);
         }
     }
 
@@ -86,8 +88,10 @@ class DeviceSamplerTest {
     void scoresThatAreNotFiniteAreReported() {
         for (Sampling sampling : List.of(Sampling.GREEDY, Sampling.of(1, 0), Sampling.of(1, 0).withTopP(0.5))) {
             for (float bad : new float[]{Float.NaN, Float.POSITIVE_INFINITY}) {
-                assertThatThrownBy(() -> choose(sampling, new float[][]{{1, 2, 3}, {1, bad, 2}},
-                        Collections.nCopies(2, SamplerTest.free(0.5)))).isInstanceOf(ModelException.class)
+                assertThatThrownBy(
+                        () -> choose(new DeviceSampler(sampling, true), new float[][]{{1, 2, 3}, {1, bad, 2}},
+                                Collections.nCopies(2, SamplerTest.free(0.5))))
+                        .isInstanceOf(ModelException.class)
                         .hasMessageContaining("not finite");
             }
         }
@@ -98,7 +102,7 @@ class DeviceSamplerTest {
         Sampling plain = Sampling.of(1, 0);
         assertThat(DeviceSampler.supports(plain.withTopP(0.9), AllowedTokens.WHOLE.withMinNewTokens(3))).isTrue();
         assertThat(DeviceSampler.supports(plain.withRepetitionPenalty(1.1), AllowedTokens.WHOLE)).isFalse();
-        assertThat(DeviceSampler.supports(plain, AllowedTokens.WHOLE.keeping())).isFalse();
+        assertThat(DeviceSampler.supports(plain, AllowedTokens.WHOLE.keeping())).isTrue();
         assertThat(DeviceSampler.supports(plain, AllowedTokens.WHOLE.withConstraint(written -> TokenSet.of(1))))
                 .isFalse();
     }

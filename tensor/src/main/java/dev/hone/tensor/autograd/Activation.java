@@ -6,20 +6,18 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import org.bytedeco.pytorch.global.torch;
 
-/** Elementwise functions between two projections, each with its gradient. */
+/** Activation functions, each with its gradient. */
 public enum Activation {
-    /** x·Φ(x) with the error function (arXiv 1606.08415), as encoders have it ("gelu"). */
+    /** x·Φ(x) with the exact error function (arXiv 1606.08415), "gelu" in Hugging Face configurations. */
     GELU,
-    /** GELU in its tanh form ("gelu_new"). */
+    /** GELU with the tanh approximation ("gelu_new"). */
     GELU_TANH,
     /** max(x, 0). */
-    RELU,
-    /** Hyperbolic tangent. */
-    TANH,
+    RELU, TANH,
     /** x·σ(x), also called swish (arXiv 1702.03118). */
     SILU;
 
-    /** f(x), of the shape and type of x. */
+    /** Applies the function; the result has the shape and type of x. */
     public Tensor apply(Tape tape, Tensor x) {
         return tape.record(value(x), x, gradient -> tape.addGradient(x, gradient(x, gradient)));
     }

@@ -5,14 +5,14 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 
 /**
- * Where what a pass keeps for backward lies in between. It outlives every tensor that it gave; whoever opened it closes
- * it, after the passes that use it.
+ * Stores activations between the forward and the backward pass. Close it after the last pass that uses it and after all
+ * tensors that it returned.
  */
 public interface ActivationMemory extends AutoCloseable {
-    /** Memory of the activations' own device: nothing is moved. */
+    /** Leaves activations on their device. */
     ActivationMemory RESIDENT = activation -> Optional.empty();
 
-    /** Page-locked memory of the host, for activations of a CUDA device. */
+    /** Moves activations of a CUDA device to page-locked host memory. */
     ActivationMemory HOST = activation -> {
         Tensor host = Tensors.pinned(activation.dtype(), activation.shape());
         host.copyFrom(activation);
@@ -20,10 +20,10 @@ public interface ActivationMemory extends AutoCloseable {
     };
 
     /**
-     * Moves an activation away.
+     * Moves an activation to the host.
      *
-     * @return its copy on the host, which belongs to the open scope and whose place is free again once it is closed;
-     *         empty where the activation shall stay
+     * @return the copy, owned by the open scope, whose memory is reused after it is closed; empty if the activation
+     *     stays on its device
      */
     Optional<Tensor> keep(Tensor activation);
 

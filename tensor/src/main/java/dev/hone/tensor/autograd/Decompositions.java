@@ -7,14 +7,14 @@ import org.bytedeco.pytorch.T_TensorTensorTensor_T;
 import org.bytedeco.pytorch.T_TensorTensor_T;
 import org.bytedeco.pytorch.global.torch;
 
-/** Decompositions of matrices; without a gradient. */
+/** Matrix decompositions, without gradients. */
 public final class Decompositions {
     private Decompositions() {}
 
     /**
-     * A = U·diag(S)·Vᵀ, the values falling.
+     * A = U·diag(S)·Vᵀ, with singular values in descending order.
      *
-     * @param u [M, K], K the smaller of A's sizes or fewer
+     * @param u [M, K], K at most the smaller dimension of A
      * @param s [K]
      * @param vt [K, N]
      */
@@ -29,8 +29,8 @@ public final class Decompositions {
     }
 
     /**
-     * About the {@code count} largest singular values and their vectors, from a random range of A refined by power
-     * iterations (arXiv 0909.4061, algorithms 4.4 and 5.1).
+     * Approximates the {@code count} largest singular values and their vectors: randomised SVD with power iterations
+     * (arXiv 0909.4061, algorithms 4.4 and 5.1).
      *
      * @param start [N, count] random
      */
@@ -43,7 +43,7 @@ public final class Decompositions {
         return new Singular(range.matmul(small.u()), small.s(), small.vt());
     }
 
-    /** A basis of a matrix's columns: its columns are orthonormal. */
+    /** An orthonormal basis of the column space. */
     private static Tensor orthonormal(Tensor matrix) {
         try (T_TensorTensor_T parts = torch.linalg_qr(matrix.raw())) {
             return Calls.handle(parts.get0());

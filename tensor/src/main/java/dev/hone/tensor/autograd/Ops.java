@@ -10,13 +10,13 @@ import dev.hone.tensor.kernel.Kernels;
 import org.bytedeco.pytorch.ScalarTypeOptional;
 
 /**
- * The differentiable ops that language models are made of, each with its gradient written beside it. Inputs are rows
- * [T, …]; statistics are taken in float32 whatever the type of the rows.
+ * The differentiable ops of language models, each with a hand-written gradient. Inputs are rows [T, …]. Statistics are
+ * computed in float32 for every input type.
  */
 public final class Ops {
     private Ops() {}
 
-    /** Rows [T, D] of a table [V, D] by int64 ids [T]. */
+    /** Selects rows [T, D] of a table [V, D] by int64 ids [T]. */
     public static Tensor embedding(Tape tape, Parameter table, Tensor ids) {
         Tensor rows = table.value().indexSelect(0, ids);
         return table.trainable() ? tape.record(rows, gradient -> table.accumulateRows(ids, gradient)) : rows;
@@ -43,7 +43,7 @@ public final class Ops {
         });
     }
 
-    /** In float32 without a wide copy. */
+    /** Sums in float32 without a float32 copy of the rows. */
     static Tensor columnSums(Tensor rows) {
         try (ScalarTypeOptional type = new ScalarTypeOptional(Types.of(rows.dtype().wide()))) {
             return Tensor.wrap(rows.raw().sum(new long[]{0}, false, type));
@@ -60,7 +60,7 @@ public final class Ops {
         return rmsNorm(tape, x, weight, 0, epsilon);
     }
 
-    /** As {@link #rmsNorm(Tape, Tensor, Parameter, double)} for weights that are kept less a constant. */
+    /** As {@link #rmsNorm(Tape, Tensor, Parameter, double)}, for weights that are stored minus a constant. */
     public static Tensor rmsNorm(Tape tape, Tensor x, Parameter weight, double constant, double epsilon) {
         Tensor factors = constant == 0 ? weight.value() : weight.value().to(DType.FLOAT32).add(constant);
         Kernels.Result normed = Kernels.of(x.device()).rmsNorm(x, factors, epsilon);
@@ -102,27 +102,28 @@ public final class Ops {
                 gradient -> tape.addGradient(gateUp, active.gradient().apply(gradient).getFirst()));
     }
 
-    /** x · a number. */
+    /** x · factor. */
     public static Tensor scale(Tape tape, Tensor x, double factor) {
         return factor == 1 ? x : tape.record(x.mul(factor), x, gradient -> tape.addGradient(x, gradient.mul(factor)));
     }
 
-    /** A piece in plain ops, whose gradient is libtorch's. */
+    /** Runs tensor ops whose gradient is computed by libtorch's autograd. */
     public static Tensor composed(Tape tape, List<Tensor> inputs, Function<List<Tensor>, Tensor> piece) {
         return composed(tape, true, inputs, List.of(), piece);
     }
 
     /**
-     * A piece in plain ops that runs again for its gradient, which is libtorch's; nothing inside it is kept.
+     * Runs tensor ops whose gradient is computed by libtorch's autograd. Backward runs them again, so that no
+     * intermediate results are stored.
      *
-     * @param piece is given the inputs, then the values of the parameters
+     * @param piece receives the inputs, then the values of the parameters
      */
     public static Tensor recomputed(Tape tape, List<Tensor> inputs, List<Parameter> parameters,
             Function<List<Tensor>, Tensor> piece) {
         return composed(tape, false, inputs, parameters, piece);
     }
 
-    /** @param keeps whether what the gradient needs is kept; else the piece runs again for it */
+    /** @param keeps whether to store intermediate results for the gradient; otherwise backward runs the ops again */
     public static Tensor composed(Tape tape, boolean keeps, List<Tensor> inputs, List<Parameter> parameters,
             Function<List<Tensor>, Tensor> piece) {
         List<Tensor> all = Stream.concat(inputs.stream(), parameters.stream().map(Parameter::value)).toList();
@@ -140,7 +141,7 @@ public final class Ops {
         });
     }
 
-    /** Some rows of x [T, D] by distinct int64 numbers [R]. */
+    /** Selects rows of x [T, D] by distinct int64 indices [R]. */
     public static Tensor rows(Tape tape, Tensor x, Tensor index) {
         long[] shape = x.shape();
         return tape.record(x.indexSelect(0, index), x, gradient -> {
@@ -150,7 +151,7 @@ public final class Ops {
         });
     }
 
-    /** x [T, D] with other rows [R, D] in the place of those with distinct int64 numbers [R]. */
+    /** Replaces rows of x [T, D] at distinct int64 indices [R] by other rows [R, D]. */
     public static Tensor replaceRows(Tape tape, Tensor x, Tensor index, Tensor rows) {
         Tensor whole = x.copy();
         whole.indexCopyInPlace(0, index, rows);
@@ -163,13 +164,15 @@ public final class Ops {
         });
     }
 
-    /** x + a constant that gets no gradient. */
+    /** x + constant; the constant gets no gradient. */
     public static Tensor addConstant(Tape tape, Tensor x, Tensor constant) {
         return tape.record(x.add(constant), x, gradient -> tape.addGradient(x, gradient.copy()));
     }
 
-    /** Zeroes elements with the given probability and scales the rest up; the identity where the tape does not
-     * {@linkplain Tape#drops drop}. */
+    /**
+     * Zeroes elements with the given probability and scales the others up. Returns x if the tape does not
+     * {@linkplain Tape#drops drop}.
+     */
     public static Tensor dropout(Tape tape, Tensor x, double probability) {
         if (!tape.drops() || probability == 0) { return x; }
         Tensor keep = tape.randomness().dropout(probability, x);

@@ -8,9 +8,9 @@ import dev.hone.tensor.Tensors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One weight of a model, owned: its value, whether it trains, and the gradient that backward passes have summed so far.
- * Matrices that read the same input (query, key and value; gate and up) may share one parameter, so that one product
- * serves all; the {@linkplain #slices() slices} then say which rows carry which name in a checkpoint.
+ * A weight of a model with its accumulated gradient. Matrices with the same input (query, key and value; gate and up)
+ * may share one parameter, so that one product computes all of them. The {@linkplain #slices() slices} map rows to
+ * checkpoint names.
  */
 public final class Parameter implements AutoCloseable {
     private final List<Slice> slices;
@@ -20,15 +20,15 @@ public final class Parameter implements AutoCloseable {
     private @Nullable Tensor gradient;
 
     /**
-     * A named part of a parameter.
+     * A named range of rows.
      *
      * @param name the tensor's name in a checkpoint
      * @param start first row
-     * @param rows how many rows
+     * @param rows number of rows
      */
     public record Slice(String name, long start, long rows) {}
 
-    /** Takes the value over; it is closed with this parameter. */
+    /** Takes ownership of the value and closes it with this parameter. */
     public Parameter(List<Slice> slices, Tensor value) {
         this.slices = List.copyOf(slices);
         this.value = Scope.release(value);
@@ -38,10 +38,10 @@ public final class Parameter implements AutoCloseable {
         this(List.of(new Slice(name, 0, value.rank() == 0 ? 1 : value.size(0))), value);
     }
 
-    /** What tells it from every other parameter of a run: its role, and its checkpoint name or the first of several. */
+    /** A unique name within a run: the role, then the checkpoint name of the first slice. */
     public String name() { return role + slices.getFirst().name(); }
 
-    /** Says whose it is where a run has several models, such as {@code critic.}; names in files stay as they are. */
+    /** Sets a prefix for runs with several models, such as {@code critic.}. Names in checkpoints do not change. */
     public void role(String prefix) { role = prefix; }
 
     public List<Slice> slices() { return slices; }
@@ -50,25 +50,23 @@ public final class Parameter implements AutoCloseable {
 
     public boolean trainable() { return trainable; }
 
-    /** A frozen one collects no gradient. */
+    /** A frozen parameter collects no gradient. */
     public void trainable(boolean trains) { trainable = trains; }
 
-    /** The rows of a slice, a view. */
+    /** A view of the rows of a slice. */
     public Tensor view(Slice slice) { return part(value, slice); }
 
-    /** The rows of a slice of another tensor of this parameter's shape (its gradient, an optimizer state). */
+    /** The rows of a slice in another tensor of the same shape, such as the gradient or an optimizer state. */
     public Tensor part(Tensor whole, Slice slice) {
         return slices.size() == 1 ? whole.view(whole.shape()) : whole.narrow(0, slice.start(), slice.rows());
     }
 
-    /**
-     * The gradient summed since the last {@link #clearGradient()}; empty when no backward pass reached this parameter.
-     */
+    /** The gradient since the last {@link #clearGradient()}; empty if no backward pass reached this parameter. */
     public Optional<Tensor> gradient() { return Optional.ofNullable(gradient); }
 
     /**
-     * Adds to the gradient. The first contribution is kept in its own type; sums over several passes are made in
-     * float32, so that accumulating micro-batches does not lose what one large batch would keep.
+     * Adds to the gradient. The first contribution keeps its type. Further ones are summed in float32, so that
+     * accumulating micro-batches is as precise as one large batch.
      */
     public void accumulate(Tensor contribution) {
         Tensor sum = gradient;
@@ -86,10 +84,10 @@ public final class Parameter implements AutoCloseable {
     }
 
     /**
-     * Adds rows to the gradient at int64 positions, which may repeat; summed in float32, since a frequent row sums
-     * hundreds.
+     * Adds rows to the gradient at int64 indices, which may repeat. Sums are in float32, because a frequent row
+     * receives hundreds of contributions.
      *
-     * @param rows [N, …], the shape of this parameter but for the first axis
+     * @param rows [N, …], the shape of this parameter except for the first axis
      */
     public void accumulateRows(Tensor index, Tensor rows) {
         Tensor sum = gradient;
@@ -98,14 +96,18 @@ public final class Parameter implements AutoCloseable {
             gradient = sum;
         }
         if (sum.dtype() == DType.BFLOAT16 || sum.dtype() == DType.FLOAT16) {
-            mergeRows(sum, index, rows);
+            if (sum.device().isCpu()) {
+                mergeRows(sum, index, rows);
+            } else {
+                mergeRowsThere(sum, index, rows);
+            }
         } else {
             sum.indexAddInPlace(0, index, rows.to(sum.dtype()));
         }
     }
 
-    /** The touched rows are few, so they alone are widened; each is rounded once, as a gradient from one product is. */
-    private static void mergeRows(Tensor sum, Tensor index, Tensor rows) {
+    /** Widens only the affected rows to float32 and rounds each once. */
+    static void mergeRows(Tensor sum, Tensor index, Tensor rows) {
         long[] ids = index.toLongs();
         Map<Long, Integer> places = new LinkedHashMap<>();
         int[] placeOf = new int[ids.length];
@@ -118,7 +120,26 @@ public final class Parameter implements AutoCloseable {
         }
     }
 
-    /** Forgets the gradient. */
+    /**
+     * As {@link #mergeRows}, without reading indices on the host, which would synchronise with the device. A repeated
+     * row is written several times with the same sum.
+     */
+    static void mergeRowsThere(Tensor sum, Tensor index, Tensor rows) {
+        try (Scope scope = Scope.open()) {
+            long count = index.count();
+            Tensor.Sorted sorted = index.sort(0, false);
+            Tensor next = sorted.values().narrow(0, 1, count - 1).gt(sorted.values().narrow(0, 0, count - 1));
+            Tensor groups = Tensors.cat(List.of(Tensors.zeros(DType.INT64, index.device(), 1), next.to(DType.INT64)), 0)
+                    .cumsum(0);
+            Tensor groupOf = Tensors.zerosLike(index).scatter(0, sorted.indices(), groups);
+            Tensor sums = Tensors.zeros(DType.FLOAT32, sum.device(), rows.shape());
+            sums.indexAddInPlace(0, groupOf, rows.to(DType.FLOAT32));
+            Tensor all = sums.indexSelect(0, groupOf);
+            all.addInPlace(sum.indexSelect(0, index));
+            sum.indexCopyInPlace(0, index, all.to(sum.dtype()));
+        }
+    }
+
     public void clearGradient() {
         if (gradient != null) {
             gradient.close();

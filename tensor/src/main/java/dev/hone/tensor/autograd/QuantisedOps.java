@@ -9,13 +9,13 @@ import dev.hone.tensor.kernel.Kernels;
 import dev.hone.tensor.quantised.QuantisedMatrix;
 
 /**
- * Products with frozen quantised weights, {@link Kernels#quantisedProduct}. A weight is given as matrices whose rows,
- * end to end, are its own; it gets no gradient.
+ * Products with frozen quantised weights, see {@link Kernels#quantisedProduct}. A weight is a list of matrices whose
+ * rows are concatenated. Weights get no gradient.
  */
 public final class QuantisedOps {
     private QuantisedOps() {}
 
-    /** The whole matrix in a floating type, [rows, columns]; products with the scales are made in float32. */
+    /** Dequantises a whole matrix, [rows, columns]. Codes and scales are multiplied in float32. */
     public static Tensor dequantised(QuantisedMatrix matrix, DType dtype) {
         Tensor whole = Tensors.empty(dtype, matrix.device(), matrix.rows(), matrix.columns());
         Kernels.of(matrix.device()).dequantise(matrix, 0, whole);
@@ -38,7 +38,7 @@ public final class QuantisedOps {
         });
     }
 
-    /** x [T, I] × weightᵀ [O, I] → [T, O], on no tape. */
+    /** x [T, I] × weightᵀ [O, I] → [T, O], without recording. */
     public static Tensor product(Tensor x, List<? extends QuantisedMatrix> parts) {
         if (parts.isEmpty() || x.rank() != 2 || !parts.stream()
                 .allMatch(part -> part.columns() == x.size(1) && part.device().equals(x.device()))) {
@@ -47,7 +47,7 @@ public final class QuantisedOps {
         return Scope.tidy(() -> Kernels.of(x.device()).quantisedProduct(x, parts));
     }
 
-    /** The gradient of the rows, [T, I], from that of the product, [T, O]; on no tape. */
+    /** The gradient of the input, [T, I], from the gradient of the product, [T, O], without recording. */
     public static Tensor inputGradient(Tensor gradient, List<? extends QuantisedMatrix> parts) {
         if (parts.isEmpty() || gradient.rank() != 2 || gradient.size(1) != rows(parts)) {
             throw new IllegalArgumentException("input gradient of " + gradient.describe() + " and " + parts

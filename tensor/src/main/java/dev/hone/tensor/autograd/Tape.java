@@ -10,13 +10,13 @@ import dev.hone.tensor.collective.Collective;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a forward pass did, so that its gradient can be taken. Each op computes its result and leaves a step that turns
- * the result's gradient into the gradients of its inputs and parameters; {@link #backward} runs the steps in reverse
- * order and frees each result as soon as nothing needs it any more. The backward maths is written beside the forward
- * maths: fewer passes over memory than a general autograd makes, and nothing is kept that the formula does not use. A
- * piece that has no hand-written gradient goes through {@link dev.hone.tensor.kernel.Kernels.Result#of}.
+ * Records a forward pass for automatic differentiation. Each op computes its result and adds a backward step, which
+ * turns the gradient of the result into gradients of its inputs and parameters. {@link #backward} runs the steps in
+ * reverse order and frees each result as soon as it is no longer needed. Gradients are written by hand next to the
+ * forward formulas, which needs fewer passes over memory and stores less than a general autograd. Ops without a
+ * hand-written gradient use {@link dev.hone.tensor.kernel.Kernels.Result#of}.
  *
- * <p>An {@linkplain #inference() inference} tape runs the same ops and keeps nothing.
+ * <p>An {@linkplain #inference() inference} tape runs the same ops without recording.
  */
 public final class Tape {
     private final boolean recording;
@@ -28,7 +28,7 @@ public final class Tape {
     private final Map<Tensor, Slot> slots = new IdentityHashMap<>();
     private final Set<Parameter> declared = Collections.newSetFromMap(new IdentityHashMap<>());
 
-    /** The gradient of one tracked tensor; several slots may share one gradient. */
+    /** The gradient of one tracked tensor. Several slots may share one gradient. */
     private static final class Slot {
         @Nullable
         Gradient gradient;
@@ -55,31 +55,34 @@ public final class Tape {
         this.context = context;
     }
 
-    /** Dropout and noise draw from the source. */
+    /** A recording tape that applies dropout and noise from a random source. */
     public static Tape training(RandomKey randomness) { return new Tape(true, true, randomness); }
 
-    /** Without dropout and noise. */
+    /** A recording tape without dropout and noise. */
     public static Tape gradients() { return new Tape(true, false, RandomKey.of(0)); }
 
-    /** A tape that applies dropout and noise as a training pass from the same source would, and keeps nothing. */
+    /**
+     * A tape that does not record, but applies the same dropout and noise as a training pass with the same random
+     * source.
+     */
     public static Tape rehearsal(RandomKey randomness) { return new Tape(false, true, randomness); }
 
-    /** A tape that keeps nothing. */
+    /** A tape that does not record, without dropout and noise. */
     public static Tape inference() { return new Tape(false, false, RandomKey.of(0)); }
 
-    /** A tape that keeps nothing and draws from this one's source, for a piece below everything that trains. */
+    /** A tape that does not record and shares this tape's random source. For layers below all trainable parameters. */
     public Tape noGrad() { return like(this, false, randomness); }
 
-    /** A tape of the same kind, for a piece whose gradient its caller takes by itself. */
+    /** A separate tape with the same settings, for ops whose gradient the caller computes. */
     public Tape inner() { return like(this, recording, randomness); }
 
     /**
-     * Such a tape for ranks that take the same rows together. Whoever makes something of whole rows leaves each rank a part
-     * of the gradient; the parts add up to what one rank would have.
+     * A copy of this tape for context parallelism. Ops on whole rows give each rank a part of the gradient; the sum
+     * over the ranks equals the gradient on a single rank.
      */
     public Tape across(Collective context) { return new Tape(recording, training, randomness, context); }
 
-    /** Who takes the rows of this pass together. */
+    /** The ranks that process the rows of this pass together. */
     public Collective context() { return context; }
 
     private static Tape like(Tape other, boolean recording, RandomKey randomness) {
@@ -88,33 +91,33 @@ public final class Tape {
         return tape;
     }
 
-    /** Whether an adapter's dropout and noise apply. */
+    /** Whether noise is applied. */
     public boolean isTraining() { return training; }
 
-    /** Whether the model's own dropout applies. */
+    /** Whether dropout is applied, both in the model and in its adapter. */
     public boolean drops() { return drops; }
 
-    /** From here on the model's own dropout does not apply. */
+    /** Disables dropout for all later ops. */
     public void disableDropout() { drops = false; }
 
     public boolean isRecording() { return recording; }
 
     public RandomKey randomness() { return randomness; }
 
-    /** Whether its gradient is wanted. */
+    /** Whether the gradient of a tensor is tracked. */
     public boolean requiresGrad(Tensor tensor) { return slots.containsKey(tensor); }
 
-    /** Declares an input whose gradient is wanted; read it with {@link #gradient} after backward. */
+    /** Tracks the gradient of an input. Read it with {@link #gradient} after backward. */
     public Tensor track(Tensor input) {
         if (recording) { slots.putIfAbsent(input, new Slot()); }
         return input;
     }
 
     /**
-     * Leaves the backward step of an op.
+     * Adds the backward step of an op.
      *
      * @param output the op's result
-     * @param backward is given the gradient of the result, in a scope of its own, and calls {@link #addGradient} and
+     * @param backward receives the gradient of the result in a new scope, and calls {@link #addGradient} and
      *     {@link Parameter#accumulate}
      * @return the result
      */
@@ -127,17 +130,17 @@ public final class Tape {
     }
 
     /**
-     * As {@link #record(Tensor, Consumer)} for an op of one input and no parameters: nothing is kept where no
-     * gradient is wanted.
+     * As {@link #record(Tensor, Consumer)}, for an op with one input and no parameters. Records only if the input's
+     * gradient is tracked.
      */
     public Tensor record(Tensor output, Tensor input, Consumer<Tensor> backward) {
         return requiresGrad(input) ? record(output, backward) : output;
     }
 
     /**
-     * Says that everything which reads these parameters on this tape comes after this point: when {@link #run} comes
-     * back to it, their gradients are complete and {@code complete} is called with them. Parameters named at an earlier
-     * point of the tape already are left to that one.
+     * Calls {@code complete} during backward as soon as the gradients of these parameters are complete. All ops that
+     * read the parameters must come after this point of the tape. Parameters that were registered at an earlier point
+     * are skipped.
      */
     public void before(List<Parameter> parameters, Consumer<List<Parameter>> complete) {
         if (!recording) { return; }
@@ -145,18 +148,18 @@ public final class Tape {
         if (!first.isEmpty()) { steps.add(() -> complete.accept(first)); }
     }
 
-    /** Runs something when backward is through with all that comes after this point. */
+    /** Runs a step in backward after the gradients of all later ops are complete. */
     public void last(Runnable step) {
         if (recording) { steps.add(step); }
     }
 
     /**
-     * Frees a result early: the caller knows that no backward step reads its value. Its gradient still flows. Does
-     * nothing on a tape that keeps nothing.
+     * Frees a result early if no backward step reads its value. Its gradient is still computed. No effect on a tape
+     * that does not record.
      */
     public void free(Tensor result) { if (recording && requiresGrad(result)) { result.close(); } }
 
-    /** Adds to the gradient of an input of the step that is running; ignored for a tensor that is not tracked. */
+    /** Adds to the gradient of an input of the current backward step. Ignored if the tensor is not tracked. */
     public void addGradient(Tensor input, Tensor gradient) {
         Slot slot = slots.get(input);
         if (slot == null) { return; }
@@ -171,7 +174,7 @@ public final class Tape {
         }
     }
 
-    /** x + y of one shape, the residual connection. Both inputs share the result's gradient without a copy. */
+    /** x + y of the same shape, for residual connections. Both inputs share the result's gradient without a copy. */
     public Tensor add(Tensor x, Tensor y) {
         Tensor sum = x.add(y);
         if (!requiresGrad(x) && !requiresGrad(y)) { return sum; }
@@ -196,15 +199,15 @@ public final class Tape {
         }
     }
 
-    /** Gives the gradient of one result and {@linkplain #run() runs} every step. */
+    /** Sets the gradient of one result and {@linkplain #run() runs} backward. */
     public void backward(Tensor output, Tensor gradient) {
         addGradient(output, gradient.copy());
         run();
     }
 
     /**
-     * Runs every step in reverse from the gradients {@linkplain #addGradient given} to results. Results and their gradients
-     * are freed on the way; the gradients of {@linkplain #track tracked} inputs remain.
+     * Runs all backward steps in reverse order, from the gradients {@linkplain #addGradient added} to results. Frees
+     * results and their gradients on the way. The gradients of {@linkplain #track tracked} inputs remain.
      */
     public void run() { while (!steps.isEmpty()) { steps.removeLast().run(); } }
 
@@ -219,7 +222,10 @@ public final class Tape {
         output.close();
     }
 
-    /** The gradient left at a {@linkplain #track tracked} input, handed to the open scope; zeros where none arrived. */
+    /**
+     * Removes and returns the gradient of a {@linkplain #track tracked} input, owned by the open scope. Zeros if the
+     * result does not depend on the input.
+     */
     public Tensor gradient(Tensor input) {
         Slot slot = slots.remove(input);
         if (slot == null) {
@@ -230,18 +236,19 @@ public final class Tape {
     }
 
     /**
-     * A piece whose inner results are not kept: backward runs it again. Costs one more forward, saves its activations.
+     * Activation checkpointing: intermediate results are not stored, and backward runs the ops again. Costs one more
+     * forward pass and saves the memory of the activations.
      *
-     * @param input the piece's only tracked input
-     * @param piece the ops, on whichever tape they are given
+     * @param input the only tracked input
+     * @param piece the ops; must record on the tape that they receive
      */
     public Tensor checkpoint(Tensor input, Piece piece) {
         return checkpoint(input, ActivationMemory.RESIDENT, piece);
     }
 
     /**
-     * As {@link #checkpoint(Tensor, Piece)} with the input moved away until backward. Nobody else may read its value:
-     * it is closed.
+     * As {@link #checkpoint(Tensor, Piece)}, with the input moved to other memory until backward. The input is closed,
+     * so no other op may read it.
      */
     public Tensor checkpoint(Tensor input, ActivationMemory memory, Piece piece) {
         RandomKey before = randomness.copy();
@@ -263,7 +270,7 @@ public final class Tape {
         });
     }
 
-    /** Ops from one input to one output on a given tape. */
+    /** Ops with one input and one output. */
     @FunctionalInterface
     public interface Piece {
         Tensor run(Tape tape, Tensor input);

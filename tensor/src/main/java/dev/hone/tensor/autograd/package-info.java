@@ -1,4 +1,4 @@
-/** Parameters, and the tape that takes gradients back to them. */
+/** Parameters, differentiable ops, and the tape that computes gradients. */
 @NullMarked
 package dev.hone.tensor.autograd;
 

@@ -7,14 +7,14 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 
 /**
- * Ranks that work on one thing together, under the names of torch.distributed. Every rank calls the same methods in the
- * same order, with tensors of the same shape and type; each call returns when its result is there. A rank may be a
- * process or a thread; an object belongs to the thread that computes.
+ * Collective operations between ranks, named as in torch.distributed. Every rank calls the same methods in the same
+ * order, with tensors of the same shape and type. Each call returns when its result is available. A rank is a process
+ * or a thread; only the thread that computes may use the object.
  *
- * <p>All methods throw a {@link LostPeerException} when another rank is gone.
+ * <p>All methods throw a {@link LostPeerException} if another rank has ended.
  */
 public interface Collective extends AutoCloseable {
-    /** One rank that has nobody to talk to. */
+    /** A single rank without peers. */
     Collective ALONE = new Collective() {
         @Override public int rank() { return 0; }
 
@@ -35,99 +35,105 @@ public interface Collective extends AutoCloseable {
         public void allToAll(Tensor given, long[] givenCounts, Tensor got, long[] gotCounts) { got.copyFrom(given); }
     };
 
-    /** What goes on while this rank computes. Its tensors must be left alone until it is awaited, once. */
+    /**
+     * An operation that runs in the background. Do not touch its tensors before {@link #await}, which must be called
+     * once.
+     */
     @FunctionalInterface
     interface Pending {
         void await();
     }
 
-    /** Which one this is, from 0. */
+    /** The number of this rank, from 0. */
     int rank();
 
-    /** How many there are. */
+    /** The number of ranks. */
     int size();
 
-    /** Ranks of this host, which share its processors and its memory. */
+    /** The number of ranks on this host, which share its processors and memory. */
     default int localSize() { return 1; }
 
-    /** Where others reach this one. */
+    /** The number of ranks whose default GPU is that of this rank; they share its memory. */
+    default int gpuSharers() { return 1; }
+
+    /** The address at which other ranks reach this one. */
     default InetAddress address() { return InetAddress.getLoopbackAddress(); }
 
     /** Bytes that this rank has sent to others so far. */
     default long sentBytes() { return 0; }
 
-    /** Replaces a tensor by the sum of those of all ranks, the same on each, bit for bit. */
+    /** Replaces a tensor by its sum over all ranks. The result is identical on every rank, bit for bit. */
     default void allReduce(Tensor sum) { beginAllReduce(sum).await(); }
 
     /** As {@link #allReduce}, in the background. */
     Pending beginAllReduce(Tensor sum);
 
     /**
-     * Sums numbers over all ranks, in the order of ranks, and leaves each a part of the sums; in the background.
+     * Sums a tensor over all ranks, in rank order, and gives each rank one part of the result. Runs in the background.
      *
-     * @param whole [Σ counts] the parts in the order of ranks
-     * @param own [counts[rank]] gets the sums of this rank's part; may be that part of the whole
-     * @param counts how many numbers each rank is to have, the same on all
+     * @param whole [Σ counts] the parts in rank order
+     * @param own [counts[rank]] receives this rank's part of the sums; may be a view of that part of {@code whole}
+     * @param counts size of each rank's part, the same array on all ranks
      */
     Pending beginReduceScatter(Tensor whole, Tensor own, long... counts);
 
     /**
-     * Lays the tensors of all ranks end to end.
+     * Concatenates the tensors of all ranks.
      *
      * @param own [n, …]
-     * @param whole [R·n, …] gets them
+     * @param whole [R·n, …] receives the result
      */
     void allGather(Tensor own, Tensor whole);
 
     /**
-     * As {@link #allGather(Tensor, Tensor)} for numbers of which each rank has another count.
+     * As {@link #allGather(Tensor, Tensor)}, with a different size for each rank.
      *
      * @param own [counts[rank]]
-     * @param whole [Σ counts] gets them
+     * @param whole [Σ counts] receives the result
      */
     void allGather(Tensor own, Tensor whole, long... counts);
 
     /**
-     * Sends each rank its part of some numbers, and gets one from each.
+     * Sends one part of a tensor to each rank and receives one part from each.
      *
-     * @param given [Σ givenCounts] the parts for the ranks, in their order
-     * @param got [Σ gotCounts] gets those of the ranks, in their order
+     * @param given [Σ givenCounts] the parts to send, in rank order
+     * @param got [Σ gotCounts] receives the parts, in rank order
      */
     void allToAll(Tensor given, long[] givenCounts, Tensor got, long[] gotCounts);
 
     /**
-     * Those of these ranks, this one included, that take the same rows together, each a part of their tokens;
-     * {@link #ALONE} where each rank takes rows of its own. They are neighbours.
+     * The context-parallel group of this rank: neighbouring ranks that process the same rows, each a part of the
+     * tokens. {@link #ALONE} without context parallelism.
      */
     default Collective context() { return ALONE; }
 
     /**
-     * Those of these ranks that give the same number, among themselves, as MPI_Comm_split makes them. All call it together,
-     * and it is closed with these.
+     * Groups the ranks that pass the same number, like MPI_Comm_split. All ranks must call it together. The new group
+     * is closed together with this one.
      */
     default Collective split(int part) { return this; }
 
-    /** Leaves a word for the other ranks. Threads that do not compute may call this, and {@link #heard}, too. */
+    /** Publishes a message for the other ranks. This method and {@link #heard} may be called from any thread. */
     default void tell(String key, byte[] word) {}
 
-    /** What a rank has told under a key so far. */
+    /** The latest message under a key, if a rank has published one. */
     default Optional<byte[]> heard(String key) { return Optional.empty(); }
 
-    /** Lets the others go on without this one, which is an error for those that still wait for it. */
+    /** Leaves the group. The other ranks continue, but fail if they still wait for this one. */
     @Override default void close() {}
 
-    /** Whether this is the one that speaks to the user and writes files. */
+    /** Whether this rank prints output and writes files. */
     default boolean isFirst() { return rank() == 0; }
 
-    /** Seconds that this rank has waited so far: for others that came later, and for numbers on their way. */
+    /** Seconds that this rank has spent waiting for other ranks and for transfers. */
     default double waited() { return 0; }
 
-    /** The part of a list that is this rank's; those of all ranks, end to end, are the list. */
+    /** This rank's contiguous part of a list. The parts of all ranks, in rank order, make up the list. */
     default <T> List<T> share(List<T> all) {
         return all.subList(all.size() * rank() / size(), all.size() * (rank() + 1) / size());
     }
 
-    /** Sums of numbers over all ranks, each added up in the order of ranks. */
+    /** Sums each number over all ranks, in rank order. */
     default double[] sum(double... own) {
         if (size() == 1) { return own.clone(); }
         try (Scope scope = Scope.open()) {
@@ -141,14 +147,14 @@ public interface Collective extends AutoCloseable {
     }
 
     /**
-     * Tensors that differ in their first axis, end to end in the order of ranks.
+     * Concatenates tensors whose first axis may differ between ranks, in rank order.
      *
-     * @param own [n, …] of any n, 0 too
-     * @return [Σ n, …], a result of the innermost scope
+     * @param own [n, …]; n may be 0
+     * @return [Σ n, …], owned by the innermost scope
      */
     default Tensor gather(Tensor own) { return size() == 1 ? own : Scope.tidy(() -> Tensors.cat(parts(own), 0)); }
 
-    /** The bytes of all ranks, in their order. */
+    /** The byte arrays of all ranks, in rank order. */
     default List<byte[]> gather(byte[] own) {
         if (size() == 1) { return List.of(own); }
         try (Scope scope = Scope.open()) {
@@ -157,7 +163,7 @@ public interface Collective extends AutoCloseable {
         }
     }
 
-    /** Filled up to the longest on their way. */
+    /** Pads the tensors to the longest for the transfer. */
     private List<Tensor> parts(Tensor own) {
         Tensor counts = Tensors.zeros(DType.INT64, size());
         allGather(Tensors.of(new long[]{own.size(0)}, 1), counts);

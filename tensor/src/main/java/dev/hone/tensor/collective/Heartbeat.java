@@ -4,9 +4,9 @@ import module java.base;
 import org.bytedeco.pytorch.Store;
 
 /**
- * Finds out about a rank that fell silent without a word: a host without power, a cut network, a process that hangs. The
- * end of a process needs no such thing, for its connections end with it. Each rank counts up a number in the common store
- * and watches that of the next one; who finds it silent ends, and with it all.
+ * Detects ranks that hang or are cut off without closing their connections, for example after a power or network
+ * failure. Each rank increments a counter in the common store and watches the counter of the next rank. A rank that
+ * sees no change for too long fails, and the others then fail with it.
  */
 final class Heartbeat implements AutoCloseable {
     private final Store store;
@@ -38,13 +38,13 @@ final class Heartbeat implements AutoCloseable {
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException storeIsGone) {
-            // the first rank has ended: whoever still waits for it is told by its own connection, or by this silence
+            // The first rank has ended. Ranks that wait for it notice the closed connection or the missing heartbeat.
         }
     }
 
     /**
-     * A number that changes as long as the next rank and the store are heard. It tells no time: a scheduler may suspend all
-     * ranks for hours.
+     * A number that changes while the next rank and the store respond. It is not a timestamp, because a scheduler may
+     * suspend all ranks for hours.
      */
     long heard() { return heard; }
 

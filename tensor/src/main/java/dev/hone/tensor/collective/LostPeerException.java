@@ -2,7 +2,7 @@ package dev.hone.tensor.collective;
 
 import org.jspecify.annotations.Nullable;
 
-/** Another rank is gone, or never came: what was computed together cannot go on. */
+/** Thrown when another rank has ended or does not join, so that a collective operation cannot complete. */
 public final class LostPeerException extends RuntimeException {
     LostPeerException(String message, @Nullable Throwable cause) { super(message, cause); }
 }

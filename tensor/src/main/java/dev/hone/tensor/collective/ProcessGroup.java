@@ -3,6 +3,7 @@ package dev.hone.tensor.collective;
 import module java.base;
 import dev.hone.tensor.CLibrary;
 import dev.hone.tensor.Engine;
+import dev.hone.tensor.Gpu;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
@@ -21,76 +22,84 @@ import org.bytedeco.pytorch.gloo.Device;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ranks that are connected by libtorch's c10d: a store, in which they find each other ({@link Rendezvous}), and Gloo
- * between them. Tensors of other devices go through host memory.
+ * Ranks connected by libtorch's c10d: they meet in a TCPStore ({@link Rendezvous}) and communicate through Gloo.
+ * Tensors on GPUs go through {@link Nccl} if all ranks support it, otherwise through host memory.
  */
 public final class ProcessGroup implements Collective {
-    /** How long the others may be busy with what this one has no part in: evaluating, saving, writing samples. */
+    /** Longest wait for ranks that do other work, such as evaluating, saving or generating samples. */
     private static final Duration PATIENCE = Duration.ofHours(2);
-    /** Longer than a process is held up by a full disk or memory. */
+    /**
+     * Time without a heartbeat after which a rank counts as lost. A full disk or low memory delays a process for less
+     * time.
+     */
     private static final Duration SILENCE = Duration.ofSeconds(60);
     private static final Duration BEAT = Duration.ofSeconds(2);
     private static final int CHECKS = 4;
-    /** Numbers of a rank that are on their way at a time, so that a large table is not there several times. */
+    /** Elements per rank in one transfer. Splitting large tensors keeps the temporary buffers small. */
     private static final long ROUND = 8 << 20;
-    /** Those of all ranks. */
+    /** Elements of all ranks in one transfer. */
     private static final long ROUNDS = 64 << 20;
     private static final String INTERFACE = "GLOO_SOCKET_IFNAME";
 
     private final Rank rank;
     private final InetAddress address;
     private final TCPStore store;
-    private final ProcessGroupGloo group;
+    private final Transport host;
     private final Heartbeat heartbeat;
     private final Duration arrival;
     private final Duration silence;
     private final List<ProcessGroup> parts = new ArrayList<>();
     private Collective context = ALONE;
+    private boolean gpus;
+    private int sharers = 1;
+    private Optional<Transport> gpu = Optional.empty();
     private int splits;
-    private boolean lost;
+    private volatile boolean lost;
+    private volatile boolean closed;
     private volatile boolean gone;
     private long sent;
     private long waited;
 
-    private ProcessGroup(Rank rank, InetAddress address, TCPStore store, ProcessGroupGloo group, Heartbeat heartbeat,
+    private ProcessGroup(Rank rank, InetAddress address, TCPStore store, Transport host, Heartbeat heartbeat,
             Duration arrival, Duration silence) {
         this.rank = rank;
         this.address = address;
         this.store = store;
-        this.group = group;
+        this.host = host;
         this.heartbeat = heartbeat;
         this.arrival = arrival;
         this.silence = silence;
     }
 
     /**
-     * Meets the other ranks.
+     * Connects to the other ranks.
      *
-     * @param arrival how long they may take to come
-     * @throws LostPeerException when one does not come, or the port is taken
+     * @param arrival how long to wait for them
+     * @throws LostPeerException if a rank does not join in time, or if the port is in use
      */
     public static ProcessGroup join(Rank rank, Duration arrival) { return join(rank, arrival, SILENCE, 1); }
 
     /**
-     * Meets the other ranks, so many of which at a time are to take the same rows together.
+     * Connects to the other ranks and forms context-parallel groups.
      *
-     * @param contextSize how many neighbours are a {@link #context}; divides the number of ranks
+     * @param contextSize ranks in each {@link #context}; divides the number of ranks
      */
     public static ProcessGroup join(Rank rank, Duration arrival, int contextSize) {
         return join(rank, arrival, SILENCE, contextSize);
     }
 
-    /** @param silence after which a rank counts as lost of which nothing is heard */
+    /** @param silence time without a heartbeat after which a rank counts as lost */
     static ProcessGroup join(Rank rank, Duration arrival, Duration silence, int contextSize) {
         Engine.start();
         Loader.load(torch_gloo.class);
         try {
             InetAddress address = address(rank);
             TCPStore store = Rendezvous.open(rank, address, arrival);
-            ProcessGroupGloo group = group(rank, address, store, arrival);
+            Transport group = group(rank, address, store, arrival);
             Heartbeat heartbeat = new Heartbeat(store, rank,
                     silence.compareTo(SILENCE) < 0 ? silence.dividedBy(10) : BEAT);
             ProcessGroup all = new ProcessGroup(rank, address, store, group, heartbeat, arrival, silence);
+            all.compare(rank.localRank());
             if (contextSize > 1) { all.context = all.split(rank.rank() / contextSize); }
             return all;
         } catch (RuntimeException e) {
@@ -102,7 +111,7 @@ public final class ProcessGroup implements Collective {
         }
     }
 
-    /** They meet at a store of their own: the binding aborts where one shall be two by a prefix of its keys. */
+    /** Each group gets a separate store, because the binding aborts when one store is split by key prefixes. */
     @Override public Collective split(int part) {
         List<byte[]> all = gather(ByteBuffer.allocate(Integer.BYTES).putInt(part).array());
         List<Integer> members = IntStream.range(0, size())
@@ -111,22 +120,29 @@ public final class ProcessGroup implements Collective {
         String key = "split/" + splits++ + "/" + members.getFirst();
         if (members.size() == 1) { return ALONE; }
         Rank among = rank.among(members);
-        TCPStore own;
-        if (among.rank() == 0) {
-            own = Rendezvous.server(address.getHostAddress(), 0, among.size(), arrival);
-            tell(key, (address.getHostAddress() + " " + own.getPort()).getBytes(StandardCharsets.US_ASCII));
-        } else {
-            try (ByteVector place = store.get(key)) {
-                String[] found = new String(place.get(), StandardCharsets.US_ASCII).split(" ");
-                own = Rendezvous.client(found[0], Integer.parseInt(found[1]), among.size(), arrival);
-            }
-        }
-        parts.add(new ProcessGroup(among, address, own, group(among, address, own, arrival), heartbeat, arrival,
-                silence));
-        return parts.getLast();
+        TCPStore own = store(key, among);
+        ProcessGroup group = new ProcessGroup(among, address, own, group(among, address, own, arrival), heartbeat,
+                arrival, silence);
+        group.gpus = gpus;
+        group.sharers = sharers;
+        parts.add(group);
+        return group;
     }
 
-    private static ProcessGroupGloo group(Rank rank, InetAddress address, TCPStore store, Duration arrival) {
+    /** Opens another store for some of the ranks; its address is in the common store. */
+    TCPStore store(String key, Rank among) {
+        if (among.rank() == 0) {
+            TCPStore own = Rendezvous.server(address.getHostAddress(), 0, among.size(), arrival);
+            tell(key, (address.getHostAddress() + " " + own.getPort()).getBytes(StandardCharsets.US_ASCII));
+            return own;
+        }
+        try (ByteVector place = store.get(key)) {
+            String[] found = new String(place.get(), StandardCharsets.US_ASCII).split(" ");
+            return Rendezvous.client(found[0], Integer.parseInt(found[1]), among.size(), arrival);
+        }
+    }
+
+    static Transport group(Rank rank, InetAddress address, TCPStore store, Duration arrival) {
         try (Milliseconds meeting = new Milliseconds(arrival.toMillis());
                 Milliseconds patience = new Milliseconds(PATIENCE.toMillis());
                 ProcessGroupGloo.Options options = new ProcessGroupGloo.Options(meeting);
@@ -134,15 +150,15 @@ public final class ProcessGroup implements Collective {
                 GlooDeviceVector devices = new GlooDeviceVector(device)) {
             options.devices(devices).threads(2);
             ProcessGroupGloo group = CLibrary.muted(
-                    () -> new ProcessGroupGloo(store, rank.rank(), rank.size(), options)); // Gloo greets on standard output
+                    () -> new ProcessGroupGloo(store, rank.rank(), rank.size(), options)); // Gloo prints a greeting
             group.setTimeout(patience);
-            return group;
+            return new Transport(group, dev.hone.tensor.Device.Kind.CPU);
         }
     }
 
     /**
-     * The network by which the first rank is reached: what the host's own name leads to, Gloo's choice, is often
-     * another one.
+     * The address of the network interface that leads to the first rank. Gloo would use the address of the host name,
+     * which often belongs to another network.
      */
     private static InetAddress address(Rank rank) {
         String named = Objects.requireNonNullElse(System.getenv(INTERFACE), "");
@@ -166,27 +182,79 @@ public final class ProcessGroup implements Collective {
 
     @Override public int localSize() { return rank.localSize(); }
 
+    @Override public int gpuSharers() { return sharers; }
+
     @Override public InetAddress address() { return address; }
 
     @Override public Collective context() { return context; }
 
     @Override public long sentBytes() { return sent + parts.stream().mapToLong(ProcessGroup::sentBytes).sum(); }
 
+    /** Finds out whether all ranks have a GPU, and how many use the same one. */
+    private void compare(int localRank) {
+        int devices = Engine.cudaDevices();
+        String own = devices == 0
+                ? "none"
+                : Gpu.identifier(dev.hone.tensor.Device.cuda(localRank % devices));
+        List<String> all = gather(own.getBytes(StandardCharsets.US_ASCII)).stream()
+                .map(bytes -> new String(bytes, StandardCharsets.US_ASCII)).toList();
+        gpus = !all.contains("none");
+        sharers = devices == 0 ? 1 : Collections.frequency(all, own);
+        sent = 0;
+        waited = 0;
+    }
+
+    /** Selects the transport for a tensor. All ranks call this with tensors on the same kind of device. */
+    private Transport way(Tensor tensor) {
+        dev.hone.tensor.Device.Kind kind = tensor.device().kind();
+        if (gpus && kind == dev.hone.tensor.Device.Kind.CUDA) {
+            gpus = false; // connects once
+            Nccl.connect(this, rank, tensor.device(), PATIENCE).ifPresent(this::connected);
+        }
+        return gpu.filter(way -> way.kind() == kind).orElse(host);
+    }
+
+    /** Uses another transport for tensors in the memory that it reads. */
+    void connected(Transport direct) {
+        gpu = Optional.of(direct);
+        Thread.ofPlatform().daemon().name("hone-direct-" + rank()).start(this::guard);
+    }
+
+    /**
+     * Ends operations between GPUs if another rank is lost. The host does not wait for these operations, so only this
+     * thread notices.
+     */
+    private void guard() {
+        long heard = heartbeat.heard();
+        for (int silent = 0; !closed && !lost;) {
+            LockSupport.parkNanos(silence.dividedBy(CHECKS).toNanos());
+            long now = heartbeat.heard();
+            silent = now == heard ? silent + 1 : 0;
+            heard = now;
+            if (silent == CHECKS && !closed) {
+                lost = true;
+                gone = true;
+                gpu.ifPresent(Transport::abort);
+            }
+        }
+    }
+
     @Override public Pending beginAllReduce(Tensor sum) {
-        Tensor near = near(sum);
+        Transport way = way(sum);
+        Tensor near = way.near(sum);
         try (TensorVector tensors = new TensorVector(near.raw())) {
-            // a ring: each rank passes on every part but one, once to add it up and once to tell the sum
-            Work work = begin(() -> group.allreduce(tensors), 2 * bytes(near) * (size() - 1) / size());
+            // ring all-reduce: each rank sends all parts but one, once to sum them and once to distribute the sums
+            Work work = begin(() -> way.backend().allreduce(tensors), 2 * bytes(near) * (size() - 1) / size());
             return () -> {
-                await(work);
+                await(way, work);
                 give(near, sum);
             };
         }
     }
 
     /**
-     * Each rank sends every other one its part, so that a number is on its way once and sums have one order. Large parts go
-     * in several rounds, for which this waits.
+     * Each rank sends every other rank its part, so each element is sent once and the order of summation is fixed.
+     * Large parts are sent in several rounds, and this method then blocks.
      */
     @Override public Pending beginReduceScatter(Tensor whole, Tensor own, long... counts) {
         long most = LongStream.of(counts).max().orElseThrow();
@@ -203,12 +271,13 @@ public final class ProcessGroup implements Collective {
     }
 
     private Pending reduceScatter(Tensor whole, Tensor own, long... counts) {
-        Tensor all = near(whole);
+        Transport way = way(whole);
+        Tensor all = way.near(whole);
         long part = counts[rank()];
-        Tensor parts = Scope.owned(() -> Tensors.empty(whole.dtype(), dev.hone.tensor.Device.CPU, part * size()));
-        Work work = exchange(all, counts, parts, evenly(part));
+        Tensor parts = Scope.owned(() -> Tensors.empty(whole.dtype(), way.device(whole), part * size()));
+        Work work = exchange(way, all, counts, parts, evenly(part));
         return () -> {
-            await(work);
+            await(way, work);
             try (Scope scope = Scope.open()) {
                 Tensor sum = parts.narrow(0, 0, part);
                 for (int i = 1; i < size(); i++) { sum.addInPlace(parts.narrow(0, i * part, part)); }
@@ -221,10 +290,10 @@ public final class ProcessGroup implements Collective {
 
     private static long round(int ranks) { return Math.min(ROUND, ROUNDS / ranks); }
 
-    /** Bytes that a rank gets and sends at a time where float32 numbers go in several rounds. */
+    /** Bytes that a rank sends and receives at a time when it transfers float32 data in several rounds. */
     public static long mostUnderWay(int ranks) { return 2 * round(ranks) * ranks * Float.BYTES; }
 
-    /** What of each rank's part is on its way after so many numbers. */
+    /** The size of each rank's part in the round that begins at element {@code done}. */
     private static long[] round(long[] counts, long done) {
         return LongStream.of(counts).map(count -> Math.clamp(count - done, 0, round(counts.length))).toArray();
     }
@@ -242,21 +311,24 @@ public final class ProcessGroup implements Collective {
 
     @Override public void allGather(Tensor own, Tensor whole) {
         try (Scope scope = Scope.open()) {
-            Tensor part = own.to(dev.hone.tensor.Device.CPU).contiguous();
-            Tensor near = near(whole);
-            await(begin(() -> group._allgather_base(near.raw(), part.raw()), bytes(part) * (size() - 1)));
+            Transport way = way(whole);
+            Tensor part = own.to(way.device(whole)).contiguous();
+            Tensor near = way.near(whole);
+            await(way, begin(() -> way.backend()._allgather_base(near.raw(), part.raw()), bytes(part) * (size() - 1)));
             give(near, whole);
         }
     }
 
     @Override public void allGather(Tensor own, Tensor whole, long... counts) {
         long most = LongStream.of(counts).max().orElseThrow();
+        Transport way = way(whole);
         for (long done = 0; done < most; done += round(size())) {
             try (Scope scope = Scope.open()) {
                 long[] now = round(counts, done);
-                Tensor part = own.narrow(0, Math.min(done, own.count()), now[rank()]).to(dev.hone.tensor.Device.CPU);
-                Tensor got = Tensors.empty(whole.dtype(), dev.hone.tensor.Device.CPU, LongStream.of(now).sum());
-                await(exchange(Tensors.cat(Collections.nCopies(size(), part), 0), evenly(part.count()), got, now));
+                Tensor part = own.narrow(0, Math.min(done, own.count()), now[rank()]).to(way.device(whole));
+                Tensor got = Tensors.empty(whole.dtype(), way.device(whole), LongStream.of(now).sum());
+                await(way, exchange(way, Tensors.cat(Collections.nCopies(size(), part), 0), evenly(part.count()), got,
+                        now));
                 List<Tensor> places = parts(whole, counts, done);
                 long from = 0;
                 for (int i = 0; i < now.length; i++) {
@@ -269,8 +341,9 @@ public final class ProcessGroup implements Collective {
 
     @Override public void allToAll(Tensor given, long[] givenCounts, Tensor got, long[] gotCounts) {
         try (Scope scope = Scope.open()) {
-            Tensor near = near(got);
-            await(exchange(given.to(dev.hone.tensor.Device.CPU).contiguous(), givenCounts, near, gotCounts));
+            Transport way = way(got);
+            Tensor near = way.near(got);
+            await(way, exchange(way, given.to(way.device(got)).contiguous(), givenCounts, near, gotCounts));
             give(near, got);
         }
     }
@@ -281,22 +354,15 @@ public final class ProcessGroup implements Collective {
         return counts;
     }
 
-    /** Sends each rank its part and gets one of each. */
-    private Work exchange(Tensor given, long[] givenCounts, Tensor got, long[] gotCounts) {
+    /** Sends one part to each rank and receives one from each. */
+    private Work exchange(Transport way, Tensor given, long[] givenCounts, Tensor got, long[] gotCounts) {
         try (LongVector out = new LongVector(gotCounts); LongVector in = new LongVector(givenCounts)) {
-            return begin(() -> group.alltoall_base(got.raw(), given.raw(), out, in),
+            return begin(() -> way.backend().alltoall_base(got.raw(), given.raw(), out, in),
                     (given.count() - givenCounts[rank()]) * given.dtype().bytes());
         }
     }
 
     private static long bytes(Tensor tensor) { return tensor.count() * tensor.dtype().bytes(); }
-
-    /** Gloo changes contiguous tensors of the host: this one, or a copy that {@link #give} brings back. */
-    private static Tensor near(Tensor tensor) {
-        return tensor.isPlain()
-                ? tensor
-                : Scope.owned(() -> tensor.to(dev.hone.tensor.Device.CPU).contiguous());
-    }
 
     private static void give(Tensor near, Tensor result) {
         if (near == result) { return; }
@@ -305,6 +371,7 @@ public final class ProcessGroup implements Collective {
     }
 
     private Work begin(Supplier<Work> call, long bytes) {
+        if (lost) { throw lost("nothing was heard of it for " + silence.toSeconds() + " s", null); }
         try {
             sent += bytes;
             return call.get();
@@ -329,8 +396,13 @@ public final class ProcessGroup implements Collective {
         }
     }
 
-    private void await(Work work) {
+    private void await(Transport way, Work work) {
         try {
+            if (way != host) {
+                work._wait(); // later ops on the GPU wait for the result, the host does not
+                work.close();
+                return;
+            }
             long heard = heartbeat.heard();
             for (int silent = 0; !arrived(work);) {
                 long now = heartbeat.heard();
@@ -349,13 +421,13 @@ public final class ProcessGroup implements Collective {
         }
     }
 
-    /** Waits for a while. */
+    /** Whether the operation completes within one check interval. */
     private boolean arrived(Work work) {
         long begun = System.nanoTime();
         try (Milliseconds patience = new Milliseconds(silence.dividedBy(CHECKS).toMillis())) {
             return work._wait(patience);
         } catch (RuntimeException timeIsUp) {
-            return work.isCompleted() && work._wait(); // it throws again what went wrong
+            return work.isCompleted() && work._wait(); // throws the original error again
         } finally {
             waited += System.nanoTime() - begun;
         }
@@ -368,7 +440,7 @@ public final class ProcessGroup implements Collective {
                 + " the run goes on from its last checkpoint", cause);
     }
 
-    /** The binding's words begin with a place in C++ and end with a trace. */
+    /** The first line of the binding's message, without its C++ source position and stack trace. */
     private static String reason(RuntimeException e) {
         return String.valueOf(e.getMessage()).lines().findFirst().orElse("").replaceFirst("^\\[\\S+:\\d+] ", "");
     }
@@ -377,16 +449,24 @@ public final class ProcessGroup implements Collective {
     public double waited() { return waited / 1e9 + parts.stream().mapToDouble(ProcessGroup::waited).sum(); }
 
     @Override public void close() {
+        closed = true;
         heartbeat.close();
-        if (isLost()) { return; } // it would wait for what never comes
+        if (isLost()) { return; } // closing would block on an operation that never completes
         end();
+    }
+
+    /** Returns why this process cannot use NCCL between GPUs, or empty if it can. */
+    public static Optional<String> ncclProblem() {
+        return Optional.of(Nccl.own()).filter(found -> !found.isEmpty());
     }
 
     private boolean isLost() { return lost || parts.stream().anyMatch(ProcessGroup::isLost); }
 
     private void end() {
+        closed = true;
         parts.forEach(ProcessGroup::end);
-        group.close();
+        gpu.ifPresent(Transport::close);
+        host.close();
         store.close();
     }
 }

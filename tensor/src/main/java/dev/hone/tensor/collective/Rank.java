@@ -5,16 +5,16 @@ import dev.hone.config.Checks;
 import dev.hone.config.ConfigException;
 
 /**
- * Which of several ranks a process is, and where they meet, as torchrun, Slurm and Kubernetes' operators say it in the
- * environment.
+ * The rank of this process and the address at which the ranks meet. Read from the environment variables of torchrun,
+ * Slurm or the Kubernetes operators.
  *
- * @param rank its number, from 0
- * @param size how many there are
- * @param localRank its number among those of its host, which is that of its device
- * @param localSize how many of them are on its host
+ * @param rank number of this process, from 0
+ * @param size number of ranks
+ * @param localRank number among the ranks on this host; also the index of its device
+ * @param localSize number of ranks on this host
  * @param masterAddress host of rank 0
- * @param masterPort where rank 0 is met there
- * @param hosted whether a launcher keeps the store at that port, and not rank 0 (torchrun)
+ * @param masterPort port of the store on that host
+ * @param hosted whether the launcher (torchrun) runs the store at that port, instead of rank 0
  */
 public record Rank(int rank, int size, int localRank, int localSize, String masterAddress, int masterPort,
         boolean hosted) {
@@ -23,7 +23,7 @@ public record Rank(int rank, int size, int localRank, int localSize, String mast
     private static final int FIRST_PORT = 20_000;
     private static final int PORTS = 10_000;
     private static final int LAST_PORT = 65_535;
-    /** Where torchrun's ranks meet unless they are told. */
+    /** The default port of torchrun. */
     private static final int TORCH_PORT = 29_500;
 
     public Rank {
@@ -35,26 +35,26 @@ public record Rank(int rank, int size, int localRank, int localSize, String mast
                 .done();
     }
 
-    /** A rank on this host alone. */
+    /** A rank of a run on this host only. */
     public static Rank local(int rank, int size, int port) {
         return new Rank(rank, size, rank, size, "127.0.0.1", port, false);
     }
 
-    /** This one among some of all. */
+    /** This rank's number within a subset of the ranks. */
     Rank among(List<Integer> ranks) {
         return new Rank(ranks.indexOf(rank), ranks.size(), localRank, Math.min(localSize, ranks.size()), masterAddress,
                 masterPort, hosted);
     }
 
     /**
-     * What the environment of a process says; empty where it says nothing of ranks, or of a single one.
+     * Reads the rank from environment variables. Empty if they describe no ranks or only one.
      *
-     * @throws ConfigException where it says half of it, or what cannot be
+     * @throws ConfigException if variables are missing or invalid
      */
     public static Optional<Rank> of(Map<String, String> environment) {
         Environment given = new Environment(environment);
         boolean named = given.has("RANK") || given.has("WORLD_SIZE");
-        // a batch script has Slurm's variables too, but no step of its own
+        // batch scripts have Slurm's variables too, but SLURM_STEP_NUM_TASKS is set only inside a step
         Optional<Rank> rank = named
                 ? Optional.of(given.torch())
                 : given.has("SLURM_STEP_NUM_TASKS")
@@ -86,8 +86,8 @@ public record Rank(int rank, int size, int localRank, int localSize, String mast
         }
 
         /**
-         * Kubeflow Trainer 2 says of each pod what torchrun is to make of it. Without torchrun a pod is one rank, whatever
-         * PET_NPROC_PER_NODE says, which counts cores where there are no GPUs.
+         * Reads the variables that Kubeflow Trainer 2 sets in each pod for torchrun. Without torchrun a pod is one
+         * rank. PET_NPROC_PER_NODE is ignored, because it counts cores on hosts without GPUs.
          */
         Rank pod() {
             return new Rank(number("PET_NODE_RANK", 0), number("PET_NNODES", 1), 0, 1, text("PET_MASTER_ADDR"),
@@ -109,7 +109,7 @@ public record Rank(int rank, int size, int localRank, int localSize, String mast
         }
     }
 
-    /** The first of {@code node[003-010,12],login1}: {@code node003}. */
+    /** The first host of a Slurm node list: {@code node003} for {@code node[003-010,12],login1}. */
     static String firstHost(String hosts) {
         Matcher list = Pattern.compile("([^,\\[]+)(?:\\[(\\w+)[^]]*](\\S*?))?(?:,.*)?").matcher(hosts);
         return list.matches()
@@ -118,7 +118,7 @@ public record Rank(int rank, int size, int localRank, int localSize, String mast
                 : "127.0.0.1";
     }
 
-    /** Tasks of one host of {@code 4(x2),3}, which is 4, 4 and 3. */
+    /** The number of tasks on one host, from Slurm's list: {@code 4(x2),3} means 4, 4 and 3. */
     static int tasks(String perNode, int node) {
         int before = 0;
         for (String part : perNode.split(",")) {

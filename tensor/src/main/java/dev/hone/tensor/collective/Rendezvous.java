@@ -9,15 +9,15 @@ import org.bytedeco.pytorch.TCPStore;
 import org.bytedeco.pytorch.TCPStoreOptions;
 
 /**
- * Opens the store in which the ranks find each other. Each start of all ranks has a store of its own, which the first rank
- * keeps, so that no rank reads keys of an earlier start. torchrun keeps one store for all restarts; there the first rank
- * only publishes the address of its own.
+ * Opens the store in which the ranks find each other. Rank 0 opens a new store at every start, so no rank reads keys of
+ * an earlier start. torchrun keeps one store for all restarts; rank 0 publishes only the address of the new store
+ * there.
  */
 final class Rendezvous {
     private static final String PLACE = "hone/store";
     private static final String ID = "hone/id";
     private static final String JOINED = "hone/joined/";
-    /** Milliseconds for a connection. */
+    /** Timeout of one connection attempt, in milliseconds. */
     private static final int ATTEMPT = 5_000;
     private static final Duration BETWEEN = Duration.ofMillis(100);
 
@@ -26,9 +26,10 @@ final class Rendezvous {
     private final long end;
 
     /**
-     * A store that listens.
+     * The address of a store.
      *
-     * @param id that of the store, which another program at the same port does not have; empty = any
+     * @param id random identifier that distinguishes the store from another program at the same port; empty = not
+     *     checked
      */
     private record Place(String host, int port, String id) {}
 
@@ -41,8 +42,8 @@ final class Rendezvous {
     /**
      * Opens the store and waits for all ranks.
      *
-     * @param address of this host, as the other ones reach it
-     * @param arrival how long the other ranks may take
+     * @param address of this host, as seen by the other hosts
+     * @param arrival how long to wait for the other ranks
      */
     static TCPStore open(Rank rank, InetAddress address, Duration arrival) {
         Rendezvous here = new Rendezvous(rank, address.getHostAddress(), arrival);
@@ -51,12 +52,16 @@ final class Rendezvous {
         return store;
     }
 
-    /** Opens a store on this host. @param port 0 for any */
+    /**
+     * Opens a store on this host.
+     *
+     * @param port 0 = any free port
+     */
     static TCPStore server(String host, int port, int ranks, Duration patience) {
         return store(host, port, ranks, true, patience.toMillis());
     }
 
-    /** Opens a store that another rank keeps, which may begin to listen later. */
+    /** Connects to the store of another rank and retries until it listens. */
     static TCPStore client(String host, int port, int ranks, Duration patience) {
         long end = System.nanoTime() + patience.toNanos();
         while (true) {
@@ -76,7 +81,10 @@ final class Rendezvous {
         }
     }
 
-    /** Opens a store if it listens already. Its own client would wait twice as long as it should. */
+    /**
+     * Connects to a store if it already listens. The port is tested first, because the store's client would wait twice
+     * as long as its timeout.
+     */
     private static Optional<TCPStore> reach(String host, int port, int ranks, long left) {
         try (Socket way = new Socket()) {
             way.connect(new InetSocketAddress(host, port & 0xFFFF), Math.clamp(left, 1, ATTEMPT));
@@ -152,7 +160,7 @@ final class Rendezvous {
         }
     }
 
-    /** Waits for the end of a store where this rank has been before: it belongs to an earlier start that failed. */
+    /** Waits until a store that this rank has joined before is closed. It belongs to an earlier start that failed. */
     private void awaitEnd(TCPStore earlier, BooleanSupplier isLatest) {
         try (earlier) {
             while (isLatest.getAsBoolean() && left(end) > 0) {
@@ -160,11 +168,11 @@ final class Rendezvous {
                 LockSupport.parkNanos(BETWEEN.toNanos());
             }
         } catch (RuntimeException ended) {
-            // the first rank keeps the next one
+            // the next store belongs to the new start
         }
     }
 
-    /** Where the launcher's host name leads to its loopback address, other hosts reach it by the name. */
+    /** If the launcher's host name resolves to a loopback address, other hosts must use the name. */
     private Place place(String text) {
         String[] words = text.split(" ");
         boolean local = words[0].startsWith("127.") || words[0].equals("0:0:0:0:0:0:0:1");

@@ -6,12 +6,12 @@ import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 
 /**
- * Tensors of a rank that the others may read whenever they need them, whatever this one is doing: no rank has to take
- * part in what another one reads. Whoever changes a tensor sees to it that nobody reads it meanwhile.
+ * Serves tensors of this rank to the others at any time, in the background: reading needs no collective call. The owner
+ * must not change a tensor while another rank may read it.
  */
 public final class TensorServer implements AutoCloseable {
     private static final int SECRET = 16;
-    /** Axis, or -1 for all, start and length. */
+    /** Axis (-1 = whole tensor), start and length. */
     private static final int PART = Integer.BYTES + 2 * Long.BYTES;
     private static final long PIECE = 1 << 30;
 
@@ -24,10 +24,10 @@ public final class TensorServer implements AutoCloseable {
     private final Set<SocketChannel> guests = ConcurrentHashMap.newKeySet();
     private final AtomicLong sent = new AtomicLong();
 
-    /** Where a rank is reached, and what it wants to hear first, so that no stranger reads weights. */
+    /** The address of a rank and the secret that it expects first, so that other programs cannot read weights. */
     private record Peer(InetSocketAddress place, byte[] secret) {}
 
-    /** Is called by all ranks together. */
+    /** Must be called by all ranks together. */
     public TensorServer(Collective ranks) {
         this.ranks = ranks;
         try {
@@ -46,7 +46,7 @@ public final class TensorServer implements AutoCloseable {
         Thread.ofPlatform().daemon().name("hone-tensors-" + ranks.rank()).start(this::welcome);
     }
 
-    /** Lets others read a tensor under a name. */
+    /** Makes a tensor readable under a name. */
     public void lend(String name, Supplier<Tensor> tensor) { lent.put(name, tensor); }
 
     /** Bytes that others have read. */
@@ -60,7 +60,7 @@ public final class TensorServer implements AutoCloseable {
                 Thread.ofPlatform().daemon().name("hone-tensors-of-" + ranks.rank()).start(() -> serve(guest));
             }
         } catch (IOException closed) {
-            // that ends it
+            // the server was closed
         }
     }
 
@@ -81,7 +81,7 @@ public final class TensorServer implements AutoCloseable {
                 }
             }
         } catch (IOException ended) {
-            // the other rank needs no more, or is gone
+            // the other rank closed the connection or ended
         } finally {
             guests.remove(guest);
         }
@@ -106,17 +106,17 @@ public final class TensorServer implements AutoCloseable {
     }
 
     /**
-     * Reads what a rank lends.
+     * Reads a tensor from another rank.
      *
-     * @param place of the same shape and type, gets it
-     * @throws LostPeerException when the rank is gone
+     * @param place receives the values; must have the same shape and type
+     * @throws LostPeerException if the rank has ended
      */
     public void read(int rank, String name, Tensor place) { read(rank, name, place, -1, 0, 0); }
 
     /**
-     * As {@link #read(int, String, Tensor)}, {@code length} entries from {@code start} along an axis.
+     * As {@link #read(int, String, Tensor)}, for {@code length} entries from {@code start} along an axis.
      *
-     * @param place has so many there
+     * @param place has {@code length} entries along that axis
      */
     public synchronized void read(int rank, String name, Tensor place, int axis, long start, long length) {
         try (Scope scope = Scope.open()) {
@@ -144,14 +144,14 @@ public final class TensorServer implements AutoCloseable {
         return way;
     }
 
-    /** Ends it; all ranks must have read what they need. */
+    /** Stops serving. All ranks must have finished reading. */
     @Override public void close() {
         try {
             server.close();
             for (SocketChannel each : ways.values()) { each.close(); }
             for (SocketChannel each : guests) { each.close(); }
         } catch (IOException ended) {
-            // nothing is left to lose
+            // the connections are being closed anyway
         }
     }
 }

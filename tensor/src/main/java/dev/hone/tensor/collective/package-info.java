@@ -1,4 +1,4 @@
-/** What several processes or threads that train one model say to each other. */
+/** Communication between the processes or threads that train one model. */
 @NullMarked
 package dev.hone.tensor.collective;
 

@@ -4,14 +4,14 @@ import static java.lang.Float.floatToFloat16;
 
 import module java.base;
 
-/** Numbers as blocks of codes, in the types that are written: F32, F16, Q8_0 and Q4_K. */
+/** Quantises values into GGUF blocks, in the types that Hone writes: F32, F16, Q8_0 and Q4_K. */
 final class BlockEncoder {
     private static final int GROUP = Blocks.GROUP;
     private static final int GROUPS = 8;
-    /** Codes of 4 bits and scales of 6. */
+    /** Largest 4-bit code and largest 6-bit scale. */
     private static final int CODES = 15;
     private static final int SCALES = 63;
-    /** Ranges that are tried for a group, each a tenth of a code wider than the one before. */
+    /** Additional scales to try for each group, in steps of a tenth of a code. */
     private static final int TRIES = 20;
 
     private BlockEncoder() {}
@@ -20,7 +20,7 @@ final class BlockEncoder {
         return Set.of(GgmlType.F32, GgmlType.F16, GgmlType.Q8_0, GgmlType.Q4_K).contains(type);
     }
 
-    /** Blocks of a whole number of them. */
+    /** Encodes values that fill whole blocks. */
     static byte[] encode(GgmlType type, float[] values) {
         ByteBuffer blocks = ByteBuffer.allocate(values.length / type.count() * type.bytes())
                 .order(ByteOrder.LITTLE_ENDIAN);
@@ -45,12 +45,12 @@ final class BlockEncoder {
         for (int i = 0; i < GROUP; i++) { blocks.put((byte) rounded(values[at + i] * inverse)); }
     }
 
-    /** Halves away from zero, as C does. */
+    /** Rounds halves away from zero, like C. */
     private static int rounded(float value) { return (int) (value + Math.copySign(0.5f, value)); }
 
     private static int code(float value, int most) { return Math.clamp(rounded(value), 0, most); }
 
-    /** What the codes of a group are multiplied by, and what is subtracted then; both at least 0. */
+    /** Parameters of a group: value = scale · code − least. Both are at least 0. */
     private record Line(float scale, float least, double error) {}
 
     private static void fourBits(float[] values, int at, ByteBuffer blocks) {
@@ -80,8 +80,9 @@ final class BlockEncoder {
     private static float half(float value) { return Float.float16ToFloat(floatToFloat16(value)); }
 
     /**
-     * The line through 16 codes that comes nearest to a group: for some ranges the codes, then the line for these codes by
-     * least squares. Large numbers count more, as they do in the products that they are part of.
+     * Finds the scale and offset with the smallest error for a group. For several ranges it computes the codes, then
+     * fits scale and offset to them by weighted least squares. Large values weigh more, because they contribute more to
+     * products.
      */
     private static Line line(float[] values, int at) {
         float low = 0;
@@ -102,7 +103,7 @@ final class BlockEncoder {
         return best;
     }
 
-    /** @param inverse of the scale that gives the codes */
+    /** @param inverse reciprocal of the scale that determines the codes */
     private static Line fitted(float[] values, int at, float inverse, float least, float typical) {
         double weights = 0;
         double codes = 0;
@@ -128,7 +129,7 @@ final class BlockEncoder {
             start = 0;
             scale = squares > 0 ? products / squares : 0;
         }
-        // the sum of weight (scale code + start - value)², multiplied out
+        // the sum of weight · (scale · code + start - value)², expanded
         double error = all + scale * scale * squares + start * start * weights
                 + 2 * (scale * start * codes - scale * products - start * sum);
         return new Line((float) Math.max(0, scale), (float) -start, error);

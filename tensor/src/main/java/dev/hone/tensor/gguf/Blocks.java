@@ -4,16 +4,16 @@ import static java.lang.Float.float16ToFloat;
 
 import module java.base;
 
-/** Blocks of codes as the numbers that they stand for, computed in float32 as ggml does. */
+/** Decodes GGUF blocks, computed in float32 like ggml. */
 final class Blocks {
-    /** Codes that share a scale, of all types but Q6_K. */
+    /** Codes that share a scale, in all types except Q6_K. */
     static final int GROUP = 32;
     private static final VarHandle SHORT = MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.LITTLE_ENDIAN);
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
 
     private Blocks() {}
 
-    /** Reads a whole number of blocks. */
+    /** Decodes whole blocks. */
     static void decode(GgmlType type, byte[] blocks, float[] values) {
         if (type.isQuantised()) {
             int group = type.group();
@@ -35,7 +35,7 @@ final class Blocks {
         }
     }
 
-    /** Reads a whole number of blocks as what they are made of: a number is scale · code + least. */
+    /** Splits whole blocks into codes, scales and offsets: value = scale · code + least. */
     static void unpack(GgmlType type, byte[] blocks, byte[] codes, float[] scales, float[] leasts) {
         for (int at = 0, to = 0,
                 group = 0; at < blocks.length; at += type.bytes(), to += type.count(), group = to / type.group()) {
@@ -70,7 +70,10 @@ final class Blocks {
 
     private static float half(byte[] blocks, int at) { return float16ToFloat((short) SHORT.get(blocks, at)); }
 
-    /** The low halves of 16 bytes are the first 16 codes; {@code fifth} holds a bit more of each. */
+    /**
+     * The low nibbles of 16 bytes are the first 16 codes, the high nibbles the others. {@code fifth} holds a fifth bit
+     * for each code.
+     */
     private static void nibbles(byte[] blocks, int at, int fifth, int zero, byte[] codes, int to) {
         for (int i = 0; i < GROUP / 2; i++) {
             codes[to + i] = (byte) ((blocks[at + i] & 15 | (fifth >>> i & 1) << 4) + zero);
@@ -78,7 +81,10 @@ final class Blocks {
         }
     }
 
-    /** The low halves of 32 bytes are one group, the high halves the next; bit g of a byte more is that of group g. */
+    /**
+     * The low nibbles of 32 bytes are one group, the high nibbles the next. Bit g of an additional byte is the fifth
+     * bit in group g.
+     */
     private static void groups(byte[] blocks, int at, int fifth, byte[] codes, int to) {
         for (int group = 0; group < 8; group++) {
             for (int i = 0; i < GROUP; i++) {
@@ -89,7 +95,10 @@ final class Blocks {
         }
     }
 
-    /** Twelve bytes hold 8 scales and 8 least values: four of each in the low 6 bits, the rest in pieces. */
+    /**
+     * Reads one of 8 scales, 6 bits each, which share 12 bytes with 8 offsets. The first four are in the low 6 bits of
+     * a byte, the others are split.
+     */
     private static int scale(byte[] packed, int at, int group) {
         return group < 4 ? packed[at + group] & 63 : packed[at + group + 4] & 15 | (packed[at + group - 4] & 192) >> 2;
     }
@@ -100,7 +109,7 @@ final class Blocks {
                 : packed[at + group + 4] >> 4 & 15 | (packed[at + group] & 192) >> 2;
     }
 
-    /** Each half of 128 codes has 64 bytes with the low 4 bits and 32 with the two above. */
+    /** Each half of 128 codes has 64 bytes with the low 4 bits and 32 bytes with the upper 2 bits. */
     private static void sixBits(byte[] blocks, int at, byte[] codes, int to) {
         for (int i = 0; i < 256; i++) {
             int half = i / 128;

@@ -3,31 +3,30 @@ package dev.hone.tensor.gguf;
 import module java.base;
 
 /**
- * How a GGUF file keeps the numbers of a tensor: one by one, or in blocks of codes with their scales. A row is whole
- * blocks.
+ * The element type of a GGUF tensor: plain numbers or blocks of codes with scales. A row consists of whole blocks.
  *
  * @see <a href="https://github.com/ggml-org/ggml/blob/master/docs/gguf.md">the format</a>
  */
 public enum GgmlType {
     F32(0, 1, 4), F16(1, 1, 2), BF16(30, 1, 2),
-    /** 4 bits, a scale for 32 numbers. */
+    /** 4 bits, one scale per 32 values. */
     Q4_0(2, 32, 18),
-    /** 4 bits, a scale and a least value for 32 numbers. */
+    /** 4 bits, one scale and one offset per 32 values. */
     Q4_1(3, 32, 20),
-    /** 5 bits, a scale for 32 numbers. */
+    /** 5 bits, one scale per 32 values. */
     Q5_0(6, 32, 22),
-    /** 5 bits, a scale and a least value for 32 numbers. */
+    /** 5 bits, one scale and one offset per 32 values. */
     Q5_1(7, 32, 24),
-    /** 8 bits, a scale for 32 numbers. */
+    /** 8 bits, one scale per 32 values. */
     Q8_0(8, 32, 34),
-    /** 4 bits; 32 numbers have a scale and a least value of 6 bits, 256 have those of these. */
+    /** 4 bits, a 6-bit scale and a 6-bit offset per 32 values; these are scaled per 256 values. */
     Q4_K(12, 256, 144),
     /** As Q4_K with 5 bits. */
     Q5_K(13, 256, 176),
-    /** 6 bits; 16 numbers have a scale of 8 bits, 256 have that of these. */
+    /** 6 bits, an 8-bit scale per 16 values; the scales are scaled per 256 values. */
     Q6_K(14, 256, 210);
 
-    /** What else files hold, so that a refusal can name it. */
+    /** Names of unsupported types, for error messages. */
     private static final Map<Integer, String> OTHERS = Map.ofEntries(Map.entry(9, "Q8_1"), Map.entry(10, "Q2_K"),
             Map.entry(11, "Q3_K"), Map.entry(15, "Q8_K"), Map.entry(16, "IQ2_XXS"), Map.entry(17, "IQ2_XS"),
             Map.entry(18, "IQ3_XXS"), Map.entry(19, "IQ1_S"), Map.entry(20, "IQ4_NL"), Map.entry(21, "IQ3_S"),
@@ -45,31 +44,32 @@ public enum GgmlType {
         this.bytes = bytes;
     }
 
-    /** Its number in a file. */
+    /** The type number in a file. */
     public int id() { return id; }
 
-    /** Numbers of a block. */
+    /** Values per block. */
     public int count() { return count; }
 
-    /** Bytes of a block. */
+    /** Bytes per block. */
     public int bytes() { return bytes; }
 
-    /** Whether it keeps codes, and not each number by itself. */
+    /** Whether values are stored as codes with scales. */
     public boolean isQuantised() { return count > 1; }
 
-    /** Numbers that share a scale and a least value, of a type with codes. */
+    /** Number of values that share a scale and an offset, for quantised types. */
     public int group() { return this == Q6_K ? 16 : Blocks.GROUP; }
 
     /**
-     * Reads a whole number of blocks, of a type with codes, as what they are made of: a number is scale · code + least.
+     * Splits whole blocks of a quantised type into codes, scales and offsets: value = scale · code + least.
      *
-     * @param scales of each group, as {@code leasts}, which are left alone where there are none
+     * @param scales one per group
+     * @param leasts one offset per group; unused by some types
      */
     public void unpack(byte[] blocks, byte[] codes, float[] scales, float[] leasts) {
         Blocks.unpack(this, blocks, codes, scales, leasts);
     }
 
-    /** Reads a whole number of blocks as the numbers that they stand for. */
+    /** Decodes whole blocks. */
     public void decode(byte[] blocks, float[] values) { Blocks.decode(this, blocks, values); }
 
     static Optional<GgmlType> of(int id) { return Stream.of(values()).filter(type -> type.id == id).findFirst(); }

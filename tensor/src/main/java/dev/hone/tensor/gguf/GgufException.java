@@ -1,6 +1,8 @@
 package dev.hone.tensor.gguf;
 
-/** A GGUF file that cannot be read or written. The message says what was found, what was expected and what to do. */
+/**
+ * Thrown when a GGUF file cannot be read or written. The message contains the problem, the expected state and a fix.
+ */
 public final class GgufException extends RuntimeException {
     public GgufException(String message) { super(message); }
 

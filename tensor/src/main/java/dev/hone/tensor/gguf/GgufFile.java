@@ -15,8 +15,8 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * A GGUF file of version 2 or 3, llama.cpp's format, mapped into memory and read-only. Nothing in it is believed: what
- * it says of counts, lengths, shapes and places is checked against its size before anything of that size is made.
+ * A GGUF file (llama.cpp's format, version 2 or 3), mapped into memory read-only. Counts, lengths, shapes and offsets
+ * are checked against the file size before memory is allocated.
  *
  * @see <a href="https://github.com/ggml-org/ggml/blob/master/docs/gguf.md">the format</a>
  */
@@ -25,7 +25,7 @@ public final class GgufFile implements AutoCloseable {
     static final int DEFAULT_ALIGNMENT = 32;
     /** "GGUF" */
     static final int MAGIC = 0x46554747;
-    /** More than any tokenizer lists, and few enough for the heap. */
+    /** More entries than any tokenizer has, but few enough for the heap. */
     private static final int MOST_ENTRIES = 1 << 24;
     private static final int LONGEST_TEXT = 1 << 24;
     private static final int MOST_TENSORS = 1 << 20;
@@ -45,10 +45,10 @@ public final class GgufFile implements AutoCloseable {
     private int entries;
 
     /**
-     * What a file says of a tensor.
+     * The header entry of a tensor.
      *
-     * @param shape outermost first
-     * @param begin in bytes, from the first tensor's place
+     * @param shape outermost dimension first
+     * @param begin offset in bytes from the start of the tensor data
      */
     public record Entry(String name, GgmlType type, long[] shape, long begin) {
         public Entry { shape = shape.clone(); }
@@ -57,12 +57,12 @@ public final class GgufFile implements AutoCloseable {
 
         long values() { return Arrays.stream(shape).reduce(1, Math::multiplyExact); }
 
-        /** @throws ArithmeticException where a long does not hold it */
+        /** @throws ArithmeticException if the size exceeds a long */
         public long bytes() { return Math.multiplyExact(values() / type.count(), (long) type.bytes()); }
     }
 
     private static <L extends ValueLayout> L little(L layout) {
-        @SuppressWarnings("unchecked") // the same layout in another order
+        @SuppressWarnings("unchecked") // the same layout with another byte order
         L ordered = (L) layout.withOrder(ByteOrder.LITTLE_ENDIAN);
         return ordered;
     }
@@ -77,7 +77,7 @@ public final class GgufFile implements AutoCloseable {
         }
     }
 
-    /** Whether a path is that of a file which begins as one. */
+    /** Whether the path is a regular file that starts with the GGUF magic number. */
     public static boolean isOne(Path path) {
         if (!Files.isRegularFile(path)) { return false; }
         try (InputStream in = Files.newInputStream(path)) {
@@ -87,7 +87,7 @@ public final class GgufFile implements AutoCloseable {
         }
     }
 
-    /** @throws GgufException where it is missing or breaks the format, and for tensors of a type that is not read */
+    /** @throws GgufException if the file is missing or invalid, or contains a tensor of an unsupported type */
     public static GgufFile open(Path path) {
         GgufFile file = new GgufFile(path);
         try {
@@ -130,7 +130,7 @@ public final class GgufFile implements AutoCloseable {
                 "1 to " + MOST_DIMENSIONS);
         long[] shape = new long[dimensions];
         long values = 1;
-        for (int i = dimensions - 1; i >= 0; i--) { // the innermost comes first
+        for (int i = dimensions - 1; i >= 0; i--) { // innermost dimension first
             shape[i] = int64();
             require(shape[i] > 0 && shape[i] <= Long.MAX_VALUE / 8 / values, "a size of " + shape[i] + " in "
                     + shown(name), "a shape of less than 2^60 numbers");
@@ -188,7 +188,7 @@ public final class GgufFile implements AutoCloseable {
         return array;
     }
 
-    /** Each of them takes a byte at least. */
+    /** Reads a count. It cannot exceed the remaining bytes, because each entry takes at least one. */
     private int count(int most, String what) {
         long count = int64();
         require(count >= 0 && count <= Math.min(most, all.byteSize() - at),
@@ -225,12 +225,12 @@ public final class GgufFile implements AutoCloseable {
 
     public Path path() { return path; }
 
-    /** Numbers, texts, flags and lists of them by their keys. */
+    /** Metadata by key: numbers, strings, booleans and lists. */
     public ObjectNode metadata() { return metadata; }
 
     public Collection<Entry> tensors() { return Collections.unmodifiableCollection(tensors.values()); }
 
-    /** The blocks of a matrix as the file has them, uint8 [rows, bytes of a row], in the open scope. */
+    /** The raw blocks of a matrix, uint8 [rows, bytes of a row], in the open scope. */
     public Tensor blocks(String name) {
         Entry entry = entry(name);
         return Tensors.copyOf(all.asSlice(at + entry.begin(), entry.bytes()), DType.UINT8, entry.shape()[0],
@@ -244,9 +244,9 @@ public final class GgufFile implements AutoCloseable {
     }
 
     /**
-     * The numbers of a tensor in float32 and its own shape, in the open scope.
+     * Decodes a tensor to float32, in the open scope.
      *
-     * @throws GgufException where there is none of this name
+     * @throws GgufException if the file has no tensor with this name
      */
     public Tensor values(String name) {
         Entry entry = entry(name);
@@ -268,6 +268,6 @@ public final class GgufFile implements AutoCloseable {
         return values;
     }
 
-    /** Unmaps the file; a second call does nothing. */
+    /** Unmaps the file. Calling it again has no effect. */
     @Override public void close() { if (arena.scope().isAlive()) { arena.close(); } }
 }

@@ -8,19 +8,23 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Writes GGUF files of version 3. */
 public final class GgufWriter {
-    /** Numbers that a thread takes at a time, a multiple of every block; and how many such pieces are held. */
+    /**
+     * Values that a thread encodes at a time, a multiple of every block size. {@link #PIECES} such pieces are in memory
+     * at once.
+     */
     private static final int PIECE = 1 << 16;
     private static final int PIECES = 64;
 
     private GgufWriter() {}
 
     /**
-     * One tensor to be written.
+     * A tensor to write.
      *
-     * @param values in float32, with its name in the file
+     * @param type the target type
+     * @param values float32 values, with the name of the tensor in the file
      */
     public record Entry(GgmlType type, SafetensorsEntry values) {
-        /** @throws GgufException for rows that are not whole blocks, and a type that is only read */
+        /** @throws GgufException if rows do not consist of whole blocks, or Hone cannot write the type */
         public Entry {
             long[] shape = values.shape();
             if (!BlockEncoder.writes(type) || shape.length == 0 || shape[shape.length - 1] % type.count() != 0) {
@@ -33,9 +37,10 @@ public final class GgufWriter {
     }
 
     /**
-     * Writes a file, over one that is there. Whole numbers of the metadata become uint32, in lists int32; others float32.
+     * Writes a file and replaces an existing one. Integers in the metadata are written as uint32 (in lists as int32),
+     * other numbers as float32.
      *
-     * @throws GgufException where it cannot be written
+     * @throws GgufException if the file cannot be written
      */
     public static void write(Path file, ObjectNode metadata, List<Entry> tensors) {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE,
@@ -97,7 +102,7 @@ public final class GgufWriter {
         return Arrays.copyOf(header.bytes.toByteArray(), (int) aligned(header.bytes.size()));
     }
 
-    /** Bytes with the lowest first. */
+    /** A buffer for little-endian values. */
     private static final class Header {
         private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
 

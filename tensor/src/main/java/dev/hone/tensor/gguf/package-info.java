@@ -1,4 +1,4 @@
-/** Files of llama.cpp and the blocks that it keeps numbers in. */
+/** Reads and writes GGUF files (llama.cpp) and their quantised blocks. */
 @NullMarked
 package dev.hone.tensor.gguf;
 

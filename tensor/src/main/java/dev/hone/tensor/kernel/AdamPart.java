@@ -4,16 +4,15 @@ import module java.base;
 import dev.hone.tensor.Tensor;
 
 /**
- * What one step of {@link Kernels#adamW} reads and writes of one parameter.
+ * The tensors of one parameter in a step of {@link Kernels#adamW}.
  *
- * @param weight changed in place
- * @param gradient the weight's shape, of any floating type and on any device
- * @param first mean of the gradient, of the weight's shape and type, changed in place
- * @param second mean of its square, likewise
- * @param largest the largest second moment so far, likewise, for AMSGrad (arXiv 1904.09237) only
+ * @param weight updated in place
+ * @param gradient has the weight's shape, any floating-point type and any device
+ * @param first first moment, with the weight's shape and type, updated in place
+ * @param second second moment, likewise
+ * @param largest maximum of all second moments so far, likewise; only for AMSGrad (arXiv 1904.09237)
  * @param step the number of this step, from 1
- * @param rounded receives the new weight in a type and on a device of its own
- * @param weightDecay decay of this parameter
+ * @param rounded receives the new weight; can have another type and device
  */
 public record AdamPart(Tensor weight, Tensor gradient, Tensor first, Tensor second, Optional<Tensor> largest, long step,
         Optional<Tensor> rounded, double weightDecay) {
@@ -26,13 +25,14 @@ public record AdamPart(Tensor weight, Tensor gradient, Tensor first, Tensor seco
     }
 
     /**
-     * Adam's numbers, common to all parameters.
+     * The Adam hyperparameters that all parameters share.
      *
-     * @param learningRate of this step
+     * @param learningRate learning rate of this step
      * @param beta1 decay of the first moment
      * @param beta2 decay of the second moment
      * @param epsilon added to the root of the second moment
-     * @param decoupled whether weight decay shrinks the weight (AdamW, arXiv 1711.05101) or joins the gradient (Adam)
+     * @param decoupled whether weight decay shrinks the weight (AdamW, arXiv 1711.05101) or is added to the gradient
+     *     (Adam)
      */
     public record Rule(double learningRate, double beta1, double beta2, double epsilon, boolean decoupled) {
         Factors at(long step, double weightDecay, double gradientScale) {
@@ -44,13 +44,13 @@ public record AdamPart(Tensor weight, Tensor gradient, Tensor first, Tensor seco
     }
 
     /**
-     * What a step of AdamW multiplies by: w·keep − m / (√v / rootCorrection + ε) · stepSize, formula and order as
-     * torch.optim.AdamW in its single-tensor form.
+     * The precomputed factors of an AdamW step: w·keep − m / (√v / rootCorrection + ε) · stepSize. The formula and its
+     * order of operations match the single-tensor form of torch.optim.AdamW.
      */
     record Factors(float scale, float beta1, float rest1, float beta2, float rest2, float keep, float stepSize,
             float rootCorrection, float epsilon) {}
 
-    /** Some numbers of the flattened tensors, in views. */
+    /** Returns views of a range of the flattened tensors. */
     AdamPart piece(long from, long count) {
         return new AdamPart(piece(weight, from, count), piece(gradient, from, count), piece(first, from, count),
                 piece(second, from, count), largest.map(tensor -> piece(tensor, from, count)), step,
@@ -59,7 +59,7 @@ public record AdamPart(Tensor weight, Tensor gradient, Tensor first, Tensor seco
 
     private static Tensor piece(Tensor whole, long from, long count) { return whole.view(-1).narrow(0, from, count); }
 
-    /** What is changed in place, and the gradient as libtorch's kernel wants it. */
+    /** Returns the weight, the converted gradient and both moments, in the order of libtorch's kernel. */
     List<Tensor> state(Tensor ready) { return List.of(weight, ready, first, second); }
 
     private static void requireShape(Tensor weight, Tensor other, String role) {

@@ -4,45 +4,47 @@ import module java.base;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Tensor;
 
-/** Attention inside packed sequences, made once for a pass through all layers ({@link Kernels#attention}). */
+/** Attention of packed sequences, created once for a pass through all layers ({@link Kernels#attention}). */
 public interface Attention {
-    /** Weights that a layer keeps for backward; where there are more it computes them again. */
+    /** Maximum number of attention weights that a layer keeps for backward; above it, backward computes them again. */
     long KEPT = 64L << 20;
 
     /**
-     * Attention of one layer.
+     * Computes the attention of one layer.
      *
      * @param qkv [T, (H + 2·Hkv)·K], queries, keys and values before rotation
-     * @return [T, H·K]; its gradients are those of qkv and, where there are learned keys and values, of these in
-     *     float32
+     * @return [T, H·K]; backward returns the gradient of qkv and, if there are learned keys and values, their gradients
+     *     in float32
      */
     Kernels.Result attend(Tensor qkv, Call call);
 
-    /** Weights that a head computes. */
+    /** Returns the number of attention weights that one head computes for a sequence. */
     static long weights(int length) { return SequenceAttention.weights(length); }
 
     /**
-     * One layer's turn.
+     * The arguments of one layer.
      *
-     * @param seed of the dropout
-     * @param learned keys and values before every sequence that is no branch
-     * @param keeps whether a gradient will be asked for
+     * @param seed seed of the dropout
+     * @param learned learned keys and values in front of every sequence that is not a branch
+     * @param keeps whether backward will be called
      */
     record Call(int layer, long seed, Optional<KeysValues> learned, boolean keeps) {}
 
     /**
-     * Which rows see which. Sequences know nothing of each other, but a branch continues another one, its parent.
+     * Defines which tokens attend to which. Sequences are independent, except that a branch continues another sequence,
+     * its parent.
      *
-     * @param dtype of qkv
-     * @param starts [N+1] where each sequence begins among the rows, and T
-     * @param parents [N] the sequence that a branch continues, an earlier one that is no branch itself; -1 for all
-     *     others
-     * @param shared [N] how many of its parent's first tokens a branch continues; 0 for all others
-     * @param learned how many learned keys stand before every sequence
-     * @param causal whether a token sees itself and what lies before it; else it sees its whole sequence
-     * @param dropout probability on weights; 0 when not training
-     * @param rotation of every row
-     * @param slots are filled with keys and values, for prompts that generation continues
+     * @param dtype type of qkv
+     * @param starts [N+1] the first row of each sequence, then T
+     * @param parents [N] the sequence that a branch continues, which comes earlier and is not a branch itself; -1 for
+     *     all other sequences
+     * @param shared [N] number of the parent's first tokens that a branch continues; 0 for all other sequences
+     * @param learned number of learned keys in front of every sequence
+     * @param causal whether a token attends only to itself and earlier tokens; otherwise it attends to its whole
+     *     sequence
+     * @param dropout dropout probability of attention weights; 0 outside training
+     * @param rotation rotary embedding of every row
+     * @param slots cache slots to fill with keys and values, for prompts that generation continues
      */
     record Plan(AttentionShape shape, DType dtype, int[] starts, int[] parents, int[] shared, int learned,
             boolean causal, double dropout, Optional<Rotation> rotation, Optional<Slots> slots) {
@@ -54,10 +56,13 @@ public interface Attention {
 
         boolean isBranch(int sequence) { return parents[sequence] >= 0; }
 
-        /** Keys that stand before a sequence's own. */
+        /** Returns the number of keys in front of a sequence's first token. */
         int ahead(int sequence) { return learned + shared[sequence]; }
 
-        /** Where all keys that a sequence sees stand, the learned ones counted first and then the rows. */
+        /**
+         * Returns the indices of all keys that a sequence attends to. Learned keys have the first indices, the packed
+         * rows follow.
+         */
         IntStream keys(int sequence) {
             int from = learned + (isBranch(sequence) ? starts[parents[sequence]] : 0);
             return IntStream.concat(
@@ -67,10 +72,10 @@ public interface Attention {
     }
 
     /**
-     * Where the keys and values of sequences go.
+     * The cache slots that receive the keys and values of sequences.
      *
-     * @param first the slot of the first sequence; the others follow
-     * @param count how many sequences; what follows them only fills up a shape
+     * @param first slot of the first sequence; the others follow
+     * @param count number of sequences to store; later sequences are padding
      */
     record Slots(KvCache cache, int first, int count) {}
 }

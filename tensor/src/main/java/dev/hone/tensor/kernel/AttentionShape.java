@@ -4,31 +4,32 @@ import module java.base;
 import dev.hone.tensor.Tensor;
 
 /**
- * Attention in every layer of a model.
+ * The attention hyperparameters of a model.
  *
- * @param heads H, query heads
- * @param keyHeads Hkv, heads of keys and values; H / Hkv query heads share one
- * @param size K, numbers of a head
- * @param windows per layer, how many tokens back a token may look, itself included; 0 = all
- * @param interleaved whether a row has for each key head its queries, its key and its value; else all queries, all keys
- *     and all values
+ * @param heads H, number of query heads
+ * @param keyHeads Hkv, number of key and value heads; H / Hkv query heads share one
+ * @param size K, size of a head
+ * @param windows per layer, the number of tokens that a token attends to, itself included; 0 = all
+ * @param interleaved whether a row has the queries, the key and the value of one key head after another; otherwise it
+ *     has all queries, all keys and all values
  */
 public record AttentionShape(int heads, int keyHeads, int size, List<Integer> windows, boolean interleaved,
         Scores scores) {
     /**
-     * How products of queries and keys become scores.
+     * Converts the products of queries and keys to scores.
      *
-     * @param factor what they are multiplied by
-     * @param cap c of c·tanh(score / c) (arXiv 2408.00118); 0 = none
-     * @param slopes [H] what each head takes off for every token of distance (ALiBi, arXiv 2108.12409); empty = nothing
+     * @param factor factor of the products
+     * @param cap c of the soft cap c·tanh(score / c) (arXiv 2408.00118); 0 = no cap
+     * @param slopes [H] amount that each head subtracts per token of distance (ALiBi, arXiv 2108.12409); empty = no
+     *     ALiBi
      */
     public record Scores(double factor, double cap, List<Double> slopes) {
         public Scores { slopes = List.copyOf(slopes); }
 
-        /** The products times 1/√K. */
+        /** Returns scores with the factor 1/√K, without cap and slopes. */
         public static Scores of(int size) { return new Scores(1 / Math.sqrt(size), 0, List.of()); }
 
-        /** Whether they are nothing but a multiple of the products. */
+        /** Returns whether scores are only a multiple of the products. */
         boolean linear() { return cap == 0 && slopes.isEmpty(); }
 
         Tensor capped(Tensor scores) { return cap == 0 ? scores : scores.mul(1 / cap).tanh().mul(cap); }
@@ -43,11 +44,11 @@ public record AttentionShape(int heads, int keyHeads, int size, List<Integer> wi
     }
 
     /**
-     * The columns that some heads take in a row.
+     * The columns of some heads in a row.
      *
-     * @param first where they begin
-     * @param runs how often {@code width} of them stand side by side
-     * @param step columns from the beginning of a run to that of the next
+     * @param first the first column
+     * @param runs number of runs, each of {@code width} adjacent columns
+     * @param step distance between the first columns of neighbouring runs
      */
     record Columns(int first, int runs, int width, int step) {
         int count() { return runs * width; }
@@ -59,7 +60,7 @@ public record AttentionShape(int heads, int keyHeads, int size, List<Integer> wi
 
     Columns values() { return columns(group() + 1, 1); }
 
-    /** Those of the attended rows, [T, H·K]. */
+    /** Returns the columns of the attention output, [T, H·K]. */
     Columns attended() { return new Columns(0, 1, heads * size, heads * size); }
 
     private Columns columns(int before, int heads) {
@@ -67,10 +68,10 @@ public record AttentionShape(int heads, int keyHeads, int size, List<Integer> wi
         return new Columns(before * unit, interleaved ? keyHeads : 1, heads * unit, (group() + 2) * unit);
     }
 
-    /** Query heads that share a key head. */
+    /** Returns the number of query heads that share a key head. */
     public int group() { return heads / keyHeads; }
 
-    /** That of some key heads and the queries which share them. */
+    /** Returns the shape of some key heads and their query heads. */
     public AttentionShape heads(int firstKeyHead, int keyHeadCount) {
         List<Double> slopes = scores.slopes().isEmpty()
                 ? List.of()
@@ -79,9 +80,9 @@ public record AttentionShape(int heads, int keyHeads, int size, List<Integer> wi
                 new Scores(scores.factor(), scores.cap(), slopes));
     }
 
-    /** All columns of a row. */
+    /** Returns the number of columns in a row of queries, keys and values. */
     int width() { return (heads + 2 * keyHeads) * size; }
 
-    /** What the products of queries and keys are multiplied by. */
+    /** Returns the factor of the products of queries and keys. */
     double scale() { return scores.factor(); }
 }

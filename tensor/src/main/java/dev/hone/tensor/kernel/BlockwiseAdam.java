@@ -2,6 +2,7 @@ package dev.hone.tensor.kernel;
 
 import module java.base;
 import dev.hone.tensor.DType;
+import dev.hone.tensor.DeviceTables;
 import dev.hone.tensor.Native;
 import dev.hone.tensor.ParallelFor;
 import dev.hone.tensor.Scope;
@@ -12,38 +13,45 @@ import dev.hone.tensor.kernel.Vectors.Writer;
 import dev.hone.tensor.quantised.CodeBook;
 
 /**
- * AdamW with its moments in 8 bits (arXiv 2110.02861): each block of 256 numbers has one float32, its largest
- * magnitude, and a byte a number, the nearest level of {@link CodeBook}. A step reads a block, steps in float32 and
- * writes it back, so that only two bytes a weight move. On the CPU each block stays in the processor's nearest cache
- * meanwhile; elsewhere plain ops serve.
+ * AdamW with 8-bit moments (arXiv 2110.02861). Each block of 256 numbers has its largest magnitude in float32 and one
+ * byte per number, the nearest level of a {@link CodeBook}. A step decodes a block, updates it in float32 and encodes
+ * it again, so that the moments take about two bytes per weight. On the CPU, each block stays in the processor's L1
+ * cache during its update. Other devices use plain ops.
  *
- * <p>Blocks do not know of each other: neither the number of threads nor the way the work is cut changes a bit of the
- * result.
+ * <p>Blocks are independent, so the result is the same to the last bit for any number of threads and any division of
+ * the work.
  */
 public final class BlockwiseAdam {
-    /** Numbers that share one largest magnitude. */
+    /** Size of a block. */
     public static final int BLOCK = 256;
 
-    /** Numbers that one thread takes at a time, whole blocks. */
+    /** Number of elements per task, in whole blocks. */
     private static final long BATCH = 512 * BLOCK;
+
+    /** Number of elements that plain ops process at a time. */
+    private static final long PIECE = 1 << 22;
 
     private BlockwiseAdam() {}
 
     /**
      * One moment of one parameter.
      *
-     * @param codes [blocks, 256] uint8; what lies behind the parameter's last number is 0
-     * @param largest [blocks] float32; all zero at the beginning
+     * @param codes [blocks, 256] uint8; 0 after the parameter's last number
+     * @param largest [blocks] float32; initially 0
      */
-    public record Moment(Tensor codes, Tensor largest) {}
+    public record Moment(Tensor codes, Tensor largest) {
+        private Moment piece(long from, long count) {
+            return new Moment(codes.view(-1, BLOCK).narrow(0, from / BLOCK, blocks(count)),
+                    largest.view(-1).narrow(0, from / BLOCK, blocks(count)));
+        }
+    }
 
     /**
-     * What one step reads and writes of one parameter.
+     * The tensors of one parameter in a step.
      *
-     * @param weight float32, contiguous, changed in place
-     * @param gradient the weight's shape, float32 or bfloat16
+     * @param weight float32, contiguous, updated in place
+     * @param gradient has the weight's shape, float32 or bfloat16
      * @param step the number of this step, from 1
-     * @param weightDecay decay of this parameter
      */
     public record Part(Tensor weight, Tensor gradient, Moment first, Moment second, long step, double weightDecay) {
         public Part {
@@ -60,13 +68,39 @@ public final class BlockwiseAdam {
                         + ": expected a float32 weight and a gradient of its shape");
             }
         }
+
+        /** Returns views of a range of the flattened tensors. */
+        private Part piece(long from, long count) {
+            return new Part(weight.view(-1).narrow(0, from, count), gradient.reshape(-1).narrow(0, from, count),
+                    first.piece(from, count), second.piece(from, count), step, weightDecay);
+        }
     }
 
-    /** That hold so many numbers. */
+    /** Returns the number of blocks for a number of elements. */
     public static long blocks(long numbers) { return (numbers + BLOCK - 1) / BLOCK; }
 
-    /** One AdamW step of one parameter in plain ops; formula and order as torch.optim.AdamW. */
+    /**
+     * Runs one AdamW step on one parameter in plain ops, with the formula and order of operations of torch.optim.AdamW.
+     */
     static void composed(Part part, AdamPart.Rule rule, double gradientScale) {
+        composed(part, rule, gradientScale, PIECE);
+    }
+
+    /**
+     * Runs the step in pieces, because temporary tensors take about 100 bytes per number.
+     *
+     * @param piece number of elements per piece, in whole blocks
+     */
+    static void composed(Part part, AdamPart.Rule rule, double gradientScale, long piece) {
+        long count = part.weight().count();
+        for (long from = 0; from < count; from += piece) {
+            try (Scope scope = Scope.open()) {
+                step(part.piece(from, Math.min(piece, count - from)), rule, gradientScale);
+            }
+        }
+    }
+
+    private static void step(Part part, AdamPart.Rule rule, double gradientScale) {
         try (Scope scope = Scope.open()) {
             Tensor gradient = padded(part.gradient().to(DType.FLOAT32).mul(gradientScale));
             Tensor first = decoded(part.first(), CodeBook.SIGNED);
@@ -97,15 +131,17 @@ public final class BlockwiseAdam {
 
     /** [blocks, 256] float32. */
     private static Tensor decoded(Moment moment, CodeBook codes) {
-        Tensor levels = Tensors.of(codes.levels()).to(moment.codes().device());
-        return levels.indexSelect(0, moment.codes().view(-1).to(DType.INT64)).view(-1, BLOCK)
+        Tensor levels = DeviceTables.of(name(codes) + " levels", moment.codes().device(), codes::levels);
+        return levels.indexSelect(0, moment.codes().view(-1).to(DType.INT32)).view(-1, BLOCK)
                 .mul(moment.largest().unsqueeze(1));
     }
+
+    private static String name(CodeBook codes) { return codes == CodeBook.SIGNED ? "signed" : "unsigned"; }
 
     private static void encode(Tensor values, Moment moment, CodeBook codes) {
         Tensor largest = values.abs().max(1, false);
         Tensor divisor = largest.maskedFill(largest.eq(0), 1).unsqueeze(1);
-        Tensor middles = Tensors.of(codes.middles()).to(values.device());
+        Tensor middles = DeviceTables.of(name(codes) + " middles", values.device(), codes::middles);
         Tensor nearest = Native.bucketOf(values.div(divisor), middles);
         Tensor kept = nearest.clampMin(codes.least()).where(values.eq(0).not(), nearest);
         moment.largest().copyFrom(largest);
@@ -113,8 +149,8 @@ public final class BlockwiseAdam {
     }
 
     /**
-     * The same for contiguous CPU memory, block by block: plain loops over arrays, which the JIT compiler turns into
-     * vector instructions that IEEE 754 fixes to the last bit, so it agrees with itself whether compiled or not.
+     * Runs one AdamW step on contiguous CPU memory, block by block. The JIT compiler turns these plain loops into
+     * vector instructions. IEEE 754 defines their results to the last bit, so interpreted and compiled code agree.
      */
     static void fused(Part part, AdamPart.Rule rule, double gradientScale) {
         AdamPart.Factors by = rule.at(part.step, part.weightDecay, gradientScale);
@@ -152,7 +188,7 @@ public final class BlockwiseAdam {
         }
     }
 
-    /** A moment's memory, and room for the numbers of one of its blocks. */
+    /** The memory of a moment and a buffer for one of its blocks. */
     private static final class Codes {
         final float[] values = new float[BLOCK];
         private final byte[] codes = new byte[BLOCK];

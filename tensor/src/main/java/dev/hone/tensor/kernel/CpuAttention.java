@@ -7,8 +7,8 @@ import dev.hone.tensor.Tensors;
 import dev.hone.tensor.ParallelFor;
 
 /**
- * Causal {@link Attention} in which each sequence is computed by one thread, the longest first. Branches need their
- * parents' keys, so they come after all others, and before them in backward.
+ * Causal {@link Attention} in which one thread computes each sequence, the longest first. Branches need the keys of
+ * their parents, so they run after all other sequences in forward and before them in backward.
  */
 record CpuAttention(Attention.Plan plan) implements Attention {
     @Override public Kernels.Result attend(Tensor rows, Call call) {
@@ -64,7 +64,7 @@ record CpuAttention(Attention.Plan plan) implements Attention {
         return packed.narrow(0, plan.starts()[sequence.index()], plan.length(sequence.index()));
     }
 
-    /** What all sequences owe to the learned keys or values that stand before them. */
+    /** Returns the gradient of the learned keys or values, summed over all sequences. */
     private static Tensor owed(List<SequenceAttention> sequences, Function<KeysValues, Tensor> which) {
         Tensor first = which.apply(sequences.getFirst().owed());
         Tensor sum = first.to(first.dtype().wide()).copy();

@@ -10,19 +10,24 @@ import dev.hone.tensor.quantised.Nf4Matrix;
 import dev.hone.tensor.quantised.QuantisedMatrix;
 
 /**
- * {@link Kernels} that read contiguous float32 and bfloat16 memory once, in the lanes of {@code jdk.incubator.vector};
- * they need {@code --add-modules jdk.incubator.vector}. Other types and views take the plain form.
+ * {@link Kernels} that read contiguous float32 and bfloat16 memory once, with {@link Lines}. Other types and views use
+ * the plain ops. Some kernels need the module {@code jdk.incubator.vector} and also use the plain ops if it is missing.
  */
 final class CpuKernels extends ReferenceKernels {
     static final Kernels HERE = new CpuKernels();
-    /** Rows up to which codes are multiplied as they are read; from three on the product of dense rows is faster. */
+    /**
+     * Maximum number of rows that are multiplied by codes directly. From three rows on, a product with dequantised rows
+     * is faster.
+     */
     private static final long FEW = 2;
 
     private CpuKernels() { super(Device.CPU); }
 
     private static boolean reads(DType dtype) { return dtype == DType.FLOAT32 || dtype == DType.BFLOAT16; }
 
-    private static boolean reads(Tensor... tensors) { return Stream.of(tensors).allMatch(VectorModule::supports); }
+    private static boolean reads(Tensor... tensors) { return Stream.of(tensors).allMatch(Lines::supports); }
+
+    private static boolean inLanes(Tensor... tensors) { return Lines.VECTORS && reads(tensors); }
 
     @Override public Result rmsNorm(Tensor x, Tensor weight, double epsilon) {
         if (!reads(x, weight) || !VectorNorm.supports(x)) { return super.rmsNorm(x, weight, epsilon); }
@@ -41,17 +46,18 @@ final class CpuKernels extends ReferenceKernels {
     }
 
     @Override public KvCache cache(AttentionShape shape, int slots, int capacity, int before, DType dtype) {
-        return reads(dtype) && StepTiles.supports(dtype, shape) && shape.scores().linear()
+        return Lines.VECTORS && reads(dtype) && StepTiles.supports(dtype, shape) && shape.scores().linear()
                 ? new KvCache(shape, slots, capacity, before, dtype, Device.CPU, KvCache.TILE)
                 : super.cache(shape, slots, capacity, before, dtype);
     }
 
     @Override
-    public DecodeAttention decodeAttention(KvCache cache, int first, int rows, Optional<Rotation> rotation) {
+    public DecodeAttention decodeAttention(KvCache cache, int first, int rows, Optional<Rotation> rotation,
+            Tensor newest) {
         return cache.separate()
                 ? (qkv, layer) -> VectorStepAttention.apply(qkv.contiguous(), cache.kept(layer, first, rows),
                         cache.shape(), rotation)
-                : super.decodeAttention(cache, first, rows, rotation);
+                : super.decodeAttention(cache, first, rows, rotation, newest);
     }
 
     @Override public FusedCrossEntropy.Statistics statistics(Tensor scores, Tensor targets) {
@@ -76,7 +82,7 @@ final class CpuKernels extends ReferenceKernels {
     }
 
     @Override public void dequantise(QuantisedMatrix matrix, long first, Tensor target) {
-        if (reads(target) && (!(matrix instanceof Nf4Matrix) || VectorQuantised.holdsLevels())) {
+        if (inLanes(target) && (!(matrix instanceof Nf4Matrix) || VectorQuantised.holdsLevels())) {
             matrix.requireTarget(first, target);
             VectorQuantised.dequantise(matrix, first, target);
         } else {
@@ -85,16 +91,20 @@ final class CpuKernels extends ReferenceKernels {
     }
 
     @Override public Tensor quantisedProduct(Tensor x, List<? extends QuantisedMatrix> parts) {
-        boolean direct = x.size(0) <= FEW && reads(x) && VectorQuantised.holdsLevels()
+        boolean direct = x.size(0) <= FEW && inLanes(x) && VectorQuantised.holdsLevels()
                 && parts.stream().allMatch(part -> part.rowStep() == 1);
         return direct ? VectorQuantised.product(x, parts) : super.quantisedProduct(x, parts);
     }
 
     /**
-     * In one pass over memory, which also reads a bfloat16 gradient and writes a bfloat16 weight, where the state is
-     * float32.
+     * Updates parameters with float32 state in one pass over memory, which also reads a bfloat16 gradient and writes a
+     * bfloat16 weight.
      */
     @Override public void adamW(List<AdamPart> parts, AdamPart.Rule rule, double gradientScale) {
+        if (!Lines.VECTORS) {
+            super.adamW(parts, rule, gradientScale);
+            return;
+        }
         List<AdamPart> fast = new ArrayList<>();
         List<AdamPart> others = new ArrayList<>();
         parts.forEach(part -> (rule.decoupled() && onePass(part) ? fast : others).add(part));
@@ -117,11 +127,13 @@ final class CpuKernels extends ReferenceKernels {
     }
 
     @Override public double sumOfSquares(List<Tensor> tensors) {
-        return VectorOptim.sumOfSquares(tensors.stream().filter(CpuKernels::reads).toList())
-                + super.sumOfSquares(tensors.stream().filter(tensor -> !reads(tensor)).toList());
+        return Lines.VECTORS
+                ? VectorOptim.sumOfSquares(tensors.stream().filter(CpuKernels::reads).toList())
+                        + super.sumOfSquares(tensors.stream().filter(tensor -> !reads(tensor)).toList())
+                : super.sumOfSquares(tensors);
     }
 
-    @Override public boolean vectorised(Tensor tensor) { return reads(tensor); }
+    @Override public boolean vectorised(Tensor tensor) { return inLanes(tensor); }
 
     @Override public int workers() { return Engine.threads(); }
 }

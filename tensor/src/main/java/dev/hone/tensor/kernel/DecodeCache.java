@@ -1,23 +1,24 @@
 package dev.hone.tensor.kernel;
 
 import module java.base;
+import dev.hone.tensor.Tensor;
 
 /**
- * What a model remembers of sequences that are being continued. They stand in slots 0 to {@link #live()} - 1: a prefill
- * and {@link #repeat} add slots behind the live ones, {@link #remove} moves the last live slot into the gap, so that a
- * decode step never computes a finished sequence.
+ * The cached state of sequences during generation. Live sequences occupy the slots 0 to {@link #live()} - 1. A prefill
+ * and {@link #repeat} add slots after them. {@link #remove} moves the last live slot into the gap, so that a decoding
+ * step never computes a finished sequence.
  */
 public abstract class DecodeCache implements AutoCloseable {
-    private final int capacity;
     private final int before;
-    private final int[] lengths;
-    private final int[] prompts;
+    private int capacity;
+    private int[] lengths;
+    private int[] prompts;
     private int live;
 
     /**
-     * @param slots sequences
-     * @param capacity tokens of each at most
-     * @param before virtual tokens, which stand before those of every sequence
+     * @param slots maximum number of sequences
+     * @param capacity maximum number of tokens per sequence, without virtual tokens
+     * @param before number of virtual tokens in front of every sequence
      */
     protected DecodeCache(int slots, int capacity, int before) {
         this.capacity = capacity;
@@ -26,66 +27,173 @@ public abstract class DecodeCache implements AutoCloseable {
         this.prompts = new int[slots];
     }
 
-    /** Is called before a live sequence gets longer than all before it. */
+    /** Makes room for live sequences of up to {@code longest} tokens, virtual ones included. */
     protected abstract void makeRoom(int longest);
 
     /**
-     * Copies what is remembered of a sequence into the slots that follow another one.
+     * Copies the state of one sequence into {@code count} slots, from {@code to} on.
      *
-     * @param length how many of its tokens, virtual ones included: all, or those of its prompt or fewer
+     * @param length number of tokens to copy, virtual ones included: all tokens, or at most the prompt
      */
     protected abstract void copy(int from, int to, int count, int length);
 
-    /** Whether a row of a step gets the same whatever rows are beside it, so that threads may take some each. */
+    /** Changes the number of slots and keeps the state of the live ones. */
+    protected abstract void changeSlots(int slots);
+
+    /**
+     * Changes the size of the cache during generation.
+     *
+     * @param slots at least the number of live sequences
+     * @param capacity maximum number of tokens per sequence, without virtual ones
+     */
+    public void resize(int slots, int capacity) {
+        int longest = Arrays.stream(lengths, 0, live).max().orElse(before) - before;
+        if (slots < Math.max(1, live) || capacity < longest) {
+            throw new IllegalArgumentException("a cache for " + slots + " sequences of " + capacity
+                    + " tokens: it holds " + live + " of up to " + longest);
+        }
+        this.capacity = capacity;
+        if (slots != slots()) {
+            changeSlots(slots);
+            lengths = Arrays.copyOf(lengths, slots);
+            prompts = Arrays.copyOf(prompts, slots);
+        }
+    }
+
+    /**
+     * The cached state of one sequence, outside a cache. The caller of {@link #park} closes it.
+     *
+     * @param length number of tokens, virtual ones included
+     * @param prompt as {@link DecodeCache#prompt}
+     * @param tensors state of all layers, in the order of the cache that created them
+     */
+    public record Parked(int length, int prompt, List<Tensor> tensors) implements AutoCloseable {
+        public long bytes() { return tensors.stream().mapToLong(each -> each.count() * each.dtype().bytes()).sum(); }
+
+        @Override public void close() { tensors.forEach(Tensor::close); }
+    }
+
+    /** Copies the state of a live slot; the caller owns the tensors. */
+    protected abstract List<Tensor> copyOut(int slot, int length);
+
+    /** Copies the state of a sequence from another cache of the same model into a slot. */
+    protected abstract void copyIn(int slot, List<Tensor> kept, int length);
+
+    /** Returns whether the cache can remove the last tokens of a sequence and keep the earlier ones. */
+    public abstract boolean shortens();
+
+    /** Copies a live sequence, to continue it later in this cache or another one of the same model. */
+    public Parked park(int slot) {
+        requireLive(slot);
+        return new Parked(lengths[slot], prompts[slot], copyOut(slot, lengths[slot]));
+    }
+
+    /**
+     * Adds a live slot for a parked sequence.
+     *
+     * @param tokens number of tokens to restore, without virtual ones; all of them unless the cache {@link #shortens}
+     * @return the slot
+     */
+    public int resume(Parked parked, int tokens) {
+        int length = before + tokens;
+        requireFree(1);
+        requireCapacity(length);
+        requireShorter(length, parked.length);
+        int slot = live++;
+        lengths[slot] = length;
+        prompts[slot] = Math.min(length, parked.prompt);
+        makeRoom();
+        copyIn(slot, parked.tensors, length);
+        return slot;
+    }
+
+    /** Shortens a live sequence to its first {@code tokens} tokens. Requires a cache that {@link #shortens}. */
+    public void truncate(int slot, int tokens) {
+        requireLive(slot);
+        requireShorter(before + tokens, lengths[slot]);
+        lengths[slot] = before + tokens;
+        prompts[slot] = Math.min(prompts[slot], lengths[slot]);
+    }
+
+    private void requireShorter(int length, int known) {
+        if (length <= before || length > known || length < known && !shortens()) {
+            throw new IllegalArgumentException("the first " + (length - before) + " tokens of a sequence of "
+                    + (known - before) + ": expected " + (shortens() ? "1 to " + (known - before) : "all of them"));
+        }
+    }
+
+    /** Adds several tokens to a live sequence. The layers write their state afterwards. */
+    public void extend(int slot, int tokens) {
+        requireLive(slot);
+        requireCapacity(lengths[slot] + tokens);
+        lengths[slot] += tokens;
+        prompts[slot] = lengths[slot];
+        makeRoom();
+    }
+
+    /** Returns whether rows of a decoding step are independent, so that threads can compute them separately. */
     public abstract boolean separate();
 
     public int slots() { return lengths.length; }
 
-    /** How many slots hold a sequence; they are the first ones. */
+    /** Returns the maximum number of tokens per sequence, without virtual ones. */
+    final int capacity() { return capacity; }
+
+    /** Returns the number of live slots, which are always the first ones. */
     public int live() { return live; }
 
-    /** Tokens held by a live slot, without virtual ones. */
+    /** Returns the number of tokens in a live slot, without virtual ones. */
     public int length(int slot) {
         requireLive(slot);
         return lengths[slot] - before;
     }
 
-    /** Tokens of its prompt, virtual ones included; 0 for an idle slot. */
+    /** Returns the number of prompt tokens in a slot, virtual ones included; 0 for an idle slot. */
     public int prompt(int slot) { return slot < live ? prompts[slot] : 0; }
 
-    /** Virtual tokens before those of every sequence. */
+    /** Returns the number of virtual tokens in front of every sequence. */
     public int before() { return before; }
 
-    /** Rows that a decode step computes: the live slots and, to keep batch sizes few, some idle ones behind them. */
+    /**
+     * Returns the number of rows in a decoding step: the live slots and some idle ones, because batch sizes are rounded
+     * up to few values.
+     */
     public int batch() {
         int power = Integer.highestOneBit(Math.max(1, live - 1)) * 2;
         int wanted = live == 1 ? 1 : live > 4 && live <= power * 3 / 4 ? power * 3 / 4 : power;
         return Math.min(wanted, slots());
     }
 
-    /** Tokens of a row of the batch; 1 for an idle one, which attends to nothing but its own. */
+    /** Returns the number of tokens in a row of the batch; 1 for an idle row, which attends only to itself. */
     public int batchLength(int row) { return row < live ? lengths[row] : 1; }
 
-    /** The place of the newest token of each row of the batch, virtual tokens counted. */
+    /** Returns the position of the newest token in each row of the batch, virtual tokens included. */
     public int[] newest() { return IntStream.range(0, batch()).map(row -> batchLength(row) - 1).toArray(); }
 
-    /** Lengths of some live rows. */
+    /** Returns the lengths of the live slots in a range, virtual tokens included. */
     final int[] lengths(int first, int rows) {
         return Arrays.copyOfRange(lengths, Math.min(first, live), Math.min(first + rows, live));
     }
 
     /**
-     * Adds live slots for prompts; what is remembered of them is then written layer by layer.
+     * Adds live slots for prompts. The layers write their state afterwards.
      *
-     * @param tokens their lengths, with virtual tokens
+     * @param tokens lengths of the prompts, virtual tokens included
      * @return the first slot
      */
-    public int beginPrefill(int[] tokens) {
+    public int beginPrefill(int[] tokens) { return beginPrefill(tokens, tokens); }
+
+    /**
+     * As {@link #beginPrefill(int[])}, for sequences that already contain a part of the completion.
+     *
+     * @param own number of prompt tokens in each sequence, virtual tokens included
+     */
+    public int beginPrefill(int[] tokens, int[] own) {
         requireFree(tokens.length);
         int first = live;
         for (int n = 0; n < tokens.length; n++) {
             lengths[first + n] = tokens[n];
-            prompts[first + n] = tokens[n];
+            prompts[first + n] = own[n];
             requireCapacity(tokens[n]);
         }
         live += tokens.length;
@@ -93,7 +201,7 @@ public abstract class DecodeCache implements AutoCloseable {
         return first;
     }
 
-    /** Counts one more token in every live slot; what is remembered of it is then written layer by layer. */
+    /** Adds one token to every live slot. The layers write their state afterwards. */
     public void advance() {
         for (int slot = 0; slot < live; slot++) {
             requireCapacity(lengths[slot] + 1);
@@ -105,11 +213,11 @@ public abstract class DecodeCache implements AutoCloseable {
     private void makeRoom() { makeRoom(Arrays.stream(lengths, 0, live).max().orElse(1)); }
 
     /**
-     * Adds live slots that begin like another one, for several samples of one prompt.
+     * Adds live slots that start with the tokens of another slot, to sample several completions of one prompt.
      *
-     * @param slot the live slot to copy from
-     * @param length how many of its tokens: all, or at most those of its prompt
-     * @param copies how many slots to add
+     * @param slot the live slot to copy
+     * @param length number of tokens to copy: all, or at most the prompt
+     * @param copies number of slots to add
      */
     public void repeat(int slot, int length, int copies) {
         if (length < 1 || length > length(slot)) {
@@ -123,7 +231,7 @@ public abstract class DecodeCache implements AutoCloseable {
         }
     }
 
-    /** Forgets a live slot; the last live slot takes its number. */
+    /** Removes a live slot; the last live slot takes its number. */
     public void remove(int slot) {
         requireLive(slot);
         int last = live - 1;

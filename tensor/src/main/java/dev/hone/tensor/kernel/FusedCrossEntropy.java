@@ -5,14 +5,12 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 
 /**
- * What rows of scores say about one target each, and the gradient that goes back into the scores. On the CPU the scores
- * are read twice and overwritten once (the idea of Liger's fused cross-entropy, arXiv 2410.10989); elsewhere, and for
- * float64, plain ops serve.
+ * Log-probs, entropy and other statistics of logits for one target token per row, and the gradient of the logits. On
+ * the CPU, the logits are read twice and overwritten once (the idea of Liger's fused cross-entropy, arXiv 2410.10989).
+ * Other devices and float64 use plain ops.
  */
 public final class FusedCrossEntropy {
-    /**
-     * The score of a token that does not count: its probability is 0 in every type, and no reading becomes NaN by it.
-     */
+    /** The logit of a token outside the support. Its probability is 0 in every type, and no statistic becomes NaN. */
     private static final double OUTSIDE = -1e30;
 
     private final Tensor scores;
@@ -21,63 +19,90 @@ public final class FusedCrossEntropy {
     private final Readings readings;
 
     /**
-     * All [R], float32 (float64 for float64 scores), nats.
+     * The statistics of each row: [R], float32 (float64 for float64 logits), in nats.
      *
      * @param logProbs log π(target)
      * @param meanLogProbs mean of log π over the vocabulary
-     * @param entropy of the distribution
-     * @param correct 1 where the target is the first of the most probable tokens
-     * @param collisions log Σ π²: of two draws being the same token
-     * @param meanScores mean score over the vocabulary
-     * @param wholeLogProbs log π(target) over the whole vocabulary, where all else is read {@linkplain #within within a
-     *         support}, on which means over the vocabulary mean nothing
+     * @param entropy entropy of the distribution
+     * @param correct 1 if the target is the first of the most probable tokens, otherwise 0
+     * @param collisions log Σ π², the log-probability that two samples are the same token
+     * @param meanScores mean logit over the vocabulary
+     * @param wholeLogProbs log π(target) over the whole vocabulary; only present if the other statistics are computed
+     *     {@linkplain #within within a support}, for which means over the vocabulary have no meaning
      */
     public record Readings(Tensor logProbs, Tensor meanLogProbs, Tensor entropy, Tensor correct, Tensor collisions,
             Tensor meanScores, Optional<Tensor> wholeLogProbs) {
-        /** Of rows of which none is there. */
+        /** Returns the statistics of zero rows. */
         public static Readings none(Tensor empty) {
             return new Readings(empty, empty, empty, empty, empty, empty, Optional.empty());
         }
 
-        /** All of them, in the order of the components. */
+        /** Returns all components in their order. */
         public List<Tensor> all() {
             return Stream.concat(Stream.of(logProbs, meanLogProbs, entropy, correct, collisions, meanScores),
                     wholeLogProbs.stream()).toList();
         }
 
-        /** Readings of several chunks, end to end. */
+        /** Concatenates the statistics of several chunks. */
         public static Readings joined(List<Readings> chunks) {
             return of(IntStream.range(0, chunks.getFirst().all().size())
                     .mapToObj(i -> Tensors.cat(chunks.stream().map(chunk -> chunk.all().get(i)).toList(), 0)).toList());
         }
 
-        /** From {@link #all}. */
+        /** Creates the statistics from the list that {@link #all} returns. */
         public static Readings of(List<Tensor> parts) {
             return new Readings(parts.get(0), parts.get(1), parts.get(2), parts.get(3), parts.get(4), parts.get(5),
                     parts.stream().skip(6).findFirst());
         }
     }
 
-    /** Which tokens of the vocabulary count in each row of scores. Several threads may ask at once. */
+    /**
+     * Defines the tokens of the vocabulary that count in each row of logits. Several threads can call it at the same
+     * time.
+     */
     @FunctionalInterface
     public interface Support {
         /**
-         * Says it of one row.
+         * Marks the tokens that count in one row.
          *
-         * @param row from 0
-         * @param counts [V] false everywhere; true is set for each token that counts, the target among them
+         * @param row index of the row, from 0
+         * @param counts [V], initially false; set to true for each token that counts, including the target
          */
         void mark(long row, boolean[] counts);
+
+        /**
+         * The ids of the tokens that count in one row, for devices on which the restriction is built; empty if all count.
+         * Sets that hold ids should return them instead of marking a whole vocabulary.
+         */
+        default Optional<int[]> ids(long row, int vocabulary) {
+            boolean[] counts = new boolean[vocabulary];
+            mark(row, counts);
+            int[] ids = IntStream.range(0, vocabulary).filter(id -> counts[id]).toArray();
+            return ids.length == vocabulary ? Optional.empty() : Optional.of(ids);
+        }
+
+        /** The support of the rows from {@code first} on. */
+        default Support from(long first) {
+            return new Support() {
+                @Override
+                public void mark(long row, boolean[] counts) { Support.this.mark(first + row, counts); }
+
+                @Override
+                public Optional<int[]> ids(long row, int vocabulary) {
+                    return Support.this.ids(first + row, vocabulary);
+                }
+            };
+        }
     }
 
-    /** Readings that are there in every case, with log Σ exp of each row. */
+    /** The statistics that are always computed, with log Σ exp of each row. */
     record Statistics(Tensor logProbs, Tensor meanLogProbs, Tensor entropy, Tensor correct, Tensor collisions,
             Tensor meanScores, Tensor normaliser) {}
 
     /**
-     * Reads the scores.
+     * Computes the statistics.
      *
-     * @param scores [R, V]; {@link #gradient} overwrites them
+     * @param scores logits [R, V]; {@link #gradient} overwrites them
      * @param targets [R] int64
      */
     public FusedCrossEntropy(Tensor scores, Tensor targets) { this(scores, targets, Optional.empty()); }
@@ -92,10 +117,9 @@ public final class FusedCrossEntropy {
     }
 
     /**
-     * Reads the scores of the tokens that count alone: log-probs, entropy and the rest are those of the distribution
-     * that is left when the others have no probability, and so is the gradient, which is 0 at the others.
+     * Computes the statistics over the tokens of a support. All other tokens have probability 0 and gradient 0.
      *
-     * @param scores [R, V]; may be overwritten
+     * @param scores logits [R, V]; may be overwritten
      * @param targets [R] int64
      */
     public static FusedCrossEntropy within(Tensor scores, Tensor targets, Support support) {
@@ -104,7 +128,7 @@ public final class FusedCrossEntropy {
         return new FusedCrossEntropy(restricted, targets, Optional.of(whole));
     }
 
-    /** [R, V]; the gradient of another loss may take their place. */
+    /** Returns the logits [R, V]; {@link #gradient} may have overwritten them. */
     public Tensor scores() { return scores; }
 
     Tensor targets() { return targets; }
@@ -113,18 +137,19 @@ public final class FusedCrossEntropy {
 
     public Readings readings() { return readings; }
 
-    /** What {@link #gradient} will need. */
+    /** Returns the tensors that {@link #gradient} needs. */
     public List<Tensor> owned() { return List.of(scores, targets, normaliser); }
 
-    /** {@link #gradient(Tensor, Tensor, Optional)} of a loss that the entropy has no part in. */
+    /** {@link #gradient(Tensor, Tensor, Optional)} for a loss without an entropy term. */
     public Tensor gradient(Tensor byLogProbs, Tensor byMeanLogProbs) {
         return gradient(byLogProbs, byMeanLogProbs, Optional.empty());
     }
 
     /**
-     * The gradient by the scores, [R, V] in their type and, where it saves memory, in their place: ∂/∂z of Σ a·log
-     * π(target) + b·mean log π + c·H = a·(onehot − p) + b·(1/V − p) − c·p·(log p + H). With c the entropies of
-     * {@link #readings} are read, which must not be closed yet.
+     * Returns the gradient of the logits, [R, V] in their type. It overwrites the logits if that saves memory.
+     *
+     * <p>The loss is Σ a·log π(target) + b·mean log π + c·H, and its gradient is a·(onehot − p) + b·(1/V − p) −
+     * c·p·(log p + H). If c is present, this method reads the entropies of {@link #readings}, which must still be open.
      *
      * @param byLogProbs a, [R]
      * @param byMeanLogProbs b, [R]

@@ -5,42 +5,49 @@ import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
+import dev.hone.tensor.Tensors;
 import dev.hone.tensor.quantised.Nf4Matrix;
 import dev.hone.tensor.quantised.QuantisedMatrix;
 
 /**
- * The ops whose best form depends on the device, on plain tensors and without a tape. Nobody else asks where a tensor
- * lies in order to choose a computation.
+ * Operations with device-specific implementations. They work on plain tensors, outside autograd. Code that chooses a
+ * computation by device belongs here.
  *
- * <p>The plain form is written in libtorch's own ops, for every device and type; the other forms put something faster
- * in the place of single ops and leave to it whatever they do not take. With {@code -Dhone.kernels=reference} it serves
- * alone.
+ * <p>The reference implementation uses only libtorch's ops and supports every device and type. The other
+ * implementations replace single ops with faster ones and use the reference for all other inputs.
+ * {@code -Dhone.kernels=reference} selects the reference on all devices.
  */
 public interface Kernels {
-    /** Those of a device. */
+    /** Returns the kernels for a device. */
     static Kernels of(Device device) {
         boolean plain = "reference".equals(System.getProperty("hone.kernels"));
-        if (plain || device.isCpu() && !VectorModule.PRESENT) { return new ReferenceKernels(device); }
+        if (plain) { return new ReferenceKernels(device); }
         return device.isCpu() ? CpuKernels.HERE : new CudaKernels(device);
     }
 
-    /** {@link Nf4Matrix#quantise} by the fastest encoder of this processor, wherever the codes shall lie. */
+    /** Returns why flash attention is unavailable on a GPU, or empty if it works. */
+    static Optional<String> flashFailure(Device gpu) { return CudaKernels.flashFailure(gpu); }
+
+    /**
+     * {@link Nf4Matrix#quantise} with the fastest encoder for this processor; the codes are stored on {@code device}.
+     */
     static Nf4Matrix nf4(Tensor values, int block, boolean nested, Device device) {
         return Nf4Matrix.quantise(values, block, nested, device,
-                VectorModule.PRESENT ? VectorQuantised::encode : Nf4Matrix::encode);
+                Lines.VECTORS ? VectorQuantised::encode : Nf4Matrix::encode);
     }
 
     /**
-     * A result and the way back.
+     * The value of an op and its backward function.
      *
-     * @param gradient makes the gradients of the op's inputs, in their order, from that of the result; called once
-     *     at most
+     * @param gradient maps the gradient of the value to the gradients of the op's inputs, in their order; called at
+     *     most once
      */
     record Result(Tensor value, Function<Tensor, List<Tensor>> gradient) {
         /**
-         * A piece in plain ops, differentiated by libtorch.
+         * Computes a function in plain ops, which libtorch differentiates.
          *
-         * @param keeps whether what the gradient needs is kept; else the piece runs again for it
+         * @param keeps whether to keep the intermediate results for backward; otherwise backward computes the function
+         *     again
          */
         public static Result of(boolean keeps, List<Tensor> inputs, Function<List<Tensor>, Tensor> piece) {
             if (keeps) {
@@ -54,10 +61,10 @@ public interface Kernels {
                     return gradients;
                 });
             }
-            List<Tensor> held = inputs.stream().map(Tensor::detach).toList(); // the caller may close its own
+            List<Tensor> held = inputs.stream().map(Tensor::detach).toList(); // the caller may close the originals
             return new Result(Scope.tidy(() -> piece.apply(held)), gradient -> {
                 List<Tensor> gradients = of(true, held, piece).gradient.apply(gradient);
-                held.forEach(Tensor::close); // else their memory would stay until the scope of the forward pass ends
+                held.forEach(Tensor::close); // frees the memory before the scope of the forward pass ends
                 return gradients;
             });
         }
@@ -74,80 +81,90 @@ public interface Kernels {
     /** silu(gate) · up for [gate | up] = x [T, 2F] → [T, F] (arXiv 2002.05202). */
     Result swiglu(Tensor gateUp);
 
-    /** Attention inside packed sequences. */
+    /** Creates the attention of packed sequences. */
     Attention attention(Attention.Plan plan);
 
     /**
-     * An empty cache of keys and values, in the order that {@link #decodeAttention} reads.
+     * Creates an empty cache of keys and values with the layout that {@link #decodeAttention} reads.
      *
-     * @param slots sequences
-     * @param capacity tokens of each at most
-     * @param before virtual tokens, which stand before those of every sequence
+     * @param slots maximum number of sequences
+     * @param capacity maximum number of tokens per sequence, without virtual tokens
+     * @param before number of virtual tokens in front of every sequence
      */
     KvCache cache(AttentionShape shape, int slots, int capacity, int before, DType dtype);
 
     /**
-     * Attention of one new token of some rows of a cache's batch; the cache has {@linkplain KvCache#advance
-     * advanced} already.
+     * Creates the attention of a decoding step, with one new token for each of some cache rows. Call
+     * {@link KvCache#advance} first.
      *
-     * @param rotation of every one of these rows
+     * @param rotation rotary embedding of each of these rows
+     * @param newest [B] int64, {@link DecodeCache#newest} on the device, for the whole batch
      */
-    DecodeAttention decodeAttention(KvCache cache, int first, int rows, Optional<Rotation> rotation);
+    DecodeAttention decodeAttention(KvCache cache, int first, int rows, Optional<Rotation> rotation, Tensor newest);
+
+    /** As {@link #decodeAttention(KvCache, int, int, Optional, Tensor)}; copies the positions to the device. */
+    default DecodeAttention decodeAttention(KvCache cache, int first, int rows, Optional<Rotation> rotation) {
+        return decodeAttention(cache, first, rows, rotation, Tensors.indices(cache.newest(), cache.device()));
+    }
 
     /**
-     * What rows of scores say about one target each.
+     * Computes the statistics of each row of logits for one target token.
      *
-     * @param scores [R, V]
+     * @param scores logits [R, V]
      * @param targets [R] int64
      */
     FusedCrossEntropy.Statistics statistics(Tensor scores, Tensor targets);
 
-    /** {@link FusedCrossEntropy#gradient}; may be made in the scores' place. */
+    /** Computes {@link FusedCrossEntropy#gradient}; may overwrite the logits. */
     Tensor scoresGradient(FusedCrossEntropy read, Tensor byLogProbs, Tensor byMeanLogProbs, Optional<Tensor> byEntropy);
 
-    /** The scores with {@code outside} in the place of those that do not count; may overwrite them. */
+    /** Replaces the logits of tokens outside the support with {@code outside}; may overwrite the input. */
     Tensor restricted(Tensor scores, FusedCrossEntropy.Support support, double outside);
 
     /**
-     * Writes the numbers that codes stand for, as many rows as the target has.
+     * Dequantises rows into the target and fills all its rows.
      *
-     * @param first the first row, a multiple of {@link QuantisedMatrix#rowStep}
-     * @param target [R, columns], contiguous, of a floating type
-     * @throws IllegalArgumentException for rows that the matrix does not have, or another target
+     * @param first the first row to read, a multiple of {@link QuantisedMatrix#rowStep}
+     * @param target [R, columns], contiguous, of a floating-point type
+     * @throws IllegalArgumentException if the matrix does not have these rows or the target does not match
      */
     void dequantise(QuantisedMatrix matrix, long first, Tensor target);
 
     /**
-     * x [T, I] × weightᵀ → [T, O] for a weight [O, I] whose rows are those of all parts. No dense weight outlives the
-     * product that reads it (QLoRA, arXiv 2305.14314, equation 5): parts are dequantised piece by piece.
+     * Computes x [T, I] × weightᵀ → [T, O]. The rows of all parts form the weight [O, I]. The parts are dequantised
+     * piece by piece, and each dense piece is discarded after its product (QLoRA, arXiv 2305.14314, equation 5).
      */
     Tensor quantisedProduct(Tensor x, List<? extends QuantisedMatrix> parts);
 
-    /** The gradient of x in {@link #quantisedProduct} from that of the product. */
+    /** Computes the gradient of x in {@link #quantisedProduct} from the gradient of the product. */
     Tensor quantisedGradient(Tensor gradient, List<? extends QuantisedMatrix> parts);
 
     /**
-     * One step of AdamW or Adam of many parameters, as torch.optim has them.
+     * Runs one step of AdamW or Adam on many parameters, with the formulas of torch.optim.
      *
-     * @param gradientScale multiplies every gradient as it is read, which folds clipping in
+     * @param gradientScale factor that is applied to every gradient when it is read, for example for clipping
      */
     void adamW(List<AdamPart> parts, AdamPart.Rule rule, double gradientScale);
 
-    /** One step of {@link BlockwiseAdam}. */
+    /** Runs one step of {@link BlockwiseAdam}. */
     void adamW8bit(BlockwiseAdam.Part part, AdamPart.Rule rule, double gradientScale);
 
     /**
-     * Σ x² over all elements of all tensors, with one transfer. Partial sums have a fixed place, so the result does not
-     * depend on the number of threads. NaN or infinite when an element is, or when a square leaves float32's range.
+     * Returns Σ x² over all elements of all tensors, with one transfer from the device. The order of summation is
+     * fixed, so the result does not depend on the number of threads. The result is NaN or infinite if an element is, or
+     * if a square overflows float32.
      */
     double sumOfSquares(List<Tensor> tensors);
 
-    /** Whether code in the lanes of {@code jdk.incubator.vector} may read the memory of a tensor. */
+    /** Returns whether code that uses {@code jdk.incubator.vector} can read the memory of a tensor. */
     default boolean vectorised(Tensor tensor) { return false; }
 
-    /** Numbers that an update of several elementwise ops best takes at a time. */
+    /** Returns the best number of elements per piece for an update of several elementwise ops. */
     long piece();
 
-    /** Threads that may each take some rows through all layers at once; 1 where an op alone fills the device. */
+    /**
+     * Returns the number of threads that can each compute some rows through all layers; 1 if a single op uses the whole
+     * device.
+     */
     int workers();
 }

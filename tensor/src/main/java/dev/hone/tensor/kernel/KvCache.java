@@ -8,69 +8,89 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 
 /**
- * Keys and values of sequences that are being continued, owned and written in place.
+ * Keys and values of sequences during generation, updated in place.
  *
- * <p>Per layer keys [slots, Hkv, room / tile, K, tile] and values [slots, Hkv, room, K]; a tile is as many keys as the
- * kernel reads at once. The {@code room} grows with the longest sequence, in steps: products over a part of a wider
- * room are two to four times slower than over a whole one, and every new shape costs oneDNN a new kernel (about 1.5 ms
- * each), so lengths and batch sizes are rounded up to few values.
+ * <p>Each layer has keys [slots, Hkv, room / tile, K, tile] and values [slots, Hkv, room, K]. A tile has as many keys
+ * as the kernel reads at once. The {@code room} grows with the longest sequence, in steps: products over a part of a
+ * wider room are two to four times slower than over a whole one, and oneDNN creates a new kernel for every new shape
+ * (about 1.5 ms each). Lengths and batch sizes are therefore rounded up to few values.
  */
 public final class KvCache extends DecodeCache {
-    /** The room of a sequence is a multiple of this many tokens; the largest tile. */
+    /** The largest tile. The room of a sequence is a multiple of this number of tokens. */
     static final int TILE = 64;
 
     private final AttentionShape shape;
     private final DType dtype;
     private final Device device;
     private final int tile;
+    private final boolean atOnce;
     private final List<Tensor> keys = new ArrayList<>();
     private final List<Tensor> values = new ArrayList<>();
     private int room = TILE;
+    /** Number of tokens per slot that have memory, at least the room. */
+    private int width;
 
-    /** As {@link Kernels#cache}. */
+    /**
+     * As {@link Kernels#cache}. On a GPU, all memory is allocated at once, because repeated growth would fragment it.
+     */
     KvCache(AttentionShape shape, int slots, int capacity, int before, DType dtype, Device device, int tile) {
+        this(shape, slots, capacity, before, dtype, device, tile, !device.isCpu());
+    }
+
+    /**
+     * @param atOnce whether to allocate the whole capacity now; otherwise the cache grows with its longest sequence
+     */
+    KvCache(AttentionShape shape, int slots, int capacity, int before, DType dtype, Device device, int tile,
+            boolean atOnce) {
         super(slots, capacity, before);
+        this.atOnce = atOnce;
+        this.width = atOnce ? room(before + capacity) : room;
         this.shape = shape;
         this.dtype = dtype;
         this.device = device;
         this.tile = tile;
         for (int layer = 0; layer < shape.windows().size(); layer++) {
-            keys.add(Scope.owned(this::emptyKeys));
-            values.add(Scope.owned(this::emptyValues));
+            keys.add(Scope.owned(() -> emptyKeys(slots)));
+            values.add(Scope.owned(() -> emptyValues(slots)));
         }
     }
 
-    /** One with tiles of one key, which {@link #write} and {@link #heads} need. */
+    /** Creates a cache with tiles of one key, which {@link #places} and {@link #write} require. */
     public static KvCache plain(AttentionShape shape, int slots, int capacity, int before, DType dtype, Device device) {
         return new KvCache(shape, slots, capacity, before, dtype, device, 1);
     }
 
-    /** The largest size one slot can grow to, in bytes. */
+    /** Returns the maximum size of one slot in bytes. */
     public static long slotBytes(AttentionShape shape, int capacity, DType dtype) {
         return 2L * shape.windows().size() * shape.keyHeads() * shape.size() * room(capacity) * dtype.bytes();
     }
 
-    /** Rounded up to whole tiles. */
+    /** Rounds a number of tokens up to whole tiles. */
     public static int room(int tokens) { return Math.ceilDiv(tokens, TILE) * TILE; }
 
-    private Tensor emptyKeys() {
-        return Tensors.zeros(dtype, device, slots(), shape.keyHeads(), room / tile, shape.size(), tile);
+    private Tensor emptyKeys(int slots) {
+        return Tensors.zeros(dtype, device, slots, shape.keyHeads(), width / tile, shape.size(), tile);
     }
 
-    private Tensor emptyValues() { return Tensors.zeros(dtype, device, slots(), shape.keyHeads(), room, shape.size()); }
+    private Tensor emptyValues(int slots) {
+        return Tensors.zeros(dtype, device, slots, shape.keyHeads(), width, shape.size());
+    }
 
     AttentionShape shape() { return shape; }
 
     @Override public boolean separate() { return tile == TILE; }
 
-    /** Tokens for which every slot has room now. */
+    /** Returns the number of tokens for which every slot has room now. */
     public int room() { return room; }
 
     DType dtype() { return dtype; }
 
     Device device() { return device; }
 
-    /** Writes a prompt's keys and values into its slot, virtual tokens' first. Several threads may fill several. */
+    /**
+     * Writes the keys and values of a prompt into its slot, virtual tokens first. Threads can fill different slots in
+     * parallel.
+     */
     void fill(int layer, int slot, KeysValues read) {
         Tensor slotKeys = keys.get(layer).select(0, slot); // [Hkv, room / tile, K, tile]
         long length = read.keys().size(1);
@@ -90,21 +110,31 @@ public final class KvCache extends DecodeCache {
         if (longest <= room) { return; }
         int before = room;
         room = room(longest);
+        if (room <= width) { return; }
+        width = atOnce ? Math.max(room, room(before() + capacity())) : room;
+        change(slots(), before);
+    }
+
+    @Override protected void changeSlots(int slots) { change(slots, room); }
+
+    private void change(int slots, int kept) {
         for (int layer = 0; layer < keys.size(); layer++) {
-            widen(keys, layer, this::emptyKeys, before / tile);
-            widen(values, layer, this::emptyValues, before);
+            replace(keys, layer, this::emptyKeys, slots, kept / tile);
+            replace(values, layer, this::emptyValues, slots, kept);
         }
     }
 
-    private static void widen(List<Tensor> rooms, int layer, Supplier<Tensor> empty, int before) {
+    /** @param kept number of tokens or tiles to copy from each live slot */
+    private void replace(List<Tensor> rooms, int layer, IntFunction<Tensor> empty, int slots, int kept) {
         try (Scope scope = Scope.open(); Tensor old = rooms.get(layer)) {
-            Tensor wider = empty.get();
-            wider.narrow(2, 0, before).copyFrom(old);
-            rooms.set(layer, Scope.release(wider));
+            Tensor other = empty.apply(slots);
+            int count = Math.min(slots, slots());
+            other.narrow(0, 0, count).narrow(2, 0, kept).copyFrom(old.narrow(0, 0, count).narrow(2, 0, kept));
+            rooms.set(layer, Scope.release(other));
         }
     }
 
-    /** What a step of some rows attends to in a layer. */
+    /** Returns the keys and values that some rows attend to in a layer. */
     VectorStepAttention.Kept kept(int layer, int first, int rows) {
         return new VectorStepAttention.Kept(keys.get(layer).narrow(0, first, rows),
                 values.get(layer).narrow(0, first, rows),
@@ -113,16 +143,28 @@ public final class KvCache extends DecodeCache {
     }
 
     /**
-     * Where the keys and the values of tokens stand, each seen as rows of K numbers: int64 [n·Hkv]. Only with tiles
-     * of one key.
+     * Returns the indices of tokens in the keys and values, which are seen as rows of K numbers: int64 [n·Hkv].
+     * Requires tiles of one key.
      */
     public Tensor places(int[] slots, int[] positions) {
         int heads = shape.keyHeads();
         long[] places = new long[slots.length * heads];
         for (int i = 0; i < places.length; i++) {
-            places[i] = ((long) slots[i / heads] * heads + i % heads) * room + positions[i / heads];
+            places[i] = ((long) slots[i / heads] * heads + i % heads) * width + positions[i / heads];
         }
         return Tensors.of(places).to(device);
+    }
+
+    /**
+     * As {@link #places(int[], int[])}, for one token of each of several adjacent slots, without a copy from the host.
+     *
+     * @param positions [n] int64 on the device of the cache
+     */
+    Tensor places(int first, Tensor positions) {
+        long rows = positions.count();
+        long slot = (long) shape.keyHeads() * width;
+        return Tensors.range(first * slot, (first + rows) * slot, width, device).view(rows, shape.keyHeads())
+                .add(positions.view(rows, 1)).view(-1);
     }
 
     /** Writes new keys and values [n, Hkv, K] to their {@link #places}. */
@@ -131,12 +173,48 @@ public final class KvCache extends DecodeCache {
         values.get(layer).view(-1, shape.size()).indexCopyInPlace(0, places, newValues.reshape(-1, shape.size()));
     }
 
-    /** All of some rows, [rows·Hkv, room, K]; a view where a tile is one key. */
+    /** Returns the keys and values of some rows, [rows·Hkv, room, K]; a view if a tile is one key. */
     public KeysValues heads(int layer, int first, int rows) {
         long[] all = {(long) rows * shape.keyHeads(), room, shape.size()};
-        return new KeysValues(keys.get(layer).narrow(0, first, rows).transpose(3, 4).reshape(all),
-                values.get(layer).narrow(0, first, rows).view(all));
+        return new KeysValues(
+                keys.get(layer).narrow(0, first, rows).narrow(2, 0, room / tile).transpose(3, 4).reshape(all),
+                values.get(layer).narrow(0, first, rows).narrow(2, 0, room).view(all));
     }
+
+    /** Copies the keys and values of a slot's first tokens, virtual ones included. */
+    public KeysValues seen(int layer, int slot, int length) {
+        return new KeysValues(keys.get(layer).select(0, slot).narrow(1, 0, Math.ceilDiv(length, tile)).transpose(2, 3)
+                .reshape(shape.keyHeads(), -1, shape.size()).narrow(1, 0, length).copy(),
+                values.get(layer).select(0, slot).narrow(1, 0, length).copy());
+    }
+
+    @Override public boolean shortens() { return true; }
+
+    /** Returns the keys of all layers, then the values. */
+    @Override protected List<Tensor> copyOut(int slot, int length) {
+        return Stream.concat(keys.stream().map(layer -> used(layer, slot, Math.ceilDiv(length, tile))),
+                values.stream().map(layer -> used(layer, slot, length))).toList();
+    }
+
+    private static Tensor used(Tensor all, int slot, int length) {
+        return Scope.owned(() -> all.select(0, slot).narrow(1, 0, length).copy());
+    }
+
+    @Override protected void copyIn(int slot, List<Tensor> kept, int length) {
+        for (int layer = 0; layer < keys.size(); layer++) {
+            fill(keys.get(layer), slot, kept.get(layer), Math.ceilDiv(length, tile));
+            fill(values.get(layer), slot, kept.get(keys.size() + layer), length);
+        }
+    }
+
+    private static void fill(Tensor all, int slot, Tensor kept, int length) {
+        try (Scope scope = Scope.open()) {
+            all.select(0, slot).narrow(1, 0, length).copyFrom(kept.narrow(1, 0, length));
+        }
+    }
+
+    /** [slots, Hkv, width, K]. */
+    Tensor values(int layer) { return values.get(layer); }
 
     @Override protected void copy(int from, int to, int count, int length) {
         keys.forEach(layer -> copy(layer.narrow(2, 0, Math.ceilDiv(length, tile)), from, to, count));

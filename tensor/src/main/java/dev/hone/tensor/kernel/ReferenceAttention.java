@@ -5,6 +5,7 @@ import static dev.hone.tensor.Tensors.indices;
 import module java.base;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
+import dev.hone.tensor.DeviceTables;
 import dev.hone.tensor.Native;
 import dev.hone.tensor.RandomKey;
 import dev.hone.tensor.Scope;
@@ -12,28 +13,29 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 
 /**
- * {@link Attention} in plain ops, whose backward is libtorch's. Heads are split and turned for all rows at once; what
- * weighs the values may be another {@link Mix}.
+ * {@link Attention} in plain ops, which libtorch differentiates. Heads are split and rotated for all rows at once. A
+ * {@link Mix} then computes the weighted values.
  */
 final class ReferenceAttention implements Attention {
     private final Plan plan;
     private final Mix mix;
     private final Optional<Filling> filling;
     private final long weights;
+    private final Optional<Rotation.Tables> rotation;
 
-    /** softmax(q kᵀ) v of all sequences. */
+    /** Computes softmax(q kᵀ) v for all sequences. */
     @FunctionalInterface
     interface Mix {
         /**
-         * @param queries [T, H, K], scaled
-         * @param keys [n + T, Hkv, K], n learned ones first
+         * @param queries [T, H, K], not scaled
+         * @param keys [n + T, Hkv, K], starting with n learned keys
          * @param values [n + T, Hkv, K]
          * @return [T, H·K]
          */
         Tensor of(Tensor queries, Tensor keys, Tensor values, Call call);
     }
 
-    /** Which keys go into a cache, int64 [R], and where, int64 [R·Hkv]. */
+    /** The keys to store in a cache, int64 [R], and their places in the cache, int64 [R·Hkv]. */
     private record Filling(KvCache cache, Tensor rows, Tensor places) {
         static Filling of(Plan plan, Slots slots) {
             int[][] keys = IntStream.range(0, slots.count()).mapToObj(n -> plan.keys(n).toArray())
@@ -51,12 +53,13 @@ final class ReferenceAttention implements Attention {
         }
     }
 
-    /** @param weights that the mix keeps for backward */
+    /** @param weights number of attention weights that the mix keeps for backward */
     ReferenceAttention(Plan plan, long weights, Mix mix) {
         this.plan = plan;
         this.mix = mix;
         this.filling = plan.slots().map(slots -> Filling.of(plan, slots));
         this.weights = weights;
+        this.rotation = plan.rotation().map(turn -> turn.tables(plan.shape().size()));
     }
 
     @Override public Kernels.Result attend(Tensor qkv, Call call) {
@@ -66,7 +69,7 @@ final class ReferenceAttention implements Attention {
     }
 
     private Tensor attend(List<Tensor> inputs, Call call) {
-        Heads own = Heads.of(inputs.getFirst(), plan.shape(), plan.rotation());
+        Heads own = Heads.of(inputs.getFirst(), plan.shape(), rotation);
         Tensor keys = call.learned().isEmpty() ? own.keys : joined(inputs.get(1), own.keys);
         Tensor values = call.learned().isEmpty() ? own.values : joined(inputs.get(2), own.values);
         filling.ifPresent(slots -> slots.fill(call.layer(), keys, values));
@@ -77,20 +80,20 @@ final class ReferenceAttention implements Attention {
         return Tensors.cat(List.of(learned.transpose(0, 1), own), 0);
     }
 
-    /** Of rows: queries [T, H, K], scaled, keys and values [T, Hkv, K]. */
+    /** Queries [T, H, K], keys and values [T, Hkv, K]. */
     private record Heads(Tensor queries, Tensor keys, Tensor values) {
-        static Heads of(Tensor qkv, AttentionShape shape, Optional<Rotation> rotation) {
+        static Heads of(Tensor qkv, AttentionShape shape, Optional<Rotation.Tables> rotation) {
             int heads = shape.heads();
             int keyHeads = shape.keyHeads();
             Tensor all = (shape.interleaved() ? inOrder(qkv, shape) : qkv)
                     .reshape(qkv.size(0), heads + 2L * keyHeads, shape.size());
             Tensor placed = all.narrow(1, 0, (long) heads + keyHeads);
             Tensor turned = rotation.map(turn -> turn.turned(placed)).orElse(placed);
-            return new Heads(turned.narrow(1, 0, heads).mul(shape.scale()), turned.narrow(1, heads, keyHeads),
+            return new Heads(turned.narrow(1, 0, heads), turned.narrow(1, heads, keyHeads),
                     all.narrow(1, (long) heads + keyHeads, keyHeads));
         }
 
-        /** All queries, all keys, all values. */
+        /** Reorders interleaved columns to all queries, all keys and all values. */
         private static Tensor inOrder(Tensor qkv, AttentionShape shape) {
             return Tensors.cat(Stream.of(shape.queries(), shape.keys(), shape.values())
                     .map(part -> qkv.reshape(qkv.size(0), part.runs(), part.step())
@@ -99,32 +102,50 @@ final class ReferenceAttention implements Attention {
         }
     }
 
-    /** One new token of some rows of a cache, over its whole room with a mask. */
-    static DecodeAttention decode(KvCache cache, int first, int rows, Optional<Rotation> rotation) {
+    /**
+     * Creates attention of one new token per cache row. It reads the whole room of the cache and applies a mask.
+     * Everything is computed on the device from the positions, and all shapes stay the same until the room grows.
+     *
+     * @param newest [B] int64, positions of the new tokens of the whole batch
+     */
+    static DecodeAttention decode(KvCache cache, int first, int rows, Optional<Rotation> rotation, Tensor newest) {
         AttentionShape shape = cache.shape();
-        int[] slots = IntStream.range(first, first + rows).toArray();
-        int[] newest = IntStream.of(slots).map(slot -> cache.batchLength(slot) - 1).toArray();
-        Tensor places = cache.places(slots, newest);
-        Tensor back = Scope.tidy(() -> indices(newest, cache.device()).view(rows, 1, 1)
-                .sub(Tensors.range(cache.room()).to(cache.device())));
+        Tensor own = newest.narrow(0, first, rows);
+        Tensor places = Scope.tidy(() -> cache.places(first, own));
+        Tensor back = Scope.tidy(() -> own.view(rows, 1, 1).sub(Tensors.range(cache.room(), cache.device())));
         Map<Integer, Tensor> masks = masks(back, shape, cache.dtype()); // [B, 1, room]
+        Optional<Rotation.Tables> tables = rotation.map(turn -> turn.tables(shape.size()));
         return (qkv, layer) -> Scope.tidy(() -> {
-            Heads own = Heads.of(qkv, shape, rotation);
-            cache.write(layer, places, own.keys, own.values);
+            Heads heads = Heads.of(qkv, shape, tables);
+            cache.write(layer, places, heads.keys, heads.values);
             KeysValues kept = cache.heads(layer, first, rows);
-            Tensor scores = own.queries.reshape((long) rows * shape.keyHeads(), shape.group(), shape.size())
-                    .bmm(kept.keys().transpose(1, 2)); // [B·Hkv, G, room]
+            Tensor mask = Objects.requireNonNull(masks.get(shape.windows().get(layer)));
+            if (shape.scores().cap() == 0) { return fused(heads.queries, kept, mask, shape); }
+            Tensor scores = heads.queries.reshape((long) rows * shape.keyHeads(), shape.group(), shape.size())
+                    .bmm(kept.keys().transpose(1, 2)).mul(shape.scale()); // [B·Hkv, G, room]
             Tensor seen = shape.scores().capped(scores).view(rows, shape.heads(), cache.room())
-                    .add(Objects.requireNonNull(masks.get(shape.windows().get(layer))));
+                    .add(mask);
             return seen.softmax(-1).view(scores.shape()).bmm(kept.values()).view(rows,
                     (long) shape.heads() * shape.size());
         });
     }
 
+    /** Computes all rows in one op: the queries that share a key head become tokens of one head. */
+    private static Tensor fused(Tensor queries, KeysValues kept, Tensor mask, AttentionShape shape) {
+        long rows = queries.size(0);
+        long room = kept.keys().size(1);
+        UnaryOperator<Tensor> byHead = both -> both.view(rows, shape.keyHeads(), room, shape.size());
+        Tensor seen = mask.size(1) == 1 ? mask.unsqueeze(2) : mask.view(rows, shape.keyHeads(), shape.group(), room);
+        return Native.maskedAttention(queries.reshape(rows, shape.keyHeads(), shape.group(), shape.size()),
+                byHead.apply(kept.keys()), byHead.apply(kept.values()), seen, shape.scale())
+                .reshape(rows, (long) shape.heads() * shape.size());
+    }
+
     /**
-     * For each window what is added to the scores: 0 or a head's slope where a token may look, else -∞.
+     * Returns the mask of each window, which is added to the scores: 0 or the ALiBi penalty for visible keys, -∞ for
+     * others.
      *
-     * @param back how many keys lie between the last one that a query sees and each
+     * @param back distance from each key to the last key that a query can attend to
      */
     private static Map<Integer, Tensor> masks(Tensor back, AttentionShape shape, DType dtype) {
         return shape.windows().stream().distinct().collect(Collectors.toMap(window -> window, window -> Scope.tidy(
@@ -137,41 +158,44 @@ final class ReferenceAttention implements Attention {
                 })));
     }
 
-    /** What each head takes off, its axis being the second; 0 for heads without slopes. */
+    /** Returns the ALiBi penalties, with the heads on the second axis; 0 without slopes. */
     private static Tensor distances(Tensor back, List<Double> slopes) {
         if (slopes.isEmpty()) { return Tensors.zeros(DType.FLOAT32, back.device(), 1); }
         long[] shape = new long[back.shape().length];
         Arrays.fill(shape, 1);
         shape[1] = slopes.size();
-        Tensor each = Tensors.of(slopes.stream().mapToDouble(slope -> slope).toArray()).to(DType.FLOAT32)
-                .to(back.device()).view(shape);
+        Tensor each = DeviceTables.of("ALiBi " + slopes, back.device(), () -> {
+            float[] narrow = new float[slopes.size()];
+            for (int i = 0; i < narrow.length; i++) { narrow[i] = slopes.get(i).floatValue(); }
+            return narrow;
+        }, slopes.size()).view(shape);
         return back.to(DType.FLOAT32).clampMin(0).mul(each);
     }
 
     /**
-     * Sequences whose lengths round up to the same multiples lie side by side, so that many short texts take a few
-     * products; what fills a sequence up is masked.
+     * Pads sequences to rounded lengths and computes sequences of equal padded lengths together, so that many short
+     * texts need few products. The padding is masked.
      */
     static final class Padded implements Mix {
-        /** Scores of one product at most, in elements. */
+        /** Maximum number of scores per product. */
         private static final long MOST = 64L << 20;
 
         private final Plan plan;
         private final List<Block> blocks = new ArrayList<>();
-        /** [T] int64: where each packed row stands among the rows of all blocks. */
+        /** [T] int64: index of each packed row among the rows of all blocks. */
         private final Tensor order;
 
         /**
-         * Sequences of one rounded length.
+         * Sequences of equal padded lengths.
          *
-         * @param sequences S
-         * @param queries L, rounded
-         * @param keys M, rounded
-         * @param queryRows [S·L] int64, the packed row of each place; 0 where a sequence is filled up
-         * @param keyRows [S·M] int64, likewise among learned keys and rows
-         * @param real [R] int64, the places that are tokens
-         * @param rows [R] their packed rows
-         * @param masks by window, [S, 1 or H, L, M] what is added to scores
+         * @param sequences S, number of sequences
+         * @param queries L, padded number of queries
+         * @param keys M, padded number of keys
+         * @param queryRows [S·L] int64, packed row of each query; 0 for padding
+         * @param keyRows [S·M] int64, index of each key among the learned keys and packed rows; 0 for padding
+         * @param real [R] int64, indices of the queries that are not padding
+         * @param rows [R] packed rows of these queries
+         * @param masks by window, [S, 1 or H, L, M], added to the scores
          */
         private record Block(int sequences, int queries, int keys, Tensor queryRows, Tensor keyRows, Tensor real,
                 int[] rows, Map<Integer, Tensor> masks) {}
@@ -200,7 +224,7 @@ final class ReferenceAttention implements Attention {
             this.order = indices(order, device);
         }
 
-        /** Elements of the scores of all sequences. */
+        /** Returns the number of scores of all sequences, without padding. */
         static long weights(Plan plan) {
             return IntStream.range(0, plan.sequences()).mapToLong(
                     n -> (long) plan.shape().heads() * plan.length(n) * (plan.ahead(n) + plan.length(n))).sum();
@@ -209,7 +233,7 @@ final class ReferenceAttention implements Attention {
         private Block block(Size size, List<Integer> sequences, Device device) {
             int count = sequences.size();
             int[] queryRows = new int[count * size.queries];
-            int[] last = new int[queryRows.length]; // the last key that a query sees
+            int[] last = new int[queryRows.length]; // the last key that a query attends to
             int[] keyRows = new int[count * size.keys];
             int[] position = new int[keyRows.length];
             Arrays.fill(position, Integer.MAX_VALUE);
@@ -243,7 +267,7 @@ final class ReferenceAttention implements Attention {
                     .indexSelect(0, order));
         }
 
-        /** The block's tokens, [R, H·K], in the order of its rows. */
+        /** Returns the attention output of the block's tokens, [R, H·K], in the order of its rows. */
         private Tensor attend(Block block, Tensor queries, Tensor keys, Tensor values, Call call) {
             Tensor own = byHead(queries, block.queryRows, block.sequences);
             Tensor seen = byHead(keys, block.keyRows, block.sequences);
@@ -251,8 +275,10 @@ final class ReferenceAttention implements Attention {
             Tensor mask = Objects.requireNonNull(block.masks.get(plan.shape().windows().get(call.layer())));
             AttentionShape.Scores scores = plan.shape().scores();
             Tensor mixed = plan.dropout() == 0 && scores.cap() == 0
-                    ? Native.maskedAttention(own, seen, used, mask)
-                    : dropped(scores.capped(own.matmul(seen.transpose(2, 3))).add(mask).softmax(-1), block, call)
+                    ? Native.maskedAttention(own, seen, used, mask, scores.factor())
+                    : dropped(
+                            scores.capped(own.matmul(seen.transpose(2, 3)).mul(scores.factor())).add(mask).softmax(-1),
+                            block, call)
                             .matmul(used);
             return mixed.transpose(1, 2).reshape((long) block.sequences * block.queries, -1).indexSelect(0, block.real);
         }
@@ -262,7 +288,9 @@ final class ReferenceAttention implements Attention {
             return weights.mul(RandomKey.of(call.seed(), block.rows[0]).dropout(plan.dropout(), weights));
         }
 
-        /** Some of the rows [R, n, K] as [S, H, L, K]; heads that others share are written out. */
+        /**
+         * Returns some of the rows [R, n, K] as [S, H, L, K], with a copy of a shared key head for each query head.
+         */
         private Tensor byHead(Tensor rows, Tensor places, int sequences) {
             Tensor heads = rows.indexSelect(0, places).view(sequences, -1, rows.size(1), rows.size(2)).transpose(1, 2);
             long group = plan.shape().heads() / rows.size(1);

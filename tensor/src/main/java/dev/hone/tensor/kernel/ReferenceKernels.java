@@ -11,17 +11,26 @@ import dev.hone.tensor.kernel.ReferenceAttention.Padded;
 import dev.hone.tensor.quantised.QuantisedMatrix;
 import org.bytedeco.pytorch.global.torch;
 
-/** {@link Kernels} in libtorch's plain ops, for every device and type: what others are measured by. */
+/**
+ * {@link Kernels} in plain libtorch ops, for every device and type. The other implementations are compared with it.
+ */
 class ReferenceKernels implements Kernels {
-    /** Of a sum of squares that is made in float32 before it is added up in float64. */
+    /** Number of squares that are added in float32 before float64 adds the sums. */
     private static final long ROW = 16_384;
-    /** What several elementwise ops leave between them then stays in the processor's cache. */
+    /** Piece size on the CPU. Intermediate results of several elementwise ops stay in the processor cache. */
     private static final long CACHED = 1 << 20;
-    /** Elsewhere launching a kernel costs more than memory traffic; this only bounds the temporaries. */
+    /**
+     * Piece size on other devices. Launching a kernel costs more than memory traffic, so this only limits temporary
+     * memory.
+     */
     private static final long BOUNDED = 1 << 25;
-    /** Bytes of a dequantised weight at a time, by {@link #piece}: it is read again from the cache. */
+    /**
+     * Bytes of a dequantised weight per piece, as a multiple of {@link #piece}; the product reads them from the cache.
+     */
     private static final long FORWARD = 4;
-    /** More for the gradient, where each piece of the weight adds to the whole of it. */
+    /**
+     * As {@link #FORWARD}, for the gradient. It is larger, because each piece of the weight updates the whole gradient.
+     */
     private static final long BACKWARD = 16;
 
     final Device device;
@@ -67,8 +76,9 @@ class ReferenceKernels implements Kernels {
     }
 
     @Override
-    public DecodeAttention decodeAttention(KvCache cache, int first, int rows, Optional<Rotation> rotation) {
-        return ReferenceAttention.decode(cache, first, rows, rotation);
+    public DecodeAttention decodeAttention(KvCache cache, int first, int rows, Optional<Rotation> rotation,
+            Tensor newest) {
+        return ReferenceAttention.decode(cache, first, rows, rotation, newest);
     }
 
     @Override public FusedCrossEntropy.Statistics statistics(Tensor scores, Tensor targets) {
@@ -101,13 +111,25 @@ class ReferenceKernels implements Kernels {
 
     @Override public Tensor restricted(Tensor scores, FusedCrossEntropy.Support support, double outside) {
         int width = Math.toIntExact(scores.size(1));
-        boolean[] all = new boolean[Math.toIntExact(scores.count())];
-        for (int row = 0; row < scores.size(0); row++) {
-            boolean[] line = new boolean[width];
-            support.mark(row, line);
-            System.arraycopy(line, 0, all, row * width, width);
+        LongStream.Builder some = LongStream.builder();
+        LongStream.Builder whole = LongStream.builder();
+        for (long row = 0; row < scores.size(0); row++) {
+            long start = row * width;
+            support.ids(row, width).ifPresentOrElse(ids -> { for (int id : ids) { some.add(start + id); } },
+                    () -> whole.add(start / width));
         }
-        return scores.maskedFill(Tensors.ofBooleans(all, scores.shape()).to(device).not(), outside);
+        Tensor all = Tensors.empty(scores.dtype(), device, scores.shape());
+        all.fill(outside);
+        copy(scores, all, whole.build().toArray());
+        copy(scores.reshape(-1), all.view(-1), some.build().toArray());
+        return all;
+    }
+
+    /** Copies some rows. Only their indices come from the host. */
+    private void copy(Tensor from, Tensor to, long[] rows) {
+        if (rows.length == 0) { return; }
+        Tensor places = Tensors.of(rows).to(device);
+        to.indexCopyInPlace(0, places, from.indexSelect(0, places));
     }
 
     @Override public void dequantise(QuantisedMatrix matrix, long first, Tensor target) {
@@ -129,7 +151,7 @@ class ReferenceKernels implements Kernels {
         return y;
     }
 
-    /** What the pieces give is summed in float32, so it is as exact as one product. */
+    /** Adds the results of all pieces in float32, which is as exact as one product. */
     @Override public Tensor quantisedGradient(Tensor gradient, List<? extends QuantisedMatrix> parts) {
         Tensor byX = Tensors.zeros(gradient.dtype().wide(), device, gradient.size(0), parts.getFirst().columns());
         eachPiece(parts, gradient.dtype(), BACKWARD,
@@ -137,7 +159,10 @@ class ReferenceKernels implements Kernels {
         return byX.to(gradient.dtype());
     }
 
-    /** Dequantises some rows after the other in the same memory, and tells where they stand among those of all. */
+    /**
+     * Dequantises the parts piece by piece into the same memory. {@code body} receives each piece and the index of its
+     * first row among the rows of all parts.
+     */
     private void eachPiece(List<? extends QuantisedMatrix> parts, DType dtype, long share,
             ObjLongConsumer<Tensor> body) {
         long before = 0;

@@ -9,17 +9,17 @@ import dev.hone.tensor.kernel.VectorSoftmax.Sight;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Causal attention of one sequence in one layer, written as product, softmax, product: on the CPU libtorch's fused
- * kernel has no bf16 products. A long sequence goes in blocks of query rows, each against the keys it may see, so that
- * no full square of scores exists. Query heads of a group share their key head by standing above each other: [Hkv,
- * G·rows, K].
+ * Causal attention of one sequence in one layer, computed as product, softmax and product, because libtorch's fused CPU
+ * kernel has no bf16 products. A long sequence is processed in blocks of query rows. Each block only reads the keys
+ * that it can attend to, so the full square of scores never exists. Query heads that share a key head are stacked:
+ * [Hkv, G·rows, K].
  *
- * <p>Sizes are rounded up, since each new shape of a bf16 product costs oneDNN the making of a kernel: rows behind the
- * sequence are zero, nobody sees them, and what is computed for them is not used.
+ * <p>Sizes are rounded up, because oneDNN creates a kernel for each new shape of a bf16 product. The padding rows after
+ * the sequence are zero and masked, and their results are ignored.
  *
- * <p>A branch continues another sequence: its queries are its own rows, and the keys that it shares stand before its
- * own, rounded up by columns in front that nobody sees. What they get in backward is handed to the other sequence.
- * Learned keys stand before a sequence in the same way.
+ * <p>A branch continues another sequence. Its queries are its own rows. The shared keys come before its own keys, and
+ * masked columns in front round their number up. Backward adds the gradients of the shared keys to the parent. Learned
+ * keys precede a sequence in the same way.
  */
 final class SequenceAttention implements AutoCloseable {
     private static final int BLOCK = 256;
@@ -32,7 +32,7 @@ final class SequenceAttention implements AutoCloseable {
     private final int length;
     private final int window;
     private final int ahead;
-    private final int before; // those ahead, rounded up
+    private final int before; // ahead, rounded up
     private final Optional<Rotation> rotation;
     private final Optional<SequenceAttention> parent;
     private final List<SequenceAttention> branches = new ArrayList<>();
@@ -42,8 +42,8 @@ final class SequenceAttention implements AutoCloseable {
     private @Nullable KeysValues owed;
 
     /**
-     * Queries, keys and values by head, rotated, or their gradients; the queries carry the 1/√K of the scores. S is the
-     * length of the sequence rounded up; what lies behind the sequence is zero.
+     * Rotated queries, keys and values by head, or their gradients. The queries include the factor of the scores. S is
+     * the length of the sequence rounded up; the padding is zero.
      *
      * @param queries [H, S, K]
      * @param seen [Hkv, before + S, K]
@@ -51,9 +51,9 @@ final class SequenceAttention implements AutoCloseable {
     private record Heads(Tensor queries, KeysValues seen) {}
 
     /**
-     * Query rows {@code first} to {@code first + rows - 1}, which see the keys from {@code from} on.
+     * Query rows {@code first} to {@code first + rows - 1}, which attend to the keys from {@code from} on.
      *
-     * @param own the key of its first row
+     * @param own index of the first row's own key
      */
     private record Block(int first, int rows, int from, int own) {
         int size() { return roundUp(rows); }
@@ -82,7 +82,7 @@ final class SequenceAttention implements AutoCloseable {
 
     static int roundUp(int rows) { return (rows + ROUNDING - 1) / ROUNDING * ROUNDING; }
 
-    /** Elements of the scores of one head, for a sequence that sees all of its own. */
+    /** Returns the number of scores in one head, for a sequence without a window. */
     static long weights(int length) {
         long scores = 0;
         for (int first = 0; first < length; first += BLOCK) {
@@ -94,19 +94,22 @@ final class SequenceAttention implements AutoCloseable {
 
     boolean isBranch() { return parent.isPresent(); }
 
-    /** Whether others continue it. */
+    /** Returns whether branches continue this sequence. */
     boolean isParent() { return !branches.isEmpty(); }
 
-    /** Which of the packed sequences. */
+    /** Returns the index among the packed sequences. */
     int index() { return index; }
 
-    /** Its tokens and those before it. */
+    /** Returns the number of tokens, including the learned and shared ones in front of the sequence. */
     int tokens() { return ahead + length; }
 
-    /** Keys and values of its first tokens, those before it included, as {@link #forward} left them. */
+    /**
+     * Returns the keys and values of the first tokens, including the learned and shared ones. Requires
+     * {@link #forward}.
+     */
     KeysValues seen(int tokens) { return heads().seen.part(before - ahead, tokens); }
 
-    /** Elements of all its scores. */
+    /** Returns the number of scores in all heads. */
     long scores() {
         return blocks.stream().mapToLong(block -> (long) shape.heads() * block.size() * block.columns()).sum();
     }
@@ -117,11 +120,11 @@ final class SequenceAttention implements AutoCloseable {
     }
 
     /**
-     * Writes the attended rows; a branch's parent comes first.
+     * Writes the attention output. The parent of a branch must be computed first.
      *
      * @param qkv [length, (H + 2·Hkv)·K]
      * @param out [length, H·K]
-     * @param keepsWeights whether the softmax is kept for backward
+     * @param keepsWeights whether to keep the softmax for backward
      */
     void forward(Tensor qkv, Tensor out, boolean keepsWeights) {
         int size = roundUp(length);
@@ -143,7 +146,7 @@ final class SequenceAttention implements AutoCloseable {
         }
     }
 
-    /** Leaves what is kept to the open scope, should backward never come. */
+    /** Hands the kept tensors to the open scope, which closes them if backward is never called. */
     void adopt() {
         Scope.adopt(heads().queries);
         heads().seen.each(Scope::adopt);
@@ -156,7 +159,7 @@ final class SequenceAttention implements AutoCloseable {
     }
 
     /**
-     * Writes the gradient by the joint projection; a parent's branches come first.
+     * Writes the gradient of queries, keys and values. The branches of a parent must be computed first.
      *
      * @param gradient [length, H·K]
      * @param byQkv [length, (H + 2·Hkv)·K]
@@ -183,13 +186,16 @@ final class SequenceAttention implements AutoCloseable {
         }
     }
 
-    /** The gradient of what stands before it, as {@link #backward} left it. */
+    /**
+     * Returns the gradient of the learned and shared keys and values in front of the sequence. Requires
+     * {@link #backward}.
+     */
     KeysValues owed() {
         if (owed == null) { throw new IllegalStateException("backward of a sequence before that of its branches"); }
         return owed;
     }
 
-    /** Adds what the branches owe in float32, since there may be many. */
+    /** Adds the gradients from the branches in float32, because there can be many branches. */
     private void addShared(Tensor gradient, List<Tensor> shares) {
         Tensor sum = gradient.to(gradient.dtype().wide());
         shares.forEach(share -> sum.narrow(1, (long) before - ahead, share.size(1)).addInPlace(share));
@@ -231,7 +237,7 @@ final class SequenceAttention implements AutoCloseable {
         return keysOrValues.narrow(1, block.from(), block.columns());
     }
 
-    /** The block's rows of [length, H·K] as [Hkv, G·size, K]. */
+    /** Returns the block's rows of [length, H·K] as [Hkv, G·size, K]. */
     private Tensor read(Tensor rows, Block block) {
         return grouped(VectorHeads.split(rows.narrow(0, block.first(), block.rows()), shape.attended(), shape.size(),
                 block.size(), Optional.empty(), 1));

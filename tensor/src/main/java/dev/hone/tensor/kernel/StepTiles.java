@@ -11,8 +11,8 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.kernel.VectorStepAttention.Kept;
 
 /**
- * The two products of {@link VectorStepAttention} for the queries of one group, for one type of memory and one thread.
- * Scores and results stand in an order of the memory's own, which {@link #place} and {@link #write} know.
+ * The two products of {@link VectorStepAttention} for the queries of one key head, for one memory type and one thread.
+ * The order of scores and results depends on the memory type; {@link #place} and {@link #write} convert it.
  */
 abstract class StepTiles {
     static final int TILE = KvCache.TILE;
@@ -42,30 +42,30 @@ abstract class StepTiles {
         return shape.size() % (dtype == DType.BFLOAT16 ? 2 * LANES : LANES) == 0 && TILE % (4 * LANES) == 0;
     }
 
-    /** Where among the scores of a query that of a token stands. */
+    /** Returns the index of a token's score among the scores of a query. */
     abstract int place(int token);
 
     /**
-     * Queries [G, K] times the keys of a tile.
+     * Multiplies queries [G, K] by the keys of a tile.
      *
-     * @param start where the tile begins among all keys
+     * @param start index of the tile's first number among all keys
      * @param scores [G, room]
      * @param at the tile's first token
      */
     abstract void score(long start, float[] queries, float[] scores, int at);
 
     /**
-     * Adds the values of some tokens of one tile, weighed by their scores, to the results of the group.
+     * Adds the values of some tokens in one tile, weighted by their scores, to the results of the group.
      *
-     * @param start where the first token's values begin among all values
-     * @param into where the group begins in the results
+     * @param start index of the first token's values among all values
+     * @param into index of the group's first result
      */
     abstract void mix(long start, int from, int end, float[] scores, float[] results, int into);
 
     /** Writes the results of all heads of a row, [H, K]. */
     abstract void write(int row, float[] results);
 
-    /** Of float32 memory, in its own order. */
+    /** Reads float32 memory and keeps its order. */
     private static final class Wide extends StepTiles {
         private final float[] tile = new float[TILE * size];
 
@@ -141,13 +141,14 @@ abstract class StepTiles {
     }
 
     /**
-     * Of bfloat16 memory, read two numbers to an int: shifted up, the lower half is the float32 of the number at the even
-     * place, and with the lower half cleared the upper one is that of the number at the odd place. So no number is widened
-     * by itself, and every vector is followed by all numbers at even places and then all at odd ones.
+     * Reads bfloat16 memory as ints of two numbers each. An int shifted left by 16 bits is the float32 of the number at
+     * the even index. An int with its lower half cleared is the float32 of the number at the odd index. No number is
+     * widened separately. In scores and results, each run of two vectors has the numbers at even indices first, then
+     * the numbers at odd indices.
      */
     private static final class Narrow extends StepTiles {
         private static final int PAIR = 2 * LANES;
-        /** Ints of a dimension's keys in a tile. */
+        /** Number of ints for one dimension of the keys in a tile. */
         private static final int HALF_TILE = TILE / 2;
         private final int[] tile = new int[size * HALF_TILE];
         private final int[] packed;

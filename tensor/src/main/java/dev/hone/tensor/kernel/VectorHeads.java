@@ -1,28 +1,21 @@
 package dev.hone.tensor.kernel;
 
-import static dev.hone.tensor.kernel.Vectors.FLOATS;
-import static dev.hone.tensor.kernel.Vectors.LANES;
-
 import module java.base;
-import module jdk.incubator.vector;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.kernel.AttentionShape.Columns;
 import dev.hone.tensor.kernel.Vectors.Reader;
 import dev.hone.tensor.kernel.Vectors.Writer;
 
-/**
- * Between rows in which heads stand side by side, [T, n·K], and heads of rows, [n, S, K], in one read and one write
- * of each row.
- */
+/** Converts between rows of adjacent heads, [T, n·K], and rows by head, [n, S, K]. Reads and writes each row once. */
 final class VectorHeads {
     private VectorHeads() {}
 
     /**
-     * Heads from rows: {@code factor} times the turned columns; rows behind the last become zeros.
+     * Splits rows into heads, rotates them and multiplies them by {@code factor}. Rows after the last one become zeros.
      *
      * @param rows [T, …]
-     * @param columns of n heads
+     * @param columns columns of n heads
      * @param length S, at least T
      * @return [n, S, size]
      */
@@ -51,7 +44,7 @@ final class VectorHeads {
         return heads;
     }
 
-    /** Reads columns of the row that begins at {@code start} into a line, from {@code offset} on. */
+    /** Reads columns of the row that starts at {@code start} into a line, from {@code offset} on. */
     static void read(Reader in, long start, Columns columns, float[] line, int offset) {
         for (int run = 0; run < columns.runs(); run++) {
             in.row(start + columns.first() + (long) run * columns.step(), line, offset + run * columns.width(),
@@ -60,8 +53,8 @@ final class VectorHeads {
     }
 
     /**
-     * The way back, which is also the gradient's: writes {@code factor} times the heads, turned back, into the rows'
-     * columns.
+     * Reverses {@link #split}, also for gradients: rotates the heads back, multiplies them by {@code factor} and writes
+     * them into the columns of the rows.
      */
     static void join(Tensor heads, Tensor rows, Columns columns, Optional<Rotation> rotation, double factor) {
         Reader in = Reader.of(heads);
@@ -84,7 +77,7 @@ final class VectorHeads {
         }
     }
 
-    /** Turns all heads of one row at a time. */
+    /** Rotates all heads of one row at a time. */
     static final class Turning {
         private final int size;
         private final int half;
@@ -122,7 +115,7 @@ final class VectorHeads {
                 if (adjacent) {
                     turnAdjacent(from, to, start);
                 } else {
-                    turn(from, to, start);
+                    Lines.here().turn(from, to, start, cosines, sines);
                 }
                 scale(from, to, start + 2 * half, start + size, factor);
             }
@@ -134,25 +127,6 @@ final class VectorHeads {
                 float imaginary = from[start + 2 * i + 1];
                 to[start + 2 * i] = real * cosines[i] - imaginary * sines[i];
                 to[start + 2 * i + 1] = imaginary * cosines[i] + real * sines[i];
-            }
-        }
-
-        /** Whole vectors first: a store under a mask is slow on processors without mask registers. */
-        private void turn(float[] from, float[] to, int start) {
-            int i = 0;
-            for (; i + LANES <= half; i += LANES) {
-                FloatVector cos = FloatVector.fromArray(FLOATS, cosines, i);
-                FloatVector sin = FloatVector.fromArray(FLOATS, sines, i);
-                FloatVector low = FloatVector.fromArray(FLOATS, from, start + i);
-                FloatVector high = FloatVector.fromArray(FLOATS, from, start + half + i);
-                low.mul(cos).sub(high.mul(sin)).intoArray(to, start + i);
-                high.mul(cos).add(low.mul(sin)).intoArray(to, start + half + i);
-            }
-            for (; i < half; i++) {
-                float low = from[start + i];
-                float high = from[start + half + i];
-                to[start + i] = low * cosines[i] - high * sines[i];
-                to[start + half + i] = high * cosines[i] + low * sines[i];
             }
         }
 

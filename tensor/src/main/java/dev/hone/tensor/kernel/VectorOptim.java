@@ -14,20 +14,21 @@ import dev.hone.tensor.ParallelFor;
 import dev.hone.tensor.kernel.Vectors.Reader;
 
 /**
- * AdamW and sums of squares for contiguous CPU memory. Lanes are combined by operations that IEEE 754 fixes to the last
- * bit, and sums over lanes are made in a fixed order: interpreted, compiled and scalar code agree exactly.
+ * AdamW and sums of squares for contiguous CPU memory. IEEE 754 defines all operations on lanes to the last bit, and
+ * lanes are added in a fixed order, so interpreted, compiled and scalar code agree exactly.
  */
 final class VectorOptim {
     /**
-     * Elements that one thread takes at a time: long against handing them out, short against waiting for the last one.
+     * Number of elements per task: enough to outweigh the cost of scheduling, and few enough that threads finish
+     * together.
      */
     private static final long BLOCK = 1 << 17;
-    /** Elements summed in float32 before float64 takes over. */
+    /** Number of elements that are added in float32 before float64 adds the sums. */
     private static final long ROW = 1 << 12;
 
     private VectorOptim() {}
 
-    /** A piece of one tensor. */
+    /** A range of elements in one tensor. */
     private record Block(int tensor, long from, long to) {}
 
     static void adamW(List<AdamPart> parts, AdamPart.Rule rule, double gradientScale) {
@@ -59,13 +60,13 @@ final class VectorOptim {
         FloatVector odd = FloatVector.zero(FLOATS);
         long index = from;
         for (; index + 2 * LANES <= to; index += 2 * LANES) {
-            FloatVector first = reader.at(index);
-            FloatVector second = reader.at(index + LANES);
+            FloatVector first = Vectors.at(reader, index);
+            FloatVector second = Vectors.at(reader, index + LANES);
             even = even.add(first.mul(first));
             odd = odd.add(second.mul(second));
         }
         for (; index < to; index += LANES) {
-            FloatVector rest = reader.at(index, FLOATS.indexInRange(index, to));
+            FloatVector rest = Vectors.at(reader, index, FLOATS.indexInRange(index, to));
             even = even.add(rest.mul(rest));
         }
         return sum(even.add(odd));
@@ -105,7 +106,7 @@ final class VectorOptim {
             long index = from;
             for (; index + LANES <= to; index += LANES) {
                 long at = index * Float.BYTES;
-                FloatVector g = gradient.at(index).mul(by.scale());
+                FloatVector g = Vectors.at(gradient, index).mul(by.scale());
                 FloatVector m = FloatVector.fromMemorySegment(FLOATS, first, at, ORDER).mul(by.beta1())
                         .add(g.mul(by.rest1()));
                 FloatVector v = FloatVector.fromMemorySegment(FLOATS, second, at, ORDER).mul(by.beta2())
@@ -122,7 +123,7 @@ final class VectorOptim {
 
         private void tail(long index, VectorMask<Float> mask) {
             long at = index * Float.BYTES;
-            FloatVector g = gradient.at(index, mask).mul(by.scale());
+            FloatVector g = Vectors.at(gradient, index, mask).mul(by.scale());
             FloatVector m = FloatVector.fromMemorySegment(FLOATS, first, at, ORDER, mask).mul(by.beta1())
                     .add(g.mul(by.rest1()));
             FloatVector v = FloatVector.fromMemorySegment(FLOATS, second, at, ORDER, mask).mul(by.beta2())

@@ -19,32 +19,33 @@ import dev.hone.tensor.quantised.Nf4Matrix;
 import dev.hone.tensor.quantised.QuantisedMatrix;
 
 /**
- * Quantised matrices in lanes. The 16 levels of NF4 lie in one or two registers, and a code picks its lane. A few rows
- * are multiplied by codes that are decoded into the cache row by row, so that of memory only the codes are read.
+ * Dequantises and multiplies quantised matrices with the Vector API. One or two registers hold the 16 levels of NF4,
+ * and a code selects its lane. For products with few rows, the codes are decoded row by row into the processor cache,
+ * so that only codes are read from memory.
  */
 final class VectorQuantised {
     /** Elements that one task dequantises; a multiple of every block size. */
     private static final int CHUNK = 1 << 15;
-    /** Elements that one task multiplies, about. */
+    /** Approximate number of elements that one task multiplies. */
     private static final int PRODUCTS = 1 << 17;
     private static final float[] LEVELS = CodeBook.NF4.levels();
     private static final float[] MIDDLES = CodeBook.NF4.middles();
-    /** At least as many bytes as there are lanes; the first of them are read. */
+    /** Vectors with at least as many bytes as there are float lanes; only the first bytes are used. */
     private static final VectorSpecies<Byte> BYTES = VectorSpecies.of(byte.class,
             VectorShape.forBitSize(Math.max(64, 8 * LANES)));
-    /** Each byte twice: those of the first half of a vector, and of the second. */
+    /** Duplicates each byte in the first half of a vector; {@link #SECOND} does the same for the second half. */
     private static final VectorShuffle<Integer> FIRST = VectorShuffle.fromOp(INTS, lane -> lane / 2);
     private static final VectorShuffle<Integer> SECOND = VectorShuffle.fromOp(INTS, lane -> lane / 2 + LANES / 2);
     private static final IntVector NIBBLES = IntVector.zero(INTS).addIndex(1).and(1).neg().add(1).mul(4);
 
     private VectorQuantised() {}
 
-    /** Whether the 16 levels fit into the registers of this processor. */
+    /** Returns whether the 16 levels fit into the registers of this processor. */
     static boolean holdsLevels() { return LANES == 16 || LANES == 8; }
 
-    /** The {@link Nf4Matrix.Encoder} in lanes. */
+    /** Implements {@link Nf4Matrix.Encoder} with the Vector API. */
     static byte[] encode(Tensor flat, long first, int count, int block, float[] scales) {
-        if (!VectorModule.supports(flat)) { return Nf4Matrix.encode(flat, first, count, block, scales); }
+        if (!Lines.supports(flat)) { return Nf4Matrix.encode(flat, first, count, block, scales); }
         float[] values = new float[Math.ceilDiv(count, block) * block]; // a short last block ends in zeros
         Reader.of(flat).row(first, values, count);
         byte[] packed = new byte[values.length / 2];
@@ -59,7 +60,10 @@ final class VectorQuantised {
         return packed;
     }
 
-    /** Compares bits without their sign, which are ordered as magnitudes are, infinity and NaN above all. */
+    /**
+     * Returns the largest magnitude. Compares the bits without the sign, which have the same order as magnitudes, with
+     * infinity and NaN at the top.
+     */
     private static float largest(float[] values, int from, int count) {
         IntVector most = IntVector.zero(INTS);
         for (int i = from; i < from + count; i += LANES) {
@@ -77,13 +81,15 @@ final class VectorQuantised {
         }
     }
 
-    /** Gives the rows of one matrix, one after the other as asked for, in an order of columns that it chooses. */
+    /** Decodes single rows of one matrix, in an order of columns that the implementation chooses. */
     private interface Decoder {
-        /** [columns], good until the next call; where it begins and what follows the row is zeros of its own. */
+        /**
+         * Returns a row, [columns], followed by zeros if the array is longer. The array is valid until the next call.
+         */
         float[] row(long row);
     }
 
-    /** Fills a plain tensor with the rows from {@code first} on. */
+    /** Dequantises the rows from {@code first} on into a plain tensor. */
     static void dequantise(QuantisedMatrix matrix, long first, Tensor target) {
         switch (matrix) {
             case Int8Matrix int8 -> dequantise(int8.columns(), () -> decoder(int8), first, target);
@@ -105,7 +111,7 @@ final class VectorQuantised {
         });
     }
 
-    /** From an element on that begins a block. */
+    /** Dequantises the elements from {@code first} on, which must be the first element of a block. */
     private static void dequantise(Nf4Matrix matrix, long first, Tensor target) {
         long count = target.count();
         boolean narrow = target.dtype() == DType.BFLOAT16;
@@ -133,7 +139,9 @@ final class VectorQuantised {
         });
     }
 
-    /** To pairs of bfloat16. The products of a block are only 16, so these are rounded and then picked. */
+    /**
+     * Decodes to pairs of bfloat16. A block has only 16 different products, so these are rounded before the lookup.
+     */
     private static void decodeNarrow(byte[] packed, float[] scales, int block, int[] pairs) {
         FloatVector low = FloatVector.fromArray(FLOATS, LEVELS, 0);
         FloatVector high = FloatVector.fromArray(FLOATS, LEVELS, 16 - LANES);
@@ -165,7 +173,7 @@ final class VectorQuantised {
         }
     }
 
-    /** As {@link Kernels#quantisedProduct} for matrices whose rows are whole blocks; sums are float32. */
+    /** As {@link Kernels#quantisedProduct}, for matrices whose rows consist of whole blocks. Sums are float32. */
     static Tensor product(Tensor x, List<? extends QuantisedMatrix> parts) {
         long outputs = parts.stream().mapToLong(QuantisedMatrix::rows).sum();
         Tensor y = Tensors.empty(x.dtype(), x.device(), x.size(0), outputs);
@@ -207,7 +215,7 @@ final class VectorQuantised {
         return sums;
     }
 
-    /** Four sums side by side, since each waits for its last addition. */
+    /** Uses four independent sums, because each addition waits for the previous one. */
     private static float dot(float[] left, float[] right, int count) {
         FloatVector a = FloatVector.zero(FLOATS);
         FloatVector b = a;
@@ -256,7 +264,7 @@ final class VectorQuantised {
         }
     }
 
-    /** Decodes rows of whole blocks; of each run of lanes' bytes, the even elements come before the odd ones. */
+    /** Decodes rows of whole blocks. Each run of two vectors has its even elements first, then its odd elements. */
     private static Decoder decoder(Nf4Matrix matrix) {
         int columns = Math.toIntExact(matrix.columns());
         MemorySegment packed = matrix.codes().memory();
@@ -272,7 +280,7 @@ final class VectorQuantised {
         };
     }
 
-    /** Reorders a row so that it meets those of the decoder. */
+    /** Reorders a row to the column order of the NF4 decoder. */
     private static void deal(float[] row, int width) {
         float[] run = new float[2 * LANES];
         for (int start = 0; start < width; start += run.length) {
@@ -302,7 +310,7 @@ final class VectorQuantised {
                 .convertShape(VectorOperators.ZERO_EXTEND_B2I, INTS, 0);
     }
 
-    /** The entry of a table of 16 for each index; in registers of 8 lanes, of its half. */
+    /** Looks up each index in a table of 16 entries. A register of 8 lanes holds half of the table. */
     private static IntVector pick(IntVector index, IntVector low, IntVector high) {
         IntVector picked = index.selectFrom(low);
         return LANES == 16

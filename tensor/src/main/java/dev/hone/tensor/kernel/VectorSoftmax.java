@@ -1,18 +1,14 @@
 package dev.hone.tensor.kernel;
 
-import static dev.hone.tensor.kernel.Vectors.FLOATS;
-import static dev.hone.tensor.kernel.Vectors.LANES;
-
 import module java.base;
-import module jdk.incubator.vector;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.ParallelFor;
 import dev.hone.tensor.kernel.Vectors.Reader;
 import dev.hone.tensor.kernel.Vectors.Writer;
 
 /**
- * Softmax of attention scores over the keys that each query may see, and its gradient, both in place; only what is seen
- * is computed, half of a causal square.
+ * Computes the softmax of attention scores over the visible keys of each query, and its gradient, both in place. Masked
+ * scores are skipped, which saves half of a causal square.
  */
 final class VectorSoftmax {
     private static final int ROWS = 32;
@@ -20,17 +16,17 @@ final class VectorSoftmax {
     private VectorSoftmax() {}
 
     /**
-     * What the query rows of a block see of its columns: row r, counted within its head, sees the columns up to
-     * {@code offset + r}, of those the last {@code window}, and never the first {@code hidden}. Rows from {@code rows}
-     * on only fill up the block.
+     * Defines the columns that each query row of a block attends to. Row r, counted within its head, attends to the
+     * columns up to {@code offset + r}: only to the last {@code window} of them, and never to the first {@code hidden}.
+     * Rows from {@code rows} on are padding.
      *
-     * @param rows real query rows
-     * @param size query rows of a head in the block, real or not
-     * @param columns of the block
-     * @param hidden columns in front that nobody sees, so that blocks of many sizes have one shape; below
-     *         {@code offset + 1}
-     * @param offset the column of row 0 itself
-     * @param window 0 = all
+     * @param rows number of query rows without padding
+     * @param size number of query rows per head in the block, with padding
+     * @param columns number of columns in the block
+     * @param hidden number of masked columns in front, which give blocks of many sizes the same shape; at most
+     *     {@code offset}
+     * @param offset the column of row 0's own key
+     * @param window number of columns that a row attends to, its own included; 0 = all
      */
     record Sight(int rows, int size, int columns, int hidden, int offset, int window) {
         int end(int row) { return Math.min(columns, offset + row + 1); }
@@ -39,7 +35,7 @@ final class VectorSoftmax {
     }
 
     /**
-     * Scores become weights; a weight that may not be seen is 0, and so is a row that only fills up.
+     * Replaces scores with softmax weights. Masked weights and padding rows become 0.
      *
      * @param scores contiguous, any shape whose last two axes are a multiple of {@code size} and {@code columns}
      */
@@ -64,37 +60,12 @@ final class VectorSoftmax {
     }
 
     static void softmax(float[] line, int begin, int end) {
-        float max = max(line, begin, end);
-        float share = 1 / exponentials(line, line, begin, end, max, 1);
+        float max = Lines.here().max(line, begin, end);
+        float share = 1 / Lines.here().exponentials(line, line, begin, end, max, 1);
         for (int i = begin; i < end; i++) { line[i] *= share; }
     }
 
-    /** Writes e^((score − max)·factor) and returns the sum. */
-    private static float exponentials(float[] scores, float[] weights, int from, int end, float max, float factor) {
-        FloatVector sum = FloatVector.zero(FLOATS);
-        int at = from;
-        for (; at + LANES <= end; at += LANES) {
-            FloatVector e = Vectors.exp(FloatVector.fromArray(FLOATS, scores, at).sub(max).mul(factor));
-            e.intoArray(weights, at);
-            sum = sum.add(e);
-        }
-        if (at < end) {
-            VectorMask<Float> mask = FLOATS.indexInRange(at, end);
-            FloatVector e = Vectors.exp(FloatVector.fromArray(FLOATS, scores, at, mask).sub(max).mul(factor));
-            e.intoArray(weights, at, mask);
-            sum = sum.add(e, mask);
-        }
-        return Vectors.sum(sum);
-    }
-
-    /** The same for {@link LogitRows}: what does not fill a vector is added in float64. */
-    static double weigh(float[] scores, float[] weights, int from, int end, float max, float factor) {
-        int whole = end - (end - from) % LANES;
-        return (double) exponentials(scores, weights, from, whole, max, factor)
-                + exponentials(scores, weights, whole, end, max, factor);
-    }
-
-    /** Rows of scores [N, V] for {@link LogitRows}. */
+    /** Returns a function that reads rows of logits [N, V], for {@link LogitRows}. */
     static IntFunction<float[]> rows(Tensor scores) {
         Reader reader = Reader.of(scores);
         int width = Math.toIntExact(scores.size(1));
@@ -105,16 +76,7 @@ final class VectorSoftmax {
         };
     }
 
-    static float max(float[] line, int begin, int end) {
-        FloatVector max = FloatVector.broadcast(FLOATS, Float.NEGATIVE_INFINITY);
-        int at = begin;
-        for (; at + LANES <= end; at += LANES) { max = Vectors.larger(max, FloatVector.fromArray(FLOATS, line, at)); }
-        float largest = Vectors.max(max);
-        for (; at < end; at++) { largest = Math.max(largest, line[at]); }
-        return largest;
-    }
-
-    /** The gradient by the weights becomes that by the scores. */
+    /** Converts the gradient of the weights to the gradient of the scores, in place. */
     static void backward(Tensor gradient, Tensor weights, Sight sight) {
         Reader byWeights = Reader.of(gradient);
         Reader shares = Reader.of(weights);
@@ -131,26 +93,11 @@ final class VectorSoftmax {
                     int end = sight.end(own);
                     byWeights.row(start + begin, line, begin, end - begin);
                     shares.row(start + begin, share, begin, end - begin);
-                    differentiate(line, share, begin, end);
+                    Lines.here().softmaxGradient(line, share, begin, end);
                 }
                 out.row(start, line, line.length);
             }
         });
-    }
-
-    private static void differentiate(float[] line, float[] share, int begin, int end) {
-        FloatVector sum = FloatVector.zero(FLOATS);
-        int at = begin;
-        for (; at + LANES <= end; at += LANES) {
-            sum = sum.add(FloatVector.fromArray(FLOATS, line, at).mul(FloatVector.fromArray(FLOATS, share, at)));
-        }
-        if (at < end) {
-            VectorMask<Float> mask = FLOATS.indexInRange(at, end);
-            sum = sum.add(FloatVector.fromArray(FLOATS, line, at, mask)
-                    .mul(FloatVector.fromArray(FLOATS, share, at, mask)));
-        }
-        float along = Vectors.sum(sum);
-        for (int i = begin; i < end; i++) { line[i] = share[i] * (line[i] - along); }
     }
 
     private interface Rows {

@@ -9,13 +9,13 @@ import dev.hone.tensor.kernel.Vectors.Reader;
 import dev.hone.tensor.kernel.Vectors.Writer;
 
 /**
- * {@link DecodeAttention}, each row over its own length and no further, so that what a row gets does not depend on the
- * rows beside it. Keys stand in tiles by dimension, values by token: both products then run along memory. Each thread
- * takes some rows and reads their keys and values once for all queries of a group.
+ * {@link DecodeAttention} that reads each row only up to its length, so that the result of a row does not depend on
+ * other rows. Keys are stored in tiles by dimension and values by token, so that both products read contiguous memory.
+ * Each thread computes some rows and reads their keys and values once for all queries of a group.
  */
 final class VectorStepAttention {
     private static final int TILE = KvCache.TILE;
-    /** Parts of the work per thread: rows differ in length. */
+    /** Tasks per thread; several, because rows differ in length. */
     private static final int PARTS = 4;
 
     private final Kept kept;
@@ -47,12 +47,12 @@ final class VectorStepAttention {
     }
 
     /**
-     * What is kept, and for how many tokens of each row.
+     * The cached keys and values with the lengths of their rows.
      *
      * @param keys [slots, Hkv, room / TILE, K, TILE]
      * @param values [slots, Hkv, room, K]
-     * @param lengths tokens of each slot with the new one; rows behind the last slot get zeros
-     * @param window how many tokens a row looks back to, itself included; 0 = all
+     * @param lengths number of tokens in each slot, including the new one; rows after the last slot get zeros
+     * @param window number of tokens that a row attends to, itself included; 0 = all
      */
     record Kept(Tensor keys, Tensor values, int[] lengths, int window) {
         int room() { return Math.toIntExact(values.size(2)); }

@@ -6,9 +6,9 @@ import dev.hone.tensor.DType;
 import dev.hone.tensor.Tensor;
 
 /**
- * What the kernels of the Vector API share: reading and writing float32 and bfloat16 memory as float32 lanes, and
- * functions whose result is the same to the last bit whether the code is interpreted or compiled, so that a resumed run
- * equals an unbroken one.
+ * Shared functions of the kernels that use the Vector API. They read and write float32 and bfloat16 memory as float32
+ * lanes. Their results are the same to the last bit in interpreted and compiled code, so that a resumed run equals an
+ * uninterrupted one.
  */
 public final class Vectors {
     public static final VectorSpecies<Float> FLOATS = FloatVector.SPECIES_PREFERRED;
@@ -21,9 +21,9 @@ public final class Vectors {
     private Vectors() {}
 
     /**
-     * Numeric memory; the type decides how it is written. Kernels with much arithmetic read and write whole rows
-     * through arrays: each access to foreign memory makes so large a graph that the compiler gives up inlining around
-     * it, and every vector that crosses a call is then an object on the heap.
+     * Writes float32 numbers to float32 or bfloat16 memory. Kernels with much arithmetic read and write whole rows
+     * through arrays. Each access to foreign memory creates such a large graph that the compiler stops inlining around
+     * it, and every vector that crosses a call then becomes an object on the heap.
      */
     public record Writer(MemorySegment memory, boolean narrow) {
         public static Writer of(Tensor tensor) { return new Writer(tensor.memory(), tensor.dtype() == DType.BFLOAT16); }
@@ -32,30 +32,29 @@ public final class Vectors {
 
         /** Writes {@code width} numbers of a row, from {@code offset} on. */
         public void row(long start, float[] from, int offset, int width) {
-            if (!narrow) {
+            if (narrow) {
+                Lines.here().narrow(from, offset, memory, start, width);
+            } else {
                 MemorySegment.copy(from, offset, memory, ValueLayout.JAVA_FLOAT_UNALIGNED, start * Float.BYTES, width);
-                return;
             }
-            int c = 0;
-            for (; c + LANES <= width; c += LANES) {
-                round(FloatVector.fromArray(FLOATS, from, offset + c)).intoMemorySegment(memory,
-                        (start + c) * Short.BYTES, ORDER);
-            }
-            for (; c < width; c++) { one(start + c, from[offset + c]); }
+        }
+
+        static void narrow(MemorySegment memory, long index, float value) {
+            int bits = Float.floatToRawIntBits(value);
+            int rounded = Float.isNaN(value) ? 0x7fc0 : (bits + 0x7fff + ((bits >>> 16) & 1)) >>> 16;
+            memory.set(ValueLayout.JAVA_SHORT_UNALIGNED, index * Short.BYTES, (short) rounded);
         }
 
         public void one(long index, float value) {
             if (narrow) {
-                int bits = Float.floatToRawIntBits(value);
-                int rounded = Float.isNaN(value) ? 0x7fc0 : (bits + 0x7fff + ((bits >>> 16) & 1)) >>> 16;
-                memory.set(ValueLayout.JAVA_SHORT_UNALIGNED, index * Short.BYTES, (short) rounded);
+                narrow(memory, index, value);
             } else {
                 memory.set(ValueLayout.JAVA_FLOAT_UNALIGNED, index * Float.BYTES, value);
             }
         }
     }
 
-    /** Numeric memory; the type decides how it is read. */
+    /** Reads float32 or bfloat16 memory as float32 numbers. */
     public record Reader(MemorySegment memory, boolean narrow) {
         public static Reader of(Tensor tensor) { return new Reader(tensor.memory(), tensor.dtype() == DType.BFLOAT16); }
 
@@ -63,43 +62,44 @@ public final class Vectors {
 
         /** Reads {@code width} numbers into a row, from {@code offset} on. */
         public void row(long start, float[] into, int offset, int width) {
-            if (!narrow) {
+            if (narrow) {
+                Lines.here().widen(memory, start, into, offset, width);
+            } else {
                 MemorySegment.copy(memory, ValueLayout.JAVA_FLOAT_UNALIGNED, start * Float.BYTES, into, offset, width);
-                return;
             }
-            int c = 0;
-            for (; c + LANES <= width; c += LANES) { at(start + c).intoArray(into, offset + c); }
-            for (; c < width; c++) {
-                int upper = memory.get(ValueLayout.JAVA_SHORT_UNALIGNED, (start + c) * Short.BYTES) << 16;
-                into[offset + c] = Float.intBitsToFloat(upper);
-            }
-        }
-
-        private static FloatVector widened(ShortVector halves) {
-            return halves.convertShape(VectorOperators.ZERO_EXTEND_S2I, INTS, 0).reinterpretAsInts()
-                    .lanewise(VectorOperators.LSHL, 16).reinterpretAsFloats();
-        }
-
-        FloatVector at(long index) {
-            if (!narrow) { return FloatVector.fromMemorySegment(FLOATS, memory, index * Float.BYTES, ORDER); }
-            return widened(ShortVector.fromMemorySegment(SHORTS, memory, index * Short.BYTES, ORDER));
-        }
-
-        FloatVector at(long index, VectorMask<Float> mask) {
-            if (!narrow) { return FloatVector.fromMemorySegment(FLOATS, memory, index * Float.BYTES, ORDER, mask); }
-            ShortVector halves = ShortVector.fromMemorySegment(SHORTS, memory, index * Short.BYTES, ORDER,
-                    mask.cast(SHORTS));
-            return widened(halves);
         }
     }
 
-    /** To bfloat16, to nearest and ties to even, as libtorch does. */
+    private static FloatVector widened(ShortVector halves) {
+        return halves.convertShape(VectorOperators.ZERO_EXTEND_S2I, INTS, 0).reinterpretAsInts()
+                .lanewise(VectorOperators.LSHL, 16).reinterpretAsFloats();
+    }
+
+    /** Reads a vector from float32 or bfloat16 memory; {@code index} is its first number. */
+    static FloatVector at(MemorySegment memory, boolean narrow, long index) {
+        if (!narrow) { return FloatVector.fromMemorySegment(FLOATS, memory, index * Float.BYTES, ORDER); }
+        return widened(ShortVector.fromMemorySegment(SHORTS, memory, index * Short.BYTES, ORDER));
+    }
+
+    static FloatVector at(Reader reader, long index) { return at(reader.memory, reader.narrow, index); }
+
+    static FloatVector at(Reader reader, long index, VectorMask<Float> mask) {
+        if (!reader.narrow) {
+            return FloatVector.fromMemorySegment(FLOATS, reader.memory, index * Float.BYTES, ORDER, mask);
+        }
+        return widened(ShortVector.fromMemorySegment(SHORTS, reader.memory, index * Short.BYTES, ORDER,
+                mask.cast(SHORTS)));
+    }
+
+    /** Rounds to bfloat16, to nearest and ties to even, as libtorch does. */
     public static ShortVector round(FloatVector wide) {
         return (ShortVector) rounded(wide).lanewise(VectorOperators.LSHR, 16).convertShape(VectorOperators.I2S, SHORTS,
                 0);
     }
 
-    /** As {@link #round}: bfloat16 in the upper half of each lane and anything in the lower one. */
+    /**
+     * As {@link #round}, with the bfloat16 number in the upper half of each lane and undefined bits in the lower half.
+     */
     public static IntVector rounded(FloatVector wide) {
         IntVector bits = wide.reinterpretAsInts();
         IntVector even = bits.lanewise(VectorOperators.LSHR, 16).and(1);
@@ -107,7 +107,7 @@ public final class Vectors {
         return bits.add(0x7fff).add(even).blend(0x7fc00000, wide.test(VectorOperators.IS_NAN).cast(INTS));
     }
 
-    /** The sum of the lanes in a fixed order; reduceLanes leaves its order open. */
+    /** Returns the sum of the lanes in a fixed order; {@code reduceLanes} does not define its order. */
     public static float sum(FloatVector lanes) {
         float sum = 0;
         for (float lane : lanes.toArray()) { sum += lane; }
@@ -115,7 +115,8 @@ public final class Vectors {
     }
 
     /**
-     * The larger of each pair of lanes where neither is NaN; unlike Vector's max it takes no steps for signed zeros.
+     * Returns the larger number of each pair of lanes, if neither is NaN. Unlike {@code max} of the Vector API, it does
+     * not handle signed zeros, which saves instructions.
      */
     public static FloatVector larger(FloatVector left, FloatVector right) {
         return left.blend(right, right.compare(VectorOperators.GT, left));
@@ -124,12 +125,13 @@ public final class Vectors {
     public static float max(FloatVector lanes) { return lanes.reduceLanes(VectorOperators.MAX); }
 
     /**
-     * e^x within 2 units in the last place for x up to 88; 0 below -87. The lanewise EXP of the API may differ between
-     * interpreted and compiled code, so this is Cody and Waite's reduction with the polynomial of Cephes' expf.
+     * Returns e^x within 2 units in the last place for x up to 88, and 0 below -87. The lanewise EXP of the API can
+     * differ between interpreted and compiled code, so this method uses Cody and Waite's reduction with the polynomial
+     * of Cephes' expf.
      */
     public static FloatVector exp(FloatVector x) {
         FloatVector bounded = x.max(-87.3f).min(88.3f);
-        // adding and taking off 1.5·2^23 rounds to the nearest whole number
+        // adding and subtracting 1.5·2^23 rounds to the nearest integer
         FloatVector n = bounded.mul(1.44269504f).add(12582912f).sub(12582912f);
         FloatVector r = bounded.sub(n.mul(0.693359375f)).sub(n.mul(-2.12194440e-4f));
         FloatVector p = r.mul(1.9875691500e-4f).add(1.3981999507e-3f).mul(r).add(8.3334519073e-3f).mul(r)

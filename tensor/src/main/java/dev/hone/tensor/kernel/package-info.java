@@ -1,4 +1,4 @@
-/** Fused operations on plain tensors, without gradients of their own. */
+/** Fused operations on plain tensors, outside autograd. */
 @NullMarked
 package dev.hone.tensor.kernel;
 

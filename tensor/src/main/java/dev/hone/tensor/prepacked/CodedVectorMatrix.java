@@ -4,7 +4,8 @@ import static dev.hone.tensor.kernel.Vectors.FLOATS;
 import static dev.hone.tensor.kernel.Vectors.INTS;
 import static dev.hone.tensor.kernel.Vectors.LANES;
 import static dev.hone.tensor.kernel.Vectors.ORDER;
-import static dev.hone.tensor.prepacked.LaneProducts.store;
+import static jdk.incubator.vector.VectorOperators.I2F;
+import static jdk.incubator.vector.VectorOperators.LSHL;
 
 import module java.base;
 import module jdk.incubator.vector;
@@ -17,29 +18,34 @@ import dev.hone.tensor.quantised.QuantisedMatrix;
 import dev.hone.tensor.quantised.QuantisedMatrix.CodeReader;
 
 /**
- * Quantised matrices that read the same rows, as one for products of few rows: 8 bits a number are read from memory and
- * widened in registers, and what a group of them sums up to meets its scale once. Outputs lie in lanes as in {@link
- * VectorMatrix}.
+ * Quantised matrices with the same input, packed as one for products with few rows. Weights are read as 8-bit codes and
+ * widened in registers; each group is multiplied by its scale once. Outputs are arranged in lanes as in
+ * {@link VectorMatrix}.
  *
- * @param codes int32 [tiles, I/4, 2, LANES], four inputs to a lane
- * @param scales float32 [tiles, groups, 2, LANES], divided by what the place of codes in a lane multiplies them with
- * @param leasts float32 of the same shape; empty where all are 0
+ * @param codes int32 [tiles, 2, I/4, LANES], four inputs to a lane
+ * @param scales float32 [tiles, 2, groups, LANES], divided by 2²⁴ because codes are widened in the top byte of a lane
+ * @param leasts float32 offsets of the same shape; empty if all are 0
  */
 record CodedVectorMatrix(Numbers codes, Numbers scales, Optional<Numbers> leasts, int outputs, int inputs,
         int group) implements PrepackedMatrix {
     private static final int TILE = LaneProducts.TILE;
-    private static final int TILES = LaneProducts.TILES;
-    /** Codes are read where they stand highest in a lane. */
+    /** Codes are widened in the top byte of a lane, which keeps their sign. */
     private static final int SHIFT = 24;
     private static final int UPPER = 0xff << SHIFT;
+    /** Bytes of a cache line. */
+    private static final int LINE = 64;
+    /** Bytes of a vector. */
+    private static final long BYTES = (long) LANES * Integer.BYTES;
     private static final float PLACE = 1f / (1 << SHIFT);
-    /** Inputs whose numbers lie wide in the cache at a time, a multiple of every group. */
+    /** Inputs that are widened into the cache at a time, a multiple of every group size. */
     private static final int PIECE = 192;
+    /** Each thread's widened weights. */
+    private static final ThreadLocal<float[]> WIDE = ThreadLocal.withInitial(() -> new float[PIECE * TILE + 1]);
 
-    /** Rows of a matrix and what reads their codes. */
+    /** A matrix: its row count and a reader for its codes. */
     private record Part(long rows, CodeReader reader) {}
 
-    /** Nothing for matrices whose codes are no such numbers. */
+    /** Empty if the codes of a matrix cannot be read as 8-bit integers. */
     static Optional<PrepackedMatrix> of(List<? extends QuantisedMatrix> matrices) {
         List<Part> parts = matrices.stream()
                 .flatMap(matrix -> matrix.codeReader().map(reader -> new Part(matrix.rows(), reader)).stream())
@@ -51,7 +57,7 @@ record CodedVectorMatrix(Numbers codes, Numbers scales, Optional<Numbers> leasts
                 .findFirst();
     }
 
-    /** Nothing for a matrix that was not unpacked from codes. */
+    /** Empty if the matrix was not dequantised from 8-bit codes. */
     static Optional<PrepackedMatrix> of(Tensor weight) {
         return FoundCodes.of(weight).flatMap(codes -> {
             CodedVectorMatrix packed = pack(List.of(new Part(weight.size(0), codes)), codes.columns(), codes.group());
@@ -91,7 +97,7 @@ record CodedVectorMatrix(Numbers codes, Numbers scales, Optional<Numbers> leasts
                 inputs, group);
     }
 
-    /** What one tile holds; zeros behind the last output. */
+    /** The contents of one tile, padded with zeros after the last output. */
     private static final class Rows {
         private static final VarHandle FOUR = MethodHandles.byteArrayViewVarHandle(int[].class,
                 ByteOrder.LITTLE_ENDIAN);
@@ -113,11 +119,16 @@ record CodedVectorMatrix(Numbers codes, Numbers scales, Optional<Numbers> leasts
             float[] scale = new float[row.length / reader.group()];
             float[] least = new float[scale.length];
             reader.read(index, row, scale, least);
-            for (int i = 0; i < row.length; i += 4) { codes[i / 4 * TILE + lane] = (int) FOUR.get(row, i); }
+            int half = lane / LANES;
+            int column = lane % LANES;
+            for (int i = 0; i < row.length; i += 4) {
+                codes[(half * row.length + i) / 4 * LANES + column] = (int) FOUR.get(row, i);
+            }
             for (int i = 0; i < row.length / group; i++) {
                 int from = i * group / reader.group();
-                scales[i * TILE + lane] = scale[from] * PLACE;
-                leasts[i * TILE + lane] = least[from];
+                int to = (half * (row.length / group) + i) * LANES + column;
+                scales[to] = scale[from] * PLACE;
+                leasts[to] = least[from];
             }
         }
 
@@ -127,13 +138,16 @@ record CodedVectorMatrix(Numbers codes, Numbers scales, Optional<Numbers> leasts
         }
     }
 
-    @Override public boolean supports(Tensor x) { return LaneProducts.supports(x); }
+    /** For many rows, too: the alternative is to dequantise the whole matrix for each product. */
+    @Override public boolean supports(Tensor x) { return x.dtype() == DType.FLOAT32; }
+
+    @Override public boolean widens() { return true; }
 
     @Override public Tensor product(Tensor x, Optional<Tensor> bias) {
         return LaneProducts.product(x, bias, outputs, inputs, given -> new Product(this, given));
     }
 
-    /** @param sums of the inputs of each group, [rows, groups]; empty where nothing needs them */
+    /** @param sums of the inputs of each group, [rows, groups]; empty for matrices without offsets */
     private record Product(CodedVectorMatrix matrix, float[] given, float[] sums, MemorySegment codes,
             MemorySegment scales, MemorySegment leasts) implements Tiles {
         Product(CodedVectorMatrix matrix, float[] given) {
@@ -149,37 +163,65 @@ record CodedVectorMatrix(Numbers codes, Numbers scales, Optional<Numbers> leasts
             return sums;
         }
 
-        /** Numbers are widened once for all rows and lie in the cache then. */
+        /** Widens the weights into the cache once for all rows. */
         @Override public void many(int tile, int rows, float[] into, int to, int width) {
             int inputs = matrix.inputs;
-            float[] wide = new float[PIECE * TILE];
+            float[] wide = WIDE.get();
+            wide[PIECE * TILE] = fetch(tile);
             for (int first = 0; first < inputs; first += PIECE) {
                 int count = Math.min(PIECE, inputs - first);
-                widen(tile, first, count, wide);
+                widen(2L * tile * inputs + first, count, wide, 0);
+                widen((2L * tile + 1) * inputs + first, count, wide, LANES);
                 for (int row = 0; row < rows; row += LaneProducts.ROWS) {
                     four(row * inputs + first, count, wide, into, row * width + to, width);
                 }
             }
         }
 
-        private void widen(int tile, int first, int count, float[] wide) {
+        /**
+         * Reads a tile into the processor's cache, in four streams, which is several times faster than one after the
+         * other.
+         *
+         * @return any number that depends on the tile, so that the compiler keeps the reads
+         */
+        private int fetch(int tile) {
+            int quarter = matrix.inputs * TILE / 4;
+            long start = 4L * tile * quarter;
+            int any = 0;
+            for (int at = 0; at < quarter; at += LINE) {
+                any += codes.get(ValueLayout.JAVA_INT, start + at)
+                        + codes.get(ValueLayout.JAVA_INT, start + quarter + at)
+                        + codes.get(ValueLayout.JAVA_INT, start + 2L * quarter + at)
+                        + codes.get(ValueLayout.JAVA_INT, start + 3L * quarter + at);
+            }
+            return any;
+        }
+
+        /**
+         * Widens some inputs of half a tile.
+         *
+         * @param line index of the first input among those of all halves
+         */
+        private void widen(long line, int count, float[] wide, int lane) {
             int shift = Integer.numberOfTrailingZeros(matrix.group);
-            long start = ((long) tile * matrix.inputs + first) / 4 * TILE;
-            long group = ((long) tile * matrix.inputs + first >> shift) * TILE;
-            boolean shifted = matrix.leasts.isPresent();
+            boolean shifted = sums.length > 0;
+            long start = line / 4 * BYTES;
             for (int i = 0; i < count; i += 4) {
-                long place = start + (long) i * (TILE / 4);
-                long scale = group + (long) (i >> shift) * TILE;
-                for (int lane = 0; lane < TILE; lane += LANES) {
-                    FloatVector factor = floats(scales, scale + lane);
-                    FloatVector least = shifted ? floats(leasts, scale + lane) : FloatVector.zero(FLOATS);
-                    IntVector codes = four(place + lane);
-                    int to = i * TILE + lane;
-                    first(codes).fma(factor, least).intoArray(wide, to);
-                    second(codes).fma(factor, least).intoArray(wide, to + TILE);
-                    third(codes).fma(factor, least).intoArray(wide, to + 2 * TILE);
-                    fourth(codes).fma(factor, least).intoArray(wide, to + 3 * TILE);
-                }
+                long scale = (line + i >> shift) * BYTES;
+                FloatVector factor = FloatVector.fromMemorySegment(FLOATS, scales, scale, ORDER);
+                FloatVector least = shifted
+                        ? FloatVector.fromMemorySegment(FLOATS, leasts, scale, ORDER)
+                        : FloatVector.zero(FLOATS);
+                IntVector four = IntVector.fromMemorySegment(INTS, codes, start + i / 4 * BYTES, ORDER);
+                int to = i * TILE + lane;
+                ((FloatVector) four.lanewise(LSHL, 24).convertShape(I2F, FLOATS, 0)).fma(factor, least)
+                        .intoArray(wide, to);
+                ((FloatVector) four.lanewise(LSHL, 16).and(UPPER).convertShape(I2F, FLOATS, 0)).fma(factor, least)
+                        .intoArray(wide, to + TILE);
+                ((FloatVector) four.lanewise(LSHL, 8).and(UPPER).convertShape(I2F, FLOATS, 0)).fma(factor, least)
+                        .intoArray(wide, to + 2 * TILE);
+                ((FloatVector) four.and(UPPER).convertShape(I2F, FLOATS, 0)).fma(factor, least)
+                        .intoArray(wide, to + 3 * TILE);
             }
         }
 
@@ -196,83 +238,107 @@ record CodedVectorMatrix(Numbers codes, Numbers scales, Optional<Numbers> leasts
             for (int from = 0, i = first; i < first + count; from += TILE, i++) {
                 FloatVector left = FloatVector.fromArray(FLOATS, wide, from);
                 FloatVector right = FloatVector.fromArray(FLOATS, wide, from + LANES);
-                FloatVector x = every(i);
+                FloatVector x = FloatVector.broadcast(FLOATS, given[i]);
                 a = x.fma(left, a);
                 b = x.fma(right, b);
-                x = every(i + inputs);
+                x = FloatVector.broadcast(FLOATS, given[i + inputs]);
                 c = x.fma(left, c);
                 d = x.fma(right, d);
-                x = every(i + 2 * inputs);
+                x = FloatVector.broadcast(FLOATS, given[i + 2 * inputs]);
                 e = x.fma(left, e);
                 f = x.fma(right, f);
-                x = every(i + 3 * inputs);
+                x = FloatVector.broadcast(FLOATS, given[i + 3 * inputs]);
                 g = x.fma(left, g);
                 h = x.fma(right, h);
             }
-            store(a, b, into, to);
-            store(c, d, into, to + width);
-            store(e, f, into, to + 2 * width);
-            store(g, h, into, to + 3 * width);
+            a.intoArray(into, to);
+            b.intoArray(into, to + LANES);
+            c.intoArray(into, to + width);
+            d.intoArray(into, to + width + LANES);
+            e.intoArray(into, to + 2 * width);
+            f.intoArray(into, to + 2 * width + LANES);
+            g.intoArray(into, to + 3 * width);
+            h.intoArray(into, to + 3 * width + LANES);
         }
 
+        @Override public int together() { return 2; }
+
+        /**
+         * Reads the four halves of two tiles at once, because a processor reads several streams faster than one. There
+         * is one loop over all inputs, because loops over single groups are so short that their overhead doubles the
+         * time. It calls only methods of the Vector API: the compiler stops inlining others in a method of this size,
+         * which puts every vector on the heap.
+         */
         @Override public void one(int tile, int row, float[] into, int to) {
-            for (int own = 0; own < TILES; own++) { single(tile + own, row * matrix.inputs, into, to + own * TILE); }
-        }
-
-        /** In one loop over all inputs: loops over groups are so short that their ends take as long as they do. */
-        private void single(int tile, int first, float[] into, int to) {
             FloatVector a = FloatVector.zero(FLOATS);
             FloatVector b = a;
+            FloatVector c = a;
+            FloatVector d = a;
+            FloatVector sum;
+            IntVector four;
             int inputs = matrix.inputs;
             int shift = Integer.numberOfTrailingZeros(matrix.group);
-            long start = (long) tile * inputs / 4 * TILE;
-            long group = (long) tile * (inputs >> shift) * TILE;
+            int first = row * inputs;
+            long half = inputs / 4 * BYTES;
+            long groups = (inputs >> shift) * BYTES;
+            long start = 2 * tile * half;
+            long group = 2 * tile * groups;
             for (int i = 0; i < inputs; i += 4) {
-                FloatVector w = every(first + i);
-                FloatVector x = every(first + i + 1);
-                FloatVector y = every(first + i + 2);
-                FloatVector z = every(first + i + 3);
-                long place = start + (long) i * (TILE / 4);
-                long scale = group + (long) (i >> shift) * TILE;
-                IntVector codes = four(place);
-                FloatVector sum = z.fma(fourth(codes), y.fma(third(codes), x.fma(second(codes), w.mul(first(codes)))));
-                a = sum.fma(floats(scales, scale), a);
-                codes = four(place + LANES);
-                sum = z.fma(fourth(codes), y.fma(third(codes), x.fma(second(codes), w.mul(first(codes)))));
-                b = sum.fma(floats(scales, scale + LANES), b);
+                FloatVector w = FloatVector.broadcast(FLOATS, given[first + i]);
+                FloatVector x = FloatVector.broadcast(FLOATS, given[first + i + 1]);
+                FloatVector y = FloatVector.broadcast(FLOATS, given[first + i + 2]);
+                FloatVector z = FloatVector.broadcast(FLOATS, given[first + i + 3]);
+                long place = start + i / 4 * BYTES;
+                long scale = group + (i >> shift) * BYTES;
+                four = IntVector.fromMemorySegment(INTS, codes, place, ORDER);
+                sum = w.mul(four.lanewise(LSHL, 24).convertShape(I2F, FLOATS, 0));
+                sum = x.fma((FloatVector) four.lanewise(LSHL, 16).and(UPPER).convertShape(I2F, FLOATS, 0), sum);
+                sum = y.fma((FloatVector) four.lanewise(LSHL, 8).and(UPPER).convertShape(I2F, FLOATS, 0), sum);
+                sum = z.fma((FloatVector) four.and(UPPER).convertShape(I2F, FLOATS, 0), sum);
+                a = sum.fma(FloatVector.fromMemorySegment(FLOATS, scales, scale, ORDER), a);
+                four = IntVector.fromMemorySegment(INTS, codes, place + half, ORDER);
+                sum = w.mul(four.lanewise(LSHL, 24).convertShape(I2F, FLOATS, 0));
+                sum = x.fma((FloatVector) four.lanewise(LSHL, 16).and(UPPER).convertShape(I2F, FLOATS, 0), sum);
+                sum = y.fma((FloatVector) four.lanewise(LSHL, 8).and(UPPER).convertShape(I2F, FLOATS, 0), sum);
+                sum = z.fma((FloatVector) four.and(UPPER).convertShape(I2F, FLOATS, 0), sum);
+                b = sum.fma(FloatVector.fromMemorySegment(FLOATS, scales, scale + groups, ORDER), b);
+                four = IntVector.fromMemorySegment(INTS, codes, place + 2 * half, ORDER);
+                sum = w.mul(four.lanewise(LSHL, 24).convertShape(I2F, FLOATS, 0));
+                sum = x.fma((FloatVector) four.lanewise(LSHL, 16).and(UPPER).convertShape(I2F, FLOATS, 0), sum);
+                sum = y.fma((FloatVector) four.lanewise(LSHL, 8).and(UPPER).convertShape(I2F, FLOATS, 0), sum);
+                sum = z.fma((FloatVector) four.and(UPPER).convertShape(I2F, FLOATS, 0), sum);
+                c = sum.fma(FloatVector.fromMemorySegment(FLOATS, scales, scale + 2 * groups, ORDER), c);
+                four = IntVector.fromMemorySegment(INTS, codes, place + 3 * half, ORDER);
+                sum = w.mul(four.lanewise(LSHL, 24).convertShape(I2F, FLOATS, 0));
+                sum = x.fma((FloatVector) four.lanewise(LSHL, 16).and(UPPER).convertShape(I2F, FLOATS, 0), sum);
+                sum = y.fma((FloatVector) four.lanewise(LSHL, 8).and(UPPER).convertShape(I2F, FLOATS, 0), sum);
+                sum = z.fma((FloatVector) four.and(UPPER).convertShape(I2F, FLOATS, 0), sum);
+                d = sum.fma(FloatVector.fromMemorySegment(FLOATS, scales, scale + 3 * groups, ORDER), d);
             }
-            for (int i = 0; i < sums.length / (given.length / inputs); i++, group += TILE) {
-                FloatVector sum = FloatVector.broadcast(FLOATS, sums[(first >> shift) + i]);
-                a = sum.fma(floats(leasts, group), a);
-                b = sum.fma(floats(leasts, group + LANES), b);
+            a.intoArray(into, to);
+            b.intoArray(into, to + LANES);
+            c.intoArray(into, to + 2 * LANES);
+            d.intoArray(into, to + 3 * LANES);
+            if (sums.length > 0) {
+                int own = row * (inputs >> shift);
+                shift(group, own, into, to);
+                shift(group + 2 * groups, own, into, to + TILE);
             }
-            store(a, b, into, to);
         }
 
-        private FloatVector every(int index) { return FloatVector.broadcast(FLOATS, given[index]); }
-
-        private IntVector four(long place) {
-            return IntVector.fromMemorySegment(INTS, codes, place * Integer.BYTES, ORDER);
-        }
-
-        private static FloatVector first(IntVector codes) { return wide(codes.lanewise(VectorOperators.LSHL, 24)); }
-
-        private static FloatVector second(IntVector codes) {
-            return wide(codes.lanewise(VectorOperators.LSHL, 16).and(UPPER));
-        }
-
-        private static FloatVector third(IntVector codes) {
-            return wide(codes.lanewise(VectorOperators.LSHL, 8).and(UPPER));
-        }
-
-        private static FloatVector fourth(IntVector codes) { return wide(codes.and(UPPER)); }
-
-        private static FloatVector wide(IntVector codes) {
-            return (FloatVector) codes.convertShape(VectorOperators.I2F, FLOATS, 0);
-        }
-
-        private static FloatVector floats(MemorySegment memory, long place) {
-            return FloatVector.fromMemorySegment(FLOATS, memory, place * Float.BYTES, ORDER);
+        /** Adds the offsets of a tile. */
+        private void shift(long place, int first, float[] into, int to) {
+            FloatVector a = FloatVector.fromArray(FLOATS, into, to);
+            FloatVector b = FloatVector.fromArray(FLOATS, into, to + LANES);
+            int groups = matrix.inputs / matrix.group;
+            for (int i = 0; i < groups; i++) {
+                FloatVector sum = FloatVector.broadcast(FLOATS, sums[first + i]);
+                long at = place + i * BYTES;
+                a = sum.fma(FloatVector.fromMemorySegment(FLOATS, leasts, at, ORDER), a);
+                b = sum.fma(FloatVector.fromMemorySegment(FLOATS, leasts, at + groups * BYTES, ORDER), b);
+            }
+            a.intoArray(into, to);
+            b.intoArray(into, to + LANES);
         }
     }
 

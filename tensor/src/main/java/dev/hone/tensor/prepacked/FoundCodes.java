@@ -6,20 +6,20 @@ import dev.hone.tensor.kernel.Vectors.Reader;
 import dev.hone.tensor.quantised.QuantisedMatrix.CodeReader;
 
 /**
- * The codes of a dense float32 matrix that was unpacked from 8 bits or fewer, such as a vocabulary out of a GGUF file:
- * each group of numbers is whole multiples of one scale, to the last bit.
+ * Recovers the codes of a dense float32 matrix that was dequantised from at most 8 bits, such as an embedding from a
+ * GGUF file. In such a matrix each group consists of exact integer multiples of one scale.
  *
- * @param lost whether a row was read that is not of this kind
+ * @param lost set when a row does not have this form
  */
 record FoundCodes(Reader numbers, int columns, int group, AtomicBoolean lost) implements CodeReader {
-    /** The largest magnitude of a code, which only one below 0 has. */
+    /** The largest magnitude of a code, reached only by -128. */
     private static final int MOST = 128;
-    /** Codes that are all smaller are as good twice as large, with half the scale. */
+    /** Smaller codes can be doubled and their scale halved, so the search ends here. */
     private static final int LEAST = 64;
-    /** Scales are the product of a float16 number and one of 8 bits: what is behind 19 of 24 bits is rounding. */
+    /** Scales are the product of a float16 and an 8-bit number, so only 19 of the 24 bits are significant. */
     private static final int BEHIND = 5;
 
-    /** Nothing where the first row says that this is no such matrix. */
+    /** Empty if the first row does not have this form. */
     static Optional<FoundCodes> of(Tensor weight) {
         int columns = Math.toIntExact(weight.size(1));
         return IntStream.of(32, 16).filter(group -> columns % group == 0)
@@ -41,7 +41,7 @@ record FoundCodes(Reader numbers, int columns, int group, AtomicBoolean lost) im
         }
     }
 
-    /** @return NaN where there is none */
+    /** @return NaN if no scale reproduces the group exactly */
     private float scale(float[] values, int from, byte[] codes) {
         float largest = 0;
         for (int i = from; i < from + group; i++) { largest = Math.max(largest, Math.abs(values[i])); }

@@ -5,29 +5,31 @@ import static dev.hone.tensor.kernel.Vectors.LANES;
 import module java.base;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
+import dev.hone.tensor.Engine;
 import dev.hone.tensor.ParallelFor;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
+import dev.hone.tensor.kernel.Vectors.Reader;
 import dev.hone.tensor.kernel.Vectors.Writer;
 import jdk.incubator.vector.FloatVector;
 
-/** Products of few rows with a matrix whose outputs lie in lanes, tile by tile on all threads. */
+/** Multiplies rows by a matrix whose outputs are arranged in lanes, tile by tile on all threads. */
 final class LaneProducts {
     /** Outputs of a tile. */
     static final int TILE = 2 * LANES;
-    /** Tiles that one row meets at a time; a matrix is a whole number of them. */
+    /** Tiles that one row is multiplied by at a time. Matrices are padded to a multiple of it. */
     static final int TILES = 4;
-    /** Beyond so many rows the plain product is as fast. */
-    private static final long MOST_ROWS = 32;
-    /** Rows that one tile meets at a time. */
+    /** Rows that one tile is multiplied by at a time. */
     static final int ROWS = 4;
-    /** Numbers of the matrix that one task reads, about. */
-    private static final int TASK = 1 << 17;
+    /** Outputs whose sums are written together. */
+    private static final int WIDTH = TILES * TILE;
+
+    private static final ThreadLocal<float[]> SUMS = ThreadLocal.withInitial(() -> new float[0]);
 
     private LaneProducts() {}
 
-    /** An owned tensor whose memory is looked up once: each look takes longer than a small product. */
+    /** An owned tensor with its memory address cached, because looking it up takes longer than a small product. */
     record Numbers(Tensor tensor, MemorySegment memory) implements AutoCloseable {
         static Numbers empty(DType dtype, long... shape) {
             Tensor tensor = Scope.owned(() -> Tensors.empty(dtype, Device.CPU, shape));
@@ -37,47 +39,87 @@ final class LaneProducts {
         @Override public void close() { tensor.close(); }
     }
 
-    /** Sums up what rows and outputs make; {@code into}, where they are to be added, begins as zeros. */
+    /** The products of rows and tiles. Implementations may add to {@code into}, which must begin as zeros. */
     interface Tiles {
-        /** Rows, a multiple of {@link #ROWS}, for one tile: each has TILE sums, {@code width} after the row before. */
+        /**
+         * Multiplies several rows, a multiple of {@link #ROWS}, by one tile. Each row has TILE sums, {@code width}
+         * apart.
+         */
         void many(int tile, int rows, float[] into, int to, int width);
 
-        /** One row for {@link #TILES} tiles, which hides the wait for memory. */
+        /** Multiplies one row by {@link #together} tiles. */
         void one(int tile, int row, float[] into, int to);
+
+        /** The number of tiles that {@link #one} reads at the same time: 1 or {@link #TILES}. */
+        int together();
     }
 
-    /** Tiles of a matrix; behind its last output there are zeros. */
+    /** The number of tiles of a matrix, including padding. */
     static int tiles(int outputs) { return Math.ceilDiv(outputs, TILES * TILE) * TILES; }
 
-    /** The sums of one tile. */
+    /** Stores the sums of one tile. */
     static void store(FloatVector left, FloatVector right, float[] into, int to) {
         left.intoArray(into, to);
         right.intoArray(into, to + LANES);
     }
 
-    static boolean supports(Tensor x) { return x.dtype() == DType.FLOAT32 && x.size(0) <= MOST_ROWS; }
-
-    /** @param kernel of the rows, [T, I] */
+    /**
+     * Multiplies rows by the matrix. From three rows on, they are padded to a multiple of {@link #ROWS}.
+     *
+     * @param kernel creates the products for rows [T, I]
+     */
     static Tensor product(Tensor x, Optional<Tensor> bias, int outputs, int inputs, Function<float[], Tiles> kernel) {
         int rows = Math.toIntExact(x.size(0));
-        int tiles = tiles(outputs);
-        int width = tiles * TILE;
-        float[] sums = new float[rows * width];
-        Tiles products = kernel.apply(x.contiguous().toFloats());
-        int step = Math.max(1, TASK / (inputs * TILES * TILE)) * TILES;
-        ParallelFor.each(Math.ceilDiv(tiles, step), task -> {
-            for (int tile = task * step; tile < Math.min(tiles, (task + 1) * step); tile += TILES) {
-                int many = rows / ROWS * ROWS;
-                for (int own = tile; own < tile + TILES && many > 0; own++) {
-                    products.many(own, many, sums, own * TILE, width);
-                }
-                for (int row = many; row < rows; row++) { products.one(tile, row, sums, row * width + tile * TILE); }
-            }
-        });
+        boolean many = rows >= ROWS - 1;
+        int padded = many ? Math.ceilDiv(rows, ROWS) * ROWS : rows;
+        float[] given = new float[padded * inputs];
+        Reader.of(x.contiguous()).row(0, given, rows * inputs);
+        Tiles products = kernel.apply(given);
         Tensor y = Tensors.empty(x.dtype(), x.device(), rows, outputs);
         Writer writer = Writer.of(y);
-        for (int row = 0; row < rows; row++) { writer.row((long) row * outputs, sums, row * width, outputs); }
+        int unit = many ? 1 : products.together();
+        int[] starts = shares(Math.ceilDiv(outputs, unit * TILE), Engine.threads());
+        ParallelFor.brief(starts.length - 1, share -> {
+            float[] sums = sums(padded * WIDTH);
+            int end = starts[share + 1] * unit;
+            for (int tile = starts[share] * unit; tile < end; tile += TILES) {
+                int count = Math.min(TILES, end - tile);
+                Arrays.fill(sums, 0, padded * WIDTH, 0);
+                for (int own = 0; own < count && many; own++) {
+                    products.many(tile + own, padded, sums, own * TILE, WIDTH);
+                }
+                for (int row = 0; row < rows && !many; row++) {
+                    for (int own = 0; own < count; own += unit) {
+                        products.one(tile + own, row, sums, row * WIDTH + own * TILE);
+                    }
+                }
+                int first = tile * TILE;
+                int columns = Math.min(count * TILE, outputs - first);
+                for (int row = 0; row < rows; row++) {
+                    writer.row((long) row * outputs + first, sums, row * WIDTH, columns);
+                }
+            }
+        });
         bias.ifPresent(y::addInPlace);
         return y;
+    }
+
+    /** This thread's array for sums. */
+    private static float[] sums(int size) {
+        if (SUMS.get().length < size) { SUMS.set(new float[size]); }
+        return SUMS.get();
+    }
+
+    /**
+     * Splits units of work among threads that take one share after the other. The first shares are large, so that
+     * memory is read sequentially; the last ones are small, so that all threads finish at the same time.
+     *
+     * @return the first unit of each share, followed by the number of units
+     */
+    static int[] shares(int units, int threads) {
+        if (threads == 1) { return new int[]{0, units}; }
+        IntStream.Builder starts = IntStream.builder();
+        for (int start = 0; start < units; start += Math.max(1, (units - start) / (2 * threads))) { starts.add(start); }
+        return starts.add(units).build().toArray();
     }
 }

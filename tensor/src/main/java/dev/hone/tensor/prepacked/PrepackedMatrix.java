@@ -10,31 +10,34 @@ import dev.hone.tensor.kernel.Kernels;
 import dev.hone.tensor.quantised.QuantisedMatrix;
 
 /**
- * A matrix in the form in which products of few rows read it fastest, for a step that multiplies it again and again. The
- * results are those of the matrix at the time it was made.
+ * A copy of a matrix in the fastest layout for products with few rows, for steps that multiply by it repeatedly. Later
+ * changes to the original matrix have no effect.
  */
 public interface PrepackedMatrix extends AutoCloseable {
     /**
-     * Takes at most as much memory again as the matrix itself, until it is closed.
+     * Packs a matrix. The copy takes at most as much memory as the matrix, until it is closed.
      *
      * @param weight [O, I]
-     * @param rows of the products to come, about
-     * @return nothing where this build, processor or type has no such form
+     * @param rows approximate number of rows in later products
+     * @return empty if no such layout exists for this build, processor or type
      */
     static Optional<PrepackedMatrix> of(Tensor weight, long rows) {
         if (!weight.device().isCpu()) { return Optional.empty(); }
         if (weight.dtype() == DType.BFLOAT16) { return OneDnnMatrix.of(weight, rows); }
-        return Kernels.of(weight.device()).vectorised(weight) ? VectorMatrix.of(weight) : Optional.empty();
+        return Kernels.of(weight.device()).vectorised(weight)
+                ? VectorMatrix.of(weight)
+                : OneDnnMatrix.of(weight, rows);
     }
 
     /**
-     * The same of quantised matrices, whose rows end to end are one: their codes are widened in registers.
+     * Packs quantised matrices as one, with their rows concatenated. On a CPU, the codes are widened in registers; on a
+     * GPU, the copy is dense.
      *
-     * @return nothing where this processor or their form has none
+     * @return empty if the processor or the quantisation format is not supported
      */
     static Optional<PrepackedMatrix> of(List<? extends QuantisedMatrix> parts) {
         Device device = parts.getFirst().device();
-        if (!device.isCpu()) { return Optional.empty(); }
+        if (!device.isCpu()) { return Optional.of(DenseMatrix.of(parts)); }
         try (Scope scope = Scope.open()) {
             Tensor number = Tensors.zeros(DType.FLOAT32, device, 1);
             return Kernels.of(device).vectorised(number) ? CodedVectorMatrix.of(parts) : Optional.empty();
@@ -43,8 +46,17 @@ public interface PrepackedMatrix extends AutoCloseable {
 
     boolean supports(Tensor x);
 
+    /** The matrix [O, I], if this layout is an ordinary tensor. */
+    default Optional<Tensor> dense() { return Optional.empty(); }
+
     /**
-     * Rows times the transposed matrix, [T, I] → [T, O]. Several threads may call at once.
+     * Whether a product widens the weights once for all rows. All rows should then be in one product, instead of some
+     * in each thread.
+     */
+    default boolean widens() { return false; }
+
+    /**
+     * Multiplies rows by the transposed matrix, [T, I] → [T, O]. Thread-safe.
      *
      * @param bias [O]
      */

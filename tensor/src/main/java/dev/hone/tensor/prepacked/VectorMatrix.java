@@ -16,27 +16,29 @@ import dev.hone.tensor.kernel.Vectors.Reader;
 import dev.hone.tensor.prepacked.LaneProducts.Numbers;
 
 /**
- * A float32 matrix for products of few rows, which take as long as it takes to read it. Outputs lie in lanes, so that
- * memory is read in its order and no lanes are summed up. Where all numbers are bfloat16 in fact, as those of most
- * published models, two share a lane and are widened in registers: half the memory for the same result. What a row gets
- * does not depend on the rows beside it.
+ * A float32 matrix for products with few rows, whose time is bound by reading the weights. Outputs are arranged in
+ * lanes, so that memory is read sequentially and no sum across lanes is needed. If all weights are exact bfloat16
+ * values, as in most published models, two share a lane and are widened in registers: the same result with half the
+ * memory. The result of a row does not depend on the other rows.
  *
- * @param numbers for each tile of 2·LANES outputs their weights: int32 [I, LANES], the second half of the outputs above the
- *     first, or float32 [2, I, LANES]
+ * @param numbers weights of each tile of 2·LANES outputs: int32 [I, LANES] with the second half of the outputs in the
+ *     upper 16 bits, or float32 [2, I, LANES]
  */
 record VectorMatrix(Numbers numbers, int outputs, int inputs, boolean narrow) implements PrepackedMatrix {
     private static final int TILE = LaneProducts.TILE;
     private static final int TILES = LaneProducts.TILES;
     private static final int UPPER = 0xffff0000;
-    /** Of a vector. */
+    /** With more rows the plain product is as fast. */
+    private static final long MOST_ROWS = 32;
+    /** Bytes of a vector. */
     private static final long BYTES = (long) LANES * Integer.BYTES;
 
-    /** @param weight that {@link dev.hone.tensor.kernel.Kernels#vectorised} */
+    /** @param weight a matrix that {@link dev.hone.tensor.kernel.Kernels#vectorised} accepts */
     static Optional<PrepackedMatrix> of(Tensor weight) {
         return pack(weight, true).or(() -> CodedVectorMatrix.of(weight)).or(() -> pack(weight, false));
     }
 
-    /** Nothing where a number is none of bfloat16 and should be. */
+    /** Empty if {@code narrow} is set and a weight is not an exact bfloat16 value. */
     private static Optional<PrepackedMatrix> pack(Tensor weight, boolean narrow) {
         int outputs = Math.toIntExact(weight.size(0));
         int inputs = Math.toIntExact(weight.size(1));
@@ -47,7 +49,7 @@ record VectorMatrix(Numbers numbers, int outputs, int inputs, boolean narrow) im
         AtomicBoolean exact = new AtomicBoolean(true);
         ParallelFor.each(tiles, tile -> {
             if (!exact.get()) { return; }
-            float[] rows = new float[TILE * inputs]; // zeros behind the last output
+            float[] rows = new float[TILE * inputs]; // zeros after the last output
             int count = Math.clamp(outputs - (long) tile * TILE, 0, TILE) * inputs;
             if (count > 0) { reader.row((long) tile * TILE * inputs, rows, count); }
             int[] all = new int[size];
@@ -61,7 +63,7 @@ record VectorMatrix(Numbers numbers, int outputs, int inputs, boolean narrow) im
         return Optional.empty();
     }
 
-    /** @return false where a number is none of bfloat16 */
+    /** @return false if a weight is not an exact bfloat16 value */
     private static boolean halves(float[] rows, int[] all, int inputs) {
         int lost = 0;
         for (int i = 0, to = 0; i < inputs; i++) {
@@ -85,7 +87,7 @@ record VectorMatrix(Numbers numbers, int outputs, int inputs, boolean narrow) im
         }
     }
 
-    @Override public boolean supports(Tensor x) { return LaneProducts.supports(x); }
+    @Override public boolean supports(Tensor x) { return x.dtype() == DType.FLOAT32 && x.size(0) <= MOST_ROWS; }
 
     @Override public Tensor product(Tensor x, Optional<Tensor> bias) {
         return LaneProducts.product(x, bias, outputs, inputs, given -> narrow
@@ -94,9 +96,9 @@ record VectorMatrix(Numbers numbers, int outputs, int inputs, boolean narrow) im
     }
 
     /**
-     * Both forms of a matrix take the same way, without a branch: what is left of a lane is shifted up, what is right is
-     * masked. Memory is read in the loops themselves: methods for it would be compiled alone first and then be too large to
-     * be inlined, which puts every vector on the heap.
+     * Handles both layouts without a branch: the left half of a lane is shifted up, the right half is masked. The loops
+     * read memory directly. Helper methods would be compiled separately first and then be too large to inline, which
+     * puts every vector on the heap.
      *
      * @param half bytes from the first half of a tile to the second
      */
@@ -146,7 +148,9 @@ record VectorMatrix(Numbers numbers, int outputs, int inputs, boolean narrow) im
             store(g, h, into, to + 3 * width);
         }
 
-        /** Four tiles at once: several reads of memory are then under way. */
+        @Override public int together() { return TILES; }
+
+        /** Processes four tiles at once, so that several memory reads run in parallel. */
         @Override public void one(int tile, int row, float[] into, int to) {
             FloatVector a = FloatVector.zero(FLOATS);
             FloatVector b = a;

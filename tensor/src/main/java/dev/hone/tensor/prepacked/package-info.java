@@ -1,4 +1,4 @@
-/** Matrices in the order that steps of few rows read fastest. */
+/** Matrices packed for fast products with few rows. */
 @NullMarked
 package dev.hone.tensor.prepacked;
 

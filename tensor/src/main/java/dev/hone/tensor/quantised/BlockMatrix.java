@@ -8,7 +8,7 @@ import dev.hone.tensor.Tensors;
 import dev.hone.tensor.gguf.GgmlType;
 
 /**
- * A matrix in the blocks that a GGUF file has it in, on the CPU.
+ * A matrix in the block format of a GGUF file, on the CPU.
  *
  * @param codes uint8 [rows, bytes of a row]
  */
@@ -25,7 +25,7 @@ public record BlockMatrix(GgmlType type, Tensor codes) implements QuantisedMatri
 
     @Override public int rowStep() { return 1; }
 
-    /** Reads rows into an array that has room for one. */
+    /** Decodes one row at a time into an array. */
     public RowReader reader() {
         MemorySegment memory = codes.memory();
         byte[] row = new byte[Math.toIntExact(codes.size(1))];
@@ -49,7 +49,7 @@ public record BlockMatrix(GgmlType type, Tensor codes) implements QuantisedMatri
         });
     }
 
-    /** Takes the number of a row and where its values go. */
+    /** Writes the values of a row into an array. */
     @FunctionalInterface
     public interface RowReader {
         void read(long row, float[] values);

@@ -2,7 +2,7 @@ package dev.hone.tensor.quantised;
 
 import module java.base;
 
-/** Rising levels that numbers are rounded to; a code is an index into them. */
+/** A sorted list of levels for quantisation. A code is an index into the list. */
 public final class CodeBook {
     /** NormalFloat: quantiles of the normal distribution, scaled into [-1, 1] (arXiv 2305.14314, appendix E). */
     public static final CodeBook NF4 = new CodeBook(0, -1.0f, -0.6961928009986877f, -0.5250730514526367f,
@@ -11,15 +11,18 @@ public final class CodeBook {
             0.44070982933044434f, 0.5626170039176941f, 0.7229568362236023f, 1.0f);
     /** 8-bit dynamic numbers of both signs, from -0.993 to 1. */
     public static final CodeBook SIGNED = new CodeBook(0, dynamic(true));
-    /** Those of at least 0, with twice as many steps. A number above 0 never becomes 0: it is divided by. */
+    /**
+     * 8-bit dynamic numbers from 0 to 1, with finer steps than {@link #SIGNED}. Positive numbers never round to 0,
+     * because the result is used as a divisor.
+     */
     public static final CodeBook UNSIGNED = new CodeBook(1, dynamic(false));
 
     private static final int KEY_SHIFT = 16;
 
     private final float[] levels;
-    /** Between neighbours; what is larger than {@code middles[i]} is nearer to level i+1. */
+    /** Midpoints: a number above {@code middles[i]} is nearer to level i+1. */
     private final float[] middles;
-    /** By sign, exponent and seven bits of a number: the code of the least number that begins so. */
+    /** The first possible code for each combination of sign, exponent and upper seven mantissa bits. */
     private final byte[] first = new byte[1 << KEY_SHIFT];
     private final int least;
 
@@ -39,9 +42,8 @@ public final class CodeBook {
     }
 
     /**
-     * Dynamic numbers (arXiv 1511.04561, as arXiv 2110.02861 uses them): seven powers of ten, and the larger the power
-     * the finer the steps within it, so that large numbers keep two digits and numbers a million times smaller are not
-     * lost.
+     * Dynamic numbers (arXiv 1511.04561, as used in arXiv 2110.02861): seven powers of ten, with finer steps in the
+     * larger ones. Large numbers keep two digits, and numbers a million times smaller are still represented.
      */
     private static float[] dynamic(boolean signed) {
         float[] levels = new float[256];
@@ -61,10 +63,10 @@ public final class CodeBook {
 
     public float[] levels() { return levels.clone(); }
 
-    /** Between neighbouring levels. */
+    /** The midpoints between neighbouring levels. */
     public float[] middles() { return middles.clone(); }
 
-    /** The least code of a number that is not 0. */
+    /** The smallest code of a number other than 0. */
     public int least() { return least; }
 
     /** The code of the nearest level. */

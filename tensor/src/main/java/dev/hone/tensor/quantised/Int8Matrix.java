@@ -9,8 +9,8 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 
 /**
- * A matrix in 8 bits a number, symmetric, with a scale for each row: w ≈ code · (largest magnitude of the row / 127),
- * codes rounded to nearest with ties to even (the row-wise form of LLM.int8(), arXiv 2208.07339, section 2.1).
+ * A matrix in 8 bits per weight, symmetric, with one scale per row: w ≈ code · (largest magnitude of the row / 127).
+ * Codes are rounded to nearest, ties to even (the row-wise form of LLM.int8(), arXiv 2208.07339, section 2.1).
  *
  * @param codes int8 [rows, columns]
  * @param scales float32 [rows]
@@ -23,9 +23,9 @@ public record Int8Matrix(Tensor codes, Tensor scales) implements QuantisedMatrix
     /**
      * Quantises a matrix.
      *
-     * @param values [rows, columns] of a floating type; it stays the caller's
-     * @param device where the codes shall lie
-     * @throws IllegalArgumentException for another shape or type, or a number that is not finite
+     * @param values [rows, columns] of a floating type; the caller still owns it
+     * @param device target device of the codes
+     * @throws IllegalArgumentException if the shape or type is wrong, or a value is not finite
      */
     public static Int8Matrix quantise(Tensor values, Device device) {
         try (Scope scope = Scope.open()) {

@@ -3,44 +3,47 @@ package dev.hone.tensor.quantised;
 import module java.base;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
+import dev.hone.tensor.DeviceTables;
 import dev.hone.tensor.ParallelFor;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 
 /**
- * A matrix in 4-bit NormalFloat (QLoRA, arXiv 2305.14314, section 3): its numbers in row-major order are cut into
- * blocks, of which each keeps its largest magnitude, the scale, and for each number the nearest of 16 levels times
- * that. With double quantisation the scales are quantised themselves: 4.127 bits a number with blocks of 64 instead of
- * 4.5.
+ * A matrix in 4-bit NormalFloat (QLoRA, arXiv 2305.14314, section 3). The values are split into blocks in row-major
+ * order. Each block stores its largest magnitude as scale, and a 4-bit code for the nearest of 16 levels per value.
+ * Double quantisation also quantises the scales: 4.127 instead of 4.5 bits per value with blocks of 64.
  *
- * @param block numbers that share a scale; the last block may be short
- * @param codes uint8 [⌈rows·columns / 2⌉], two codes to a byte, the first in the high nibble
+ * @param block values that share a scale; the last block may be shorter
+ * @param codes uint8 [⌈rows·columns / 2⌉], two codes per byte, the first in the high nibble
  * @param scales [blocks], float32 or codes of {@link CodeBook#SIGNED}
- * @param nesting what these codes stand for
+ * @param nesting parameters to decode quantised scales
  */
 public record Nf4Matrix(long rows, long columns, int block, Tensor codes, Tensor scales,
         Optional<Nesting> nesting) implements QuantisedMatrix {
-    /** Scales that share a scale. */
+    /** Number of quantised scales that share a second-level scale. */
     private static final int GROUP = 256;
     private static final int LARGEST_BLOCK = 4096;
     private static final int SMALLEST_BLOCK = 32;
 
-    /** A scale is level · (largest difference from the mean in its group) + mean. */
+    /**
+     * Second-level scales of double quantisation: scale = level · (largest difference from the mean in its group) +
+     * mean.
+     */
     public record Nesting(Tensor largest, float mean) {}
 
     @Override public List<Tensor> tensors() {
         return Stream.concat(Stream.of(codes, scales), nesting.stream().map(Nesting::largest)).toList();
     }
 
-    /** Codes numbers on the CPU. */
+    /** Quantises values on the CPU. */
     @FunctionalInterface
     public interface Encoder {
         /**
-         * Codes some numbers of a flat tensor, from one on that begins a block, and writes the scales of their blocks
-         * to where they stand among all.
+         * Encodes {@code count} values of a flat tensor from {@code first}, which begins a block. Writes the scales of
+         * these blocks to their positions in {@code scales}.
          *
-         * @return two codes to a byte; what follows the last one is 0
+         * @return two codes per byte; an unused last nibble is 0
          */
         byte[] encode(Tensor flat, long first, int count, int block, float[] scales);
     }
@@ -48,11 +51,11 @@ public record Nf4Matrix(long rows, long columns, int block, Tensor codes, Tensor
     /**
      * Quantises a matrix.
      *
-     * @param values [rows, columns] of a floating type; it stays the caller's
-     * @param block a power of two from 32 to 4096; QLoRA's is 64
-     * @param nested whether the scales are quantised too
-     * @param device where the codes shall lie
-     * @throws IllegalArgumentException for another shape, type or block, or a number that is not finite
+     * @param values [rows, columns] of a floating type; the caller still owns it
+     * @param block a power of two from 32 to 4096; 64 in QLoRA
+     * @param nested whether to quantise the scales too
+     * @param device target device of the codes
+     * @throws IllegalArgumentException if the shape, type or block size is wrong, or a value is not finite
      */
     public static Nf4Matrix quantise(Tensor values, int block, boolean nested, Device device, Encoder encoder) {
         if (block < SMALLEST_BLOCK || block > LARGEST_BLOCK || Integer.bitCount(block) != 1) {
@@ -80,7 +83,7 @@ public record Nf4Matrix(long rows, long columns, int block, Tensor codes, Tensor
         }
     }
 
-    /** The {@link Encoder} for every type. */
+    /** The portable {@link Encoder}, which supports every type. */
     public static byte[] encode(Tensor flat, long first, int count, int block, float[] scales) {
         float[] numbers = new Numbers(flat).read(first, count);
         int place = Math.toIntExact(first / block);
@@ -128,17 +131,17 @@ public record Nf4Matrix(long rows, long columns, int block, Tensor codes, Tensor
                 + nesting.stream().mapToLong(nest -> (nest.largest.count() + 1) * Float.BYTES).sum();
     }
 
-    /** 1 where a row is whole blocks. */
+    /** 1 if each row consists of whole blocks. */
     @Override public int rowStep() { return columns % block == 0 ? 1 : block; }
 
-    /** Reads scales out of native memory. */
+    /** Reads scales from native memory. */
     @FunctionalInterface
     public interface ScaleReader {
-        /** Fills an array with those of as many blocks, from {@code first} on. */
+        /** Fills an array with the scales of consecutive blocks from {@code first}. */
         void read(long first, float[] into);
     }
 
-    /** For a matrix on the CPU. */
+    /** Requires a matrix on the CPU. */
     public ScaleReader scaleReader() {
         MemorySegment memory = scales.memory();
         if (nesting.isEmpty()) {
@@ -155,11 +158,12 @@ public record Nf4Matrix(long rows, long columns, int block, Tensor codes, Tensor
         };
     }
 
-    /** The same in plain ops, float32 [count]. */
+    /** As {@link #scaleReader}, in tensor ops for any device: float32 [count]. */
     Tensor scales(long first, long count) {
         Tensor own = scales.narrow(0, first, count);
         return nesting.map(nest -> Scope.tidy(() -> {
-            Tensor levels = Tensors.of(CodeBook.SIGNED.levels()).to(device()).indexSelect(0, own.to(DType.INT32));
+            Tensor levels = DeviceTables.of("signed levels", device(), CodeBook.SIGNED::levels).indexSelect(0,
+                    own.to(DType.INT32));
             long start = first / GROUP;
             Tensor groups = nest.largest.narrow(0, start, Math.ceilDiv(first + count, GROUP) - start).unsqueeze(1);
             Tensor each = groups.expand(groups.size(0), GROUP).reshape(-1).narrow(0, first - start * GROUP, count);
@@ -173,7 +177,7 @@ public record Nf4Matrix(long rows, long columns, int block, Tensor codes, Tensor
         long start = first * columns;
         long count = height * columns;
         Tensor bytes = codes.narrow(0, start / 2, (count + 1) / 2).to(DType.INT32);
-        Tensor levels = Tensors.of(pairs(), 256, 2).to(device()).indexSelect(0, bytes).view(-1);
+        Tensor levels = DeviceTables.of("nf4 pairs", device(), Nf4Matrix::pairs, 256, 2).indexSelect(0, bytes).view(-1);
         long whole = count / block;
         Tensor each = scales(start / block, Math.ceilDiv(count, block));
         Tensor blocks = levels.narrow(0, 0, whole * block).view(whole, block).mul(each.narrow(0, 0, whole).unsqueeze(1))
@@ -185,7 +189,7 @@ public record Nf4Matrix(long rows, long columns, int block, Tensor codes, Tensor
                 .view(height, columns);
     }
 
-    /** The two levels of each byte. */
+    /** The two levels that each byte encodes. */
     private static float[] pairs() {
         float[] levels = CodeBook.NF4.levels();
         float[] pairs = new float[512];

@@ -4,9 +4,9 @@ import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 
-/** The numbers of a matrix that is quantised, end to end on the CPU; the same memory where they are so already. */
+/** The values of a matrix to quantise, flat on the CPU. A contiguous CPU matrix is not copied. */
 record Numbers(Tensor flat) {
-    /** Numbers that one task quantises, about; a multiple of every block size. */
+    /** Approximate number of values that one task quantises, a multiple of every block size. */
     static final int CHUNK = 1 << 15;
 
     static Numbers of(Tensor matrix) {
@@ -23,7 +23,7 @@ record Numbers(Tensor flat) {
         }
     }
 
-    /** The largest magnitude, which no scale can hold where it is not finite. */
+    /** The largest magnitude; fails if it is not finite, because no scale can represent it. */
     static float largest(float[] values, int from, int end) {
         float largest = 0;
         for (int i = from; i < end; i++) { largest = Math.max(largest, Math.abs(values[i])); }

@@ -5,28 +5,28 @@ import dev.hone.tensor.Device;
 import dev.hone.tensor.Tensor;
 
 /**
- * A frozen matrix in few bits a number, owned by whoever closes it. It is dequantised where it is used and nowhere
- * else; the numbers that were lost in quantising do not come back.
+ * A frozen quantised matrix, owned by the object that closes it. It is dequantised only while it is used. The rounding
+ * errors of quantisation are permanent.
  */
 public sealed interface QuantisedMatrix extends AutoCloseable permits Nf4Matrix, Int8Matrix, BlockMatrix {
-    /** Rows, O of a weight [O, I]. */
+    /** Rows: O for a weight [O, I]. */
     long rows();
 
-    /** Columns, I of a weight [O, I]. */
+    /** Columns: I for a weight [O, I]. */
     long columns();
 
     Device device();
 
-    /** What codes and scales are kept in, where that is tensors. */
+    /** The tensors that hold codes and scales. */
     default List<Tensor> tensors() { return List.of(); }
 
-    /** Bytes that codes and scales take. */
+    /** Bytes of codes and scales. */
     long bytes();
 
-    /** A part of the rows can be dequantised where it begins at a multiple of this. */
+    /** A range of rows to dequantise must begin at a multiple of this. */
     int rowStep();
 
-    /** Refuses a target that the rows from {@code first} on do not fill. */
+    /** Throws if the target does not fit the rows from {@code first}. */
     default void requireTarget(long first, Tensor target) {
         boolean shaped = target.rank() == 2 && target.size(1) == columns() && first >= 0 && first % rowStep() == 0
                 && first + target.size(0) <= rows();
@@ -38,19 +38,19 @@ public sealed interface QuantisedMatrix extends AutoCloseable permits Nf4Matrix,
         }
     }
 
-    /** Reads rows as codes of 8 bits, where the matrix is made of such and lies on the CPU. */
+    /** Reads rows as 8-bit codes. Available for evenly spaced levels, on the CPU. */
     interface CodeReader {
-        /** Numbers of a row that share a scale and a least value. */
+        /** Number of values in a row that share a scale and an offset. */
         int group();
 
-        /** A number is scale · code + least; {@code leasts} are left alone where there are none. */
+        /** Reads a row: value = scale · code + least. Formats without offsets leave {@code leasts} unchanged. */
         void read(long row, byte[] codes, float[] scales, float[] leasts);
     }
 
-    /** Empty where levels do not lie evenly. */
+    /** Empty if the quantisation levels are not evenly spaced. */
     Optional<CodeReader> codeReader();
 
-    /** Some rows in plain ops, float32 [count, columns]. */
+    /** Dequantises some rows with tensor ops, float32 [count, columns]. */
     Tensor dense(long first, long count);
 
     /** Frees the memory; safe to call twice. */

@@ -1,4 +1,4 @@
-/** Matrices in 8 and 4 bits. */
+/** Matrices quantised to 8 or 4 bits. */
 @NullMarked
 package dev.hone.tensor.quantised;
 

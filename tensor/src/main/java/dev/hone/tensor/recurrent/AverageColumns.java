@@ -9,11 +9,13 @@ import dev.hone.tensor.kernel.Vectors;
 import dev.hone.tensor.kernel.Vectors.Reader;
 import dev.hone.tensor.kernel.Vectors.Writer;
 
-/** Some columns of an {@link AverageRecurrence}: a state is their sums, then their weights, then their exponents. */
+/**
+ * A block of columns of an {@link AverageRecurrence}. The state consists of the sums, the weights and the exponents.
+ */
 final class AverageColumns extends VectorColumns {
     private final int start;
     private final int width;
-    /** What later tokens owe to sums and weights, by an exponent of its own. */
+    /** Gradients of sums and weights from later tokens, scaled by a separate exponent. */
     private final float[] owed;
 
     AverageColumns(Rows rows, int part) {
@@ -71,7 +73,7 @@ final class AverageColumns extends VectorColumns {
             FloatVector k = at(token[2], j);
             FloatVector v = at(token[3], j);
             FloatVector speed = at(rate, j);
-            // by what the token leaves: no exponent here is above 0, since what was divided by held each term
+            // gradient through the next state; no exponent here is above 0, because the divisor contained each term
             FloatVector bySum = at(owed, j);
             FloatVector byWeight = at(owed, padded + j);
             FloatVector height = at(owed, 2 * padded + j);
@@ -80,7 +82,7 @@ final class AverageColumns extends VectorColumns {
             FloatVector byV = added.mul(bySum);
             FloatVector kept = Vectors.exp(most.sub(speed).add(height));
             kept.mul(bySum.mul(sum).add(byWeight.mul(weight))).mul(speed).neg().intoArray(by[1], j);
-            // by what it gives
+            // gradient through the output
             FloatVector now = k.add(at(token[0], j));
             FloatVector top = Vectors.larger(most, now);
             FloatVector old = Vectors.exp(most.sub(top));

@@ -5,14 +5,14 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 
 /**
- * A weighted average of values for each column by itself (RWKV 4, arXiv 2305.13048, equation 16). Of a token's u, w, k, v:
- * o = (A + e^(u+k)·v) / (B + e^(u+k)), then A ← w·A + e^k·v and B ← w·B + e^k. Kept as A·e^(−p), B·e^(−p) and p, the
- * largest exponent so far, so that no exponential overflows (appendix D there).
+ * A weighted average of values, separate for each column (RWKV 4, arXiv 2305.13048, equation 16). With u, w, k, v of a
+ * token: o = (A + e^(u+k)·v) / (B + e^(u+k)), then A ← w·A + e^k·v and B ← w·B + e^k. The state stores A·e^(−p),
+ * B·e^(−p) and p, the largest exponent so far, so that no exponential overflows (appendix D of the paper).
  */
 public record AverageRecurrence() implements Recurrence {
-    /** Below every exponent. */
+    /** Smaller than every exponent. */
     static final float NONE = -1e30f;
-    /** Columns that a thread takes at a time. */
+    /** Columns that one thread processes at a time. */
     private static final int BLOCK = 64;
 
     @Override public int quantities() { return 4; }
@@ -37,10 +37,10 @@ public record AverageRecurrence() implements Recurrence {
         return new Step(read.sum.div(read.weight), Tensors.stack(List.of(next.sum, next.weight, next.most), 1));
     }
 
-    /** What was kept, at another exponent, with one more value. */
+    /** The previous state, rescaled to a new exponent, plus one more value. */
     private record Averaged(Tensor sum, Tensor weight, Tensor most) {
         Averaged(Tensor states, Tensor kept, Tensor added, Tensor value) {
-            Tensor most = kept.maximum(added).detach(); // the result does not depend on it
+            Tensor most = kept.maximum(added).detach(); // a constant for the gradient: the result does not depend on it
             Tensor old = kept.sub(most).exp();
             Tensor own = added.sub(most).exp();
             this(old.mul(states.select(1, 0)).add(own.mul(value)), old.mul(states.select(1, 1)).add(own), most);

@@ -9,20 +9,20 @@ import dev.hone.tensor.kernel.Vectors.Reader;
 import dev.hone.tensor.kernel.Vectors.Writer;
 
 /**
- * One head of a {@link MatrixRecurrence}. Rows of its matrix belong to keys and lanes to values, so that nothing is added
- * up across lanes going forward.
+ * One head of a {@link MatrixRecurrence}. Rows of the state belong to keys and lanes to values, so the forward pass
+ * needs no sums across lanes.
  */
 final class MatrixColumns extends VectorColumns {
     private final boolean delta;
     private final int head;
     private final int heads;
     private final float[] none;
-    /** The token's a·S. */
+    /** a·S for the current token. */
     private final float[] seen;
-    /** What later tokens owe to the state. */
+    /** Gradient of the state from later tokens. */
     private final float[] owed;
     private final float[] bySeen;
-    /** Sums by lane, before they are added up: of r, w, k, b and a. */
+    /** Gradients of r, w, k, b and a per lane, before the sum across lanes. */
     private final float[][] sums;
 
     MatrixColumns(MatrixRecurrence recurrence, Rows rows, int head) {
@@ -98,9 +98,10 @@ final class MatrixColumns extends VectorColumns {
     }
 
     /**
-     * By itself, for together with what follows it is more than the compiler inlines, and vectors would be objects.
+     * Computes the gradients through the state. This is a separate method because the compiler would not inline a
+     * larger one, and vectors would then be allocated as objects.
      *
-     * @param read the state that the token has read
+     * @param read the state from which the output was computed
      */
     private void backState(float[] states, int from, int read, float[] byOut, float[] byValue) {
         float[] early = delta ? none : token[0];
@@ -148,7 +149,7 @@ final class MatrixColumns extends VectorColumns {
         }
     }
 
-    /** Lanes in a fixed order, so that a resumed run equals an unbroken one. */
+    /** Adds the lanes in a fixed order, so that a resumed run gives the same result as an uninterrupted one. */
     private void add(float[] lanes, float[] into) {
         for (int i = 0; i < count; i++) {
             float sum = 0;

@@ -5,15 +5,15 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 
 /**
- * A matrix S [K, K] for each head, from keys to values. Of a token's r, w, k, v, and in the second form a and b:
+ * A matrix S [K, K] for each head, from keys to values. Each token provides r, w, k, v, and for RWKV 7 also a and b.
  *
- * <p>RWKV 5 and 6 (arXiv 2404.05892, equations 16 and 18 but for the bonus u, which needs no state):
- * o = r·S, then S ← diag(w)·S + kᵀv.
+ * <p>RWKV 5 and 6 (arXiv 2404.05892, equations 16 and 18, without the bonus u, which needs no state): {@code o = r·S},
+ * then {@code S ← diag(w)·S + kᵀv}.
  *
- * <p>RWKV 7 (arXiv 2503.14456, equations 16 and 18): S ← diag(w)·S + bᵀ(a·S) + kᵀv, then o = r·S.
+ * <p>RWKV 7 (arXiv 2503.14456, equations 16 and 18): {@code S ← diag(w)·S + bᵀ(a·S) + kᵀv}, then {@code o = r·S}.
  *
  * @param size K, columns of a head
- * @param delta whether it is the second form
+ * @param delta whether to use the RWKV 7 form
  */
 public record MatrixRecurrence(int size, boolean delta) implements Recurrence {
     @Override public int quantities() { return delta ? 6 : 4; }

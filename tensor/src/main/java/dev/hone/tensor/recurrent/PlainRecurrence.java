@@ -6,7 +6,7 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.kernel.Kernels;
 
-/** A {@link Recurrence} in libtorch's plain ops, for every device and type: one token of all sequences at a time. */
+/** Computes a {@link Recurrence} with tensor ops on any device, in any type: one token of all sequences at a time. */
 record PlainRecurrence(Recurrence recurrence, int[] starts) {
     Kernels.Result apply(Tensor rows, Optional<Tensor> before, Optional<Tensor> after) {
         int sequences = starts.length - 1;
@@ -44,7 +44,7 @@ record PlainRecurrence(Recurrence recurrence, int[] starts) {
 
     private int length(int sequence) { return starts[sequence + 1] - starts[sequence]; }
 
-    /** Some tokens of every sequence that has them, token by token. */
+    /** A range of token positions, for all sequences that are long enough. */
     private final class Piece {
         private final List<int[]> reading = new ArrayList<>();
         private final long[] shape;
@@ -66,7 +66,7 @@ record PlainRecurrence(Recurrence recurrence, int[] starts) {
 
         Tensor rows(Tensor all) { return all.indexSelect(1, places); }
 
-        /** The outputs and the states behind them, as one row. */
+        /** The outputs and the final states, flattened and concatenated. */
         Tensor run(Tensor rows, Tensor before) {
             Tensor states = before;
             List<Tensor> parts = new ArrayList<>();

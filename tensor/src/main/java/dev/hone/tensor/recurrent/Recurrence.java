@@ -5,50 +5,50 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.kernel.Kernels;
 
 /**
- * What a layer remembers of earlier tokens as a state of constant size, each token changing it and reading it. Computed
- * in float32 whatever the type of the rows, and token by token; backward keeps one state in {@value #PIECE} and runs
- * what lies between again.
+ * A recurrent layer: each token reads and updates a state of constant size. Tokens are processed one by one, in float32
+ * or wider for every input type. Backward keeps one state per {@value #PIECE} tokens and recomputes the states in
+ * between.
  *
- * <p>A token's decay is given as log(−log w), so that a narrow type tells slow ones apart too.
+ * <p>The decay w of a token is given as log(−log w), so that narrow types can represent slow decays.
  */
 public sealed interface Recurrence permits MatrixRecurrence, AverageRecurrence {
-    /** Tokens between two states that backward keeps. */
+    /** Number of tokens between two states that backward keeps. */
     int PIECE = 32;
 
-    /** What a token brings: rows [n, T, D] have so many quantities side by side. */
+    /** Number of quantities per token, n in rows [n, T, D]. */
     int quantities();
 
-    /** The axes of one sequence's state, float32. */
+    /** The shape of one sequence's state, float32. */
     long[] state(int width);
 
-    /** One token of every sequence in plain ops: rows [n, N, D] and the states before it. */
+    /** Processes one token of every sequence with tensor ops, from rows [n, N, D] and the previous states. */
     Step step(Tensor rows, Tensor states);
 
     /**
-     * What a token gives.
+     * The result of one token.
      *
      * @param output [N, D]
      * @param states [N, …]
      */
     record Step(Tensor output, Tensor states) {}
 
-    /** The state before a sequence's first token. */
+    /** The initial state of each sequence. */
     Tensor fresh(Tensor rows, int sequences);
 
-    /** Some columns of a sequence in the lanes of the Vector API. */
+    /** Processes a block of columns of a sequence with the Vector API. */
     VectorColumns columns(VectorColumns.Rows rows, int part);
 
-    /** Columns that depend on each other. */
+    /** Number of columns that must be processed together. */
     int block(int width);
 
     /**
-     * Takes packed sequences through time.
+     * Processes packed sequences.
      *
      * @param rows [n, T, D], contiguous
-     * @param starts [N+1] where each sequence begins
-     * @param before [N, …] what earlier tokens have left; none where the sequences begin here
-     * @param after [N, …] is overwritten with what the last tokens leave; may be {@code before}
-     * @return [T, D] in the type of the rows, and the gradient of these; the states get none
+     * @param starts [N+1] offsets of the sequences
+     * @param before [N, …] states after earlier tokens; empty for new sequences
+     * @param after [N, …] receives the final states; may be {@code before}
+     * @return [T, D] in the type of the rows, with the gradient of the rows; the states get no gradient
      */
     default Kernels.Result apply(Tensor rows, int[] starts, Optional<Tensor> before, Optional<Tensor> after) {
         return Kernels.of(rows.device()).vectorised(rows)

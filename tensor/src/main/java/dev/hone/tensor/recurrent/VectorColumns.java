@@ -14,7 +14,8 @@ import dev.hone.tensor.kernel.Vectors.Reader;
 import dev.hone.tensor.kernel.Vectors.Writer;
 
 /**
- * Some columns of one sequence, which a thread takes through all its tokens. Rows are widened to whole vectors with zeros.
+ * Processes a block of columns of one sequence, token by token, in one thread. Rows are padded with zeros to whole
+ * vectors.
  */
 abstract class VectorColumns {
     /** Packed rows [n, T, D]. */
@@ -22,13 +23,13 @@ abstract class VectorColumns {
 
     private final Rows rows;
     private final int first;
-    /** How many columns. */
+    /** Number of columns. */
     final int count;
-    /** The same in whole vectors. */
+    /** Number of columns, rounded up to whole vectors. */
     final int padded;
-    /** The token that is read, by quantity. */
+    /** The current token, by quantity. */
     final float[][] token;
-    /** Its decay, from log(−log w), and −log w. */
+    /** The decay w of the current token, computed from log(−log w). {@link #rate} is −log w. */
     final float[] decay;
     final float[] rate;
 
@@ -42,20 +43,23 @@ abstract class VectorColumns {
         this.rate = new float[padded];
     }
 
-    /** Numbers of a state. */
+    /** Elements of a state. */
     abstract int states();
 
-    /** The state before the first token. */
+    /** Writes the initial state. */
     abstract void begin(float[] states);
 
-    /** The token that was read takes the state at {@code from} to that at {@code to}, which may be the same. */
+    /**
+     * Processes the current token: reads the state at {@code from} and writes the next one at {@code to}, which may be
+     * equal.
+     */
     abstract void step(float[] states, int from, int to, float[] out);
 
     /**
-     * The way back over the token that was read; what is owed to the state before it is kept here.
+     * Backward step of the current token. The gradient of the state is stored in this object.
      *
-     * @param byOut the gradient of its output
-     * @param by is overwritten with those of its quantities
+     * @param byOut gradient of the output
+     * @param by receives the gradients of the quantities
      */
     abstract void back(float[] states, int from, int to, float[] byOut, float[][] by);
 
@@ -83,7 +87,7 @@ abstract class VectorColumns {
         }
     }
 
-    /** Numbers that the way back over so many tokens takes: a state before each piece, and all of one piece. */
+    /** Size of the buffer for backward: the state before each piece, and all states of one piece. */
     private int work(int tokens) {
         return (Math.ceilDiv(tokens, Recurrence.PIECE) + Recurrence.PIECE + 1) * states();
     }
@@ -144,7 +148,7 @@ abstract class VectorColumns {
             Tensor by = Tensors.empty(all.dtype(), all.device(), all.shape());
             Rows again = new Rows(Reader.of(all), recurrence.quantities(), tokens, width);
             int longest = IntStream.range(1, starts.length).map(n -> starts[n] - starts[n - 1]).max().orElse(0);
-            Queue<float[]> spare = new ConcurrentLinkedQueue<>(); // one for each thread, not for each head
+            Queue<float[]> spare = new ConcurrentLinkedQueue<>(); // one buffer per thread, not per head
             each(starts, parts, (sequence, part) -> {
                 VectorColumns columns = recurrence.columns(again, part);
                 float[] work = Optional.ofNullable(spare.poll()).filter(own -> own.length >= columns.work(longest))

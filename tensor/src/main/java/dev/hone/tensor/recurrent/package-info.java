@@ -1,4 +1,4 @@
-/** Layers' memory of earlier tokens whose size does not grow with them. */
+/** Recurrent layers, whose memory of earlier tokens has a constant size. */
 @NullMarked
 package dev.hone.tensor.recurrent;
 

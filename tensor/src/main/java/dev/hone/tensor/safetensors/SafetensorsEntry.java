@@ -7,17 +7,17 @@ import module java.base;
 import dev.hone.tensor.DType;
 
 /**
- * One tensor to be written.
+ * A tensor to write.
  *
  * @param name its name in the file
  * @param dtype its element type
- * @param shape its sizes, outermost first; empty for a scalar
- * @param source lends its bytes when its turn comes
+ * @param shape outermost dimension first; empty for a scalar
+ * @param source provides its bytes when they are written
  */
 public record SafetensorsEntry(String name, DType dtype, long[] shape, Source source) {
     /**
-     * @throws SafetensorsException for a shape with a negative size or of more bytes than a long counts, and for a name
-     *     that a header cannot hold
+     * @throws SafetensorsException if a dimension is negative, the size in bytes exceeds a long, or the name cannot be
+     *     encoded in a header
      */
     public SafetensorsEntry {
         shape = shape.clone();
@@ -38,23 +38,22 @@ public record SafetensorsEntry(String name, DType dtype, long[] shape, Source so
     }
 
     /**
-     * Lends a tensor's elements: row-major, contiguous, little-endian, whole or in successive pieces. It is called
-     * once,
-     * so a copy made for the purpose (from a GPU, say) can be freed when it returns, before the next tensor's is made.
+     * Provides the elements of a tensor: row-major, contiguous and little-endian, in one or several pieces. Called once
+     * per tensor, so a temporary copy (for example from a GPU) can be freed before the next tensor is written.
      */
     @FunctionalInterface
     public interface Source {
-        /** Hands the bytes to {@code reader}, which has read them when it returns. */
+        /** Passes the bytes to {@code reader}, which does not use them after it returns. */
         void lend(Consumer<MemorySegment> reader);
     }
 
-    /** A tensor whose bytes are at hand and stay so until it is written. */
+    /** A tensor whose bytes are already in memory. They must stay valid until the tensor is written. */
     public static SafetensorsEntry of(String name, DType dtype, long[] shape, MemorySegment bytes) {
         return new SafetensorsEntry(name, dtype, shape, reader -> reader.accept(bytes));
     }
 
     @Override public long[] shape() { return shape.clone(); }
 
-    /** Number of bytes that it takes in the file. */
+    /** Size in the file, in bytes. */
     public long bytes() { return TensorInfo.bytes(dtype, shape); }
 }

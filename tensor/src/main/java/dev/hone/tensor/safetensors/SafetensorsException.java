@@ -1,15 +1,15 @@
 package dev.hone.tensor.safetensors;
 
 /**
- * A safetensors file, or a folder of them, that cannot be read or written. The message says what was found, what was
- * expected, where (the file and the tensor) and what to do.
+ * Thrown when a safetensors file or model folder cannot be read or written. The message contains the problem, the
+ * expected state, the file or tensor, and a fix.
  */
 public final class SafetensorsException extends RuntimeException {
     private static final int LONGEST_QUOTE = 120;
 
     public SafetensorsException(String message) { super(message); }
 
-    /** The one order in which every message of this package's file classes is told. */
+    /** Formats all messages of this package in the same order. */
     static SafetensorsException found(String found, String expected, Object where, String advice) {
         return new SafetensorsException("Found " + found + ", expected " + expected + ", in " + where + ". " + advice);
     }
@@ -19,7 +19,10 @@ public final class SafetensorsException extends RuntimeException {
         return this;
     }
 
-    /** A name out of a file as a message may show it: a hostile one must neither flood a log nor fake a line of it. */
+    /**
+     * Quotes a name from a file for a message. Long names are cut and control characters escaped, so that a malicious
+     * file cannot flood a log or forge log lines.
+     */
     static String quoted(String name) {
         StringBuilder text = new StringBuilder("'");
         name.codePoints().limit(LONGEST_QUOTE).forEach(point -> {

@@ -18,42 +18,41 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A safetensors file, or the shards of a model seen as one, mapped into memory and read-only: nothing is copied, a page
- * is read from the disk when it is first touched, and the size has no limit. The whole header is checked before
- * anything is mapped, so a segment from here always has the bytes that its tensor's type and shape need. May be used by
- * any number of threads.
+ * A safetensors file, or all shards of a model, mapped into memory read-only. Data is not copied: pages are read from
+ * disk on first access, and files may be larger than memory. The whole header is validated before mapping, so each
+ * segment has exactly the bytes that the tensor's type and shape need. Thread-safe.
  *
- * <p>Format: huggingface.co/docs/safetensors. Elements are little-endian and need not be aligned, so read them with the
- * {@code _UNALIGNED} layouts of {@link java.lang.foreign.ValueLayout}. Two things a caller that passes an address to
- * native code must see to itself: a write to the mapping ends the process (copy what will be changed), and so does a
- * read after {@link #close} (keep the file open as long as anything made from it lives). A file must not be shortened
- * while it is open; {@link SafetensorsWriter} replaces files and never writes into one, so it is safe to save over a
- * model that is open.
+ * <p>Format: huggingface.co/docs/safetensors. Elements are little-endian and may be unaligned, so read them with the
+ * {@code _UNALIGNED} layouts of {@link java.lang.foreign.ValueLayout}.
+ *
+ * <p>If you pass addresses to native code, a write to the mapping or a read after {@link #close} crashes the process.
+ * Copy data before you change it, and keep the file open while anything uses its memory. Do not truncate an open file.
+ * {@link SafetensorsWriter} replaces files instead of changing them, so it can save over an open model.
  */
 public final class SafetensorsFile implements AutoCloseable {
-    /** The name of an unsharded model's file. */
+    /** File name of an unsharded model. */
     static final String SINGLE = "model.safetensors";
-    /** The name of the file that says which shard holds which tensor. */
+    /** The index file, which maps tensors to shards. */
     static final String INDEX = "model.safetensors.index.json";
-    /** The key that no tensor may have. */
+    /** The header key for metadata, not allowed as a tensor name. */
     static final String METADATA = "__metadata__";
-    /** The longest header, in bytes; the limit that the format's first implementation has. */
+    /** Maximum header size in bytes, as in the reference implementation. */
     static final int LONGEST_HEADER = 100_000_000;
-    /** Bytes of the length that comes first. */
+    /** Size of the header length field, which begins the file. */
     static final int LENGTH_BYTES = 8;
-    /** libtorch refuses tensors of more dimensions. */
+    /** Limit of libtorch. */
     static final int MOST_DIMENSIONS = 64;
     static final JsonFactory JSON = JsonFactory.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .streamReadConstraints(StreamReadConstraints.builder().maxNestingDepth(8)
                     .maxNameLength(LONGEST_HEADER).maxStringLength(LONGEST_HEADER).build())
             .build();
 
-    /** Far above any real index, and low enough that a hostile one does not fill the heap. */
+    /** Far larger than any real index, but small enough that a malicious one cannot fill the heap. */
     private static final long LONGEST_INDEX = 32_000_000;
-    /** Types of the format without a counterpart here; named so that the message can tell them from a typing error. */
+    /** Types of the format that Hone does not support. Error messages distinguish them from invalid types. */
     private static final Set<String> UNSUPPORTED = Set.of("U16", "U32", "U64", "C64", "F4", "F6_E2M3", "F6_E3M2",
             "F8_E5M2", "F8_E4M3", "F8_E8M0", "F8_E4M3FNUZ", "F8_E5M2FNUZ");
-    /** Pickle runs code while it is read; that is why no reader for it exists here. */
+    /** Advice for pickle files. Hone has no reader for them, because unpickling can run code. */
     private static final String CONVERT = "Pickle files can run code when they are opened, so Hone does not read them: "
             + "open the model with Python and save it with safe serialization: "
             + "model.save_pretrained(folder, safe_serialization=True).";
@@ -66,26 +65,25 @@ public final class SafetensorsFile implements AutoCloseable {
     private final Map<String, Place> tensors = new LinkedHashMap<>();
     private final Map<String, String> metadata = new LinkedHashMap<>();
 
-    /** Where a tensor lies. */
+    /** The location of a tensor. */
     private record Place(Path file, TensorInfo info, MemorySegment bytes) {}
 
     private SafetensorsFile(Path path) { this.path = path; }
 
     /**
-     * Checks and maps a file.
+     * Opens and validates a file.
      *
-     * @throws SafetensorsException when it is missing, unreadable, or breaks the format in any way
+     * @throws SafetensorsException if the file is missing, unreadable or invalid
      */
     public static SafetensorsFile open(Path path) { return open(path, List.of(path), Map.of()); }
 
     /**
-     * Checks and maps the weights of a model's folder as Hugging Face lays them out: {@code model.safetensors}, or the
-     * shards that {@code model.safetensors.index.json} names. Where a folder has both, the single file is taken, as
-     * Hugging Face does.
+     * Opens the weights of a model folder in the Hugging Face layout: {@code model.safetensors}, or the shards listed
+     * in {@code model.safetensors.index.json}. If both exist, the single file is used, as in Hugging Face.
      *
-     * @throws SafetensorsException when the folder or its weights are missing, when it has only pickle files, when the
-     *         index and the shards disagree or the index names a file outside the folder, when two shards hold a tensor
-     *         of one name, or when a file is not valid (see {@link #open})
+     * @throws SafetensorsException if the folder or its weights are missing, it contains only pickle files, the index
+     *     does not match the shards or names a file outside the folder, two shards contain the same tensor, or a file
+     *     is invalid (see {@link #open})
      */
     public static SafetensorsFile ofModel(Path folder) {
         Map<String, String> shards = shards(folder);
@@ -169,12 +167,12 @@ public final class SafetensorsFile implements AutoCloseable {
         }
     }
 
-    /** File by file, in the order of their bytes. */
+    /** Tensor names by file, in the order of the data. */
     public List<String> names() { return List.copyOf(tensors.keySet()); }
 
     public boolean contains(String name) { return tensors.containsKey(name); }
 
-    /** Type, shape and place (within its file) of a tensor; still there after {@link #close}. */
+    /** Type, shape and offsets (within its file) of a tensor. Still available after {@link #close}. */
     public TensorInfo info(String name) { return place(name).info(); }
 
     private Place place(String name) {
@@ -187,10 +185,10 @@ public final class SafetensorsFile implements AutoCloseable {
     }
 
     /**
-     * The bytes of a tensor: row-major, little-endian, read-only, not aligned; valid until {@link #close}.
+     * The bytes of a tensor: row-major, little-endian, read-only and possibly unaligned. Valid until {@link #close}.
      *
-     * @throws SafetensorsException when there is no tensor of that name
-     * @throws IllegalStateException after {@link #close}; a segment got before it throws the same when it is read
+     * @throws SafetensorsException if no tensor has this name
+     * @throws IllegalStateException after {@link #close}; reading an earlier segment then throws the same exception
      */
     public MemorySegment data(String name) {
         Place place = place(name);
@@ -202,22 +200,22 @@ public final class SafetensorsFile implements AutoCloseable {
     }
 
     /**
-     * Lets the system take back the memory that a tensor's bytes took when they were read, so that a model is not
-     * counted twice while it is copied out of its files. They can still be read.
+     * Releases the memory pages of a tensor that has been read, so that a model does not take twice its size while it
+     * is copied. The tensor can still be read.
      */
     public void giveBack(String name) { CLibrary.giveBack(data(name)); }
 
-    /** The strings of {@code __metadata__}. */
+    /** The entries of {@code __metadata__}. */
     public Map<String, String> metadata() { return Collections.unmodifiableMap(metadata); }
 
     /**
-     * Unmaps the file; a second call does nothing.
+     * Unmaps the file. Calling it again has no effect.
      *
-     * @throws IllegalStateException while another thread's native call is reading a segment
+     * @throws IllegalStateException while a native call in another thread reads a segment
      */
     @Override public void close() { if (arena.scope().isAlive()) { arena.close(); } }
 
-    /** The advice for a file whose first bytes are not those of a safetensors file. */
+    /** Advice for a file that does not start like a safetensors file. */
     private static String forFile(byte[] first) {
         String text = new String(first, StandardCharsets.ISO_8859_1);
         if (text.startsWith("version ")) {
@@ -233,14 +231,14 @@ public final class SafetensorsFile implements AutoCloseable {
         return "The file is damaged or not in safetensors format: fetch or save it again.";
     }
 
-    /** The words for a name that is not among {@code known}: how many there are, and the most alike. */
+    /** Describes the existing names for an error message: their number and the most similar one. */
     private static String nearest(String name, Collection<String> known) {
         return known.stream().max(Comparator.comparingInt(candidate -> likeness(name, candidate)))
                 .map(best -> "one of its " + known.size() + " tensors, of which " + quoted(best) + " is the most alike")
                 .orElse("a file that holds tensors");
     }
 
-    /** Characters shared at both ends: tensor names differ by a prefix, a number or a suffix more than by a typo. */
+    /** Number of matching characters at both ends. Tensor names usually differ by a prefix, number or suffix. */
     private static int likeness(String a, String b) {
         int shorter = Math.min(a.length(), b.length());
         int head = 0;
@@ -250,7 +248,7 @@ public final class SafetensorsFile implements AutoCloseable {
         return head + tail;
     }
 
-    /** The shard's file name of every tensor name in a model's folder; empty where the model is a single file. */
+    /** The shard file of each tensor in a model folder; empty for a single-file model. */
     private static Map<String, String> shards(Path folder) {
         if (!Files.isDirectory(folder)) {
             throw found(Files.exists(folder) ? "a file" : "no such folder", "the folder of a model", folder,
@@ -333,7 +331,7 @@ public final class SafetensorsFile implements AutoCloseable {
         return shards;
     }
 
-    /** Whether it is a file's name alone: anything else could point at a file that the model's author never had. */
+    /** Whether the name is a plain file name. A path could refer to files outside the model folder. */
     private static boolean plain(String name) {
         try {
             return name.endsWith(".safetensors") && name.chars().noneMatch(c -> c < ' ' || "/\\:".indexOf(c) >= 0)
@@ -343,22 +341,19 @@ public final class SafetensorsFile implements AutoCloseable {
         }
     }
 
-    /** Whether a file can hold it: half of a surrogate pair is not text. */
+    /** Whether the text can be encoded as UTF-8. Unpaired surrogates cannot. */
     static boolean encodable(String text) { return StandardCharsets.UTF_8.newEncoder().canEncode(text); }
 
-    /**
-     * The JSON of a file's header, which begins with a brace. It is read token by token and none of it is believed: the
-     * file may be truncated, edited or hostile.
-     */
+    /** Parses and validates the JSON header token by token. The file may be truncated, edited or malicious. */
     static final class Header {
-        /** In the order of their bytes. */
+        /** Sorted by offset. */
         final List<TensorInfo> tensors = new ArrayList<>();
         final Map<String, String> metadata = new LinkedHashMap<>();
         private final Path file;
         private final long dataBytes;
         private final JsonParser parser;
 
-        /** @param dataBytes how many bytes the file has after the header */
+        /** @param dataBytes size of the file after the header */
         Header(Path file, byte[] json, long dataBytes) {
             this.file = file;
             this.dataBytes = dataBytes;
@@ -407,7 +402,7 @@ public final class SafetensorsFile implements AutoCloseable {
                 String where = " for " + quoted(parser.currentName()) + " in " + METADATA;
                 String key = parser.currentName();
                 expect(JsonToken.VALUE_STRING, where, "a string");
-                if (!encodable(parser.getString())) { // Jackson checks names only
+                if (!encodable(parser.getString())) { // Jackson validates only names
                     throw broken("half a surrogate pair" + where, "well-formed text");
                 }
                 metadata.put(key, parser.getString());
@@ -489,7 +484,7 @@ public final class SafetensorsFile implements AutoCloseable {
             return new TensorInfo(name, dtype, shape, begin, end);
         }
 
-        /** Goes to the next token, which has to be of this kind. */
+        /** Reads the next token and checks its type. */
         private void expect(JsonToken token, String where, String expected) {
             if (parser.nextToken() != token) { throw broken("a " + kind() + where, expected); }
         }

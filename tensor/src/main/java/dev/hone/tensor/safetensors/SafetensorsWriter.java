@@ -15,28 +15,28 @@ import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Writes safetensors files: the header, then the tensors one after the other in the caller's order, each lent only
- * when its turn comes. The bytes go to a sibling whose name ends in {@code .tmp}; that is synced to the disk and then
- * renamed, so that the file under the given name is at every moment either the old one or the new one, whole.
+ * Writes safetensors files. Tensors are written in the given order, and each is requested only when it is written. Data
+ * goes to a temporary {@code .tmp} file in the same folder, which is synced to disk and then renamed. So the target is
+ * always either the complete old file or the complete new one.
  *
  * <p>Format: huggingface.co/docs/safetensors.
  */
 public final class SafetensorsWriter {
-    /** The metadata that Hugging Face's tools want to find in a file of weights. */
+    /** The metadata that Hugging Face tools expect in a weights file. */
     public static final Map<String, String> PYTORCH = Map.of("format", "pt");
-    /** The size above which Hugging Face splits a model, in bytes of tensors. */
+    /** Hugging Face's default size limit for a shard, in bytes of tensors. */
     public static final long DEFAULT_SHARD_BYTES = 5_000_000_000L;
-    /** So large that adding a header cannot overflow. */
+    /** Limit that prevents an overflow when the header size is added. */
     private static final long MOST_BYTES = 1L << 62;
 
     private SafetensorsWriter() {}
 
     /**
-     * A file that was written.
+     * A written file.
      *
-     * @param file where it is
-     * @param bytes its length
-     * @param sha256 the SHA-256 of its bytes, 64 hexadecimal digits in lower case
+     * @param file its path
+     * @param bytes its size
+     * @param sha256 SHA-256 of its contents, 64 lowercase hexadecimal digits
      */
     public record Written(Path file, long bytes, String sha256) {}
 
@@ -44,14 +44,13 @@ public final class SafetensorsWriter {
     public static Written write(Path file, List<SafetensorsEntry> entries) { return write(file, entries, PYTORCH); }
 
     /**
-     * Writes tensors, and the folder that the file lies in where it does not exist.
+     * Writes tensors to a file. Creates missing folders.
      *
-     * @param file the file, replaced when it exists
-     * @param entries the tensors in the order that the file shall have
-     * @param metadata the strings of {@code __metadata__}; none for an empty map
-     * @throws SafetensorsException when a name occurs twice, when an entry lends other than the bytes of its shape, or
-     *     when the disk is full or read-only; what was under that name before is then unchanged and no temporary
-     *     file stays
+     * @param file the target, replaced if it exists
+     * @param entries the tensors, in file order
+     * @param metadata entries of {@code __metadata__}, which is omitted if the map is empty
+     * @throws SafetensorsException if a name occurs twice, an entry provides the wrong number of bytes, or the disk is
+     *     full or read-only; an existing file is then unchanged and the temporary file is deleted
      */
     public static Written write(Path file, List<SafetensorsEntry> entries, Map<String, String> metadata) {
         try (Staged staged = stage(file, entries, metadata)) {
@@ -61,21 +60,21 @@ public final class SafetensorsWriter {
     }
 
     /**
-     * Writes the weights of a model into a folder as Hugging Face does: {@code model.safetensors} when they fit into
-     * one file, else {@code model-00001-of-00003.safetensors} and so on with {@code model.safetensors.index.json}. No
-     * file is removed except an older index that is replaced.
+     * Writes the weights of a model in the Hugging Face layout: {@code model.safetensors} if they fit into one file,
+     * otherwise {@code model-00001-of-00003.safetensors} etc. with {@code model.safetensors.index.json}. Only an older
+     * index is removed.
      *
-     * <p>All files are first written aside and synced; only then are they renamed, the index last. So a full disk
-     * leaves an older model as it was. Because renaming several files cannot be one step, an older index of the same
-     * shards is taken away before: a crash in between leaves shards without index, which readers refuse, and never a
-     * mix of two models.
+     * <p>All files are written to temporary files and synced before the first is renamed, so a full disk does not
+     * damage an older model. The index is renamed last. Because several files cannot be renamed atomically, an older
+     * index is deleted first: a crash in between leaves shards without an index, which readers reject, instead of a mix
+     * of two models.
      *
-     * @param folder the model's folder, made where it does not exist
-     * @param entries the tensors; their order is kept
-     * @param shardBytes the most bytes of tensors in a file; a larger tensor gets a file of its own
+     * @param folder the model folder, created if missing
+     * @param entries the tensors, in file order
+     * @param shardBytes maximum bytes of tensors per file; a larger tensor gets a separate file
      * @return the weight files, in order
-     * @throws SafetensorsException as {@link #write(Path, List, Map)}, and when the folder holds a model of the other
-     *         layout, which would stay beside the new one and be taken for it
+     * @throws SafetensorsException as {@link #write(Path, List, Map)}, and if the folder contains a model in the other
+     *     layout, which readers could load instead of the new one
      */
     public static List<Written> writeModel(Path folder, List<SafetensorsEntry> entries, long shardBytes) {
         if (shardBytes <= 0) {
@@ -114,7 +113,7 @@ public final class SafetensorsWriter {
         }
     }
 
-    /** Bytes of all tensors, whose names have to differ. */
+    /** Total size of the tensors. Throws if two have the same name. */
     private static long checkedBytes(Path where, List<SafetensorsEntry> entries) {
         Set<String> seen = new HashSet<>();
         long total = 0;
@@ -146,7 +145,7 @@ public final class SafetensorsWriter {
         return shards;
     }
 
-    /** A whole file but for its renaming. */
+    /** Writes a complete temporary file that still has to be renamed. */
     private static Staged stage(Path file, List<SafetensorsEntry> entries, Map<String, String> metadata) {
         long bytes = checkedBytes(file, entries);
         byte[] first = header(file, entries, metadata);
@@ -185,8 +184,8 @@ public final class SafetensorsWriter {
     }
 
     /**
-     * The length and the JSON as they open a file in which the tensors lie one after the other, padded so that they
-     * start at a multiple of eight.
+     * The header length and the JSON header for tensors stored consecutively, padded so that the data is aligned to 8
+     * bytes.
      */
     static byte[] header(Path file, List<SafetensorsEntry> entries, Map<String, String> metadata) {
         ByteArrayOutputStream json = new ByteArrayOutputStream();
@@ -219,7 +218,7 @@ public final class SafetensorsWriter {
         return bytes;
     }
 
-    /** The index as Hugging Face lays it out. */
+    /** The index in the Hugging Face format. */
     private static byte[] index(Map<String, String> shards, long totalBytes) {
         Map<String, Object> index = new LinkedHashMap<>();
         index.put("metadata", Map.of("total_size", totalBytes));
@@ -228,7 +227,7 @@ public final class SafetensorsWriter {
                 .getBytes(StandardCharsets.UTF_8);
     }
 
-    /** A file written aside and synced, which {@link #commit} puts in place; closing it uncommitted removes it. */
+    /** A synced temporary file. {@link #commit} moves it to the target; closing it without commit deletes it. */
     private static final class Staged implements AutoCloseable {
         private static final int CHUNK = 1 << 20;
 
@@ -242,14 +241,14 @@ public final class SafetensorsWriter {
         private long position;
         private boolean committed;
 
-        /** @param body appends exactly as many bytes as the file shall have */
+        /** @param body appends exactly {@code bytes} bytes */
         Staged(Path file, long bytes, Consumer<Staged> body) {
             this.file = file;
             this.bytes = bytes;
             chunk = new byte[(int) Math.min(CHUNK, bytes)];
             Path folder = folder(file);
             requireRoom(folder, bytes);
-            // A new file under a name of its own: two writers of one file must not write into each other's.
+            // a unique name, so that two writers of the same target do not write into one temporary file
             temporary = folder.resolve(file.getFileName() + "." + UUID.randomUUID() + ".tmp");
             try {
                 Files.createDirectories(folder);
@@ -271,7 +270,7 @@ public final class SafetensorsWriter {
             }
         }
 
-        /** Better before the first byte than after minutes. The folder need not exist yet. */
+        /** Checks permissions and free space before writing starts. The folder may not exist yet. */
         static void requireRoom(Path folder, long bytes) {
             Path existing = folder.toAbsolutePath();
             while (existing.getParent() != null && !Files.exists(existing)) { existing = existing.getParent(); }
@@ -286,7 +285,7 @@ public final class SafetensorsWriter {
             }
         }
 
-        /** The bytes free in a folder; no limit where the file system does not tell. */
+        /** Free bytes in a folder; unlimited if the file system does not report them. */
         private static long free(Path folder) {
             try {
                 long free = Files.getFileStore(folder).getUsableSpace();
@@ -296,7 +295,10 @@ public final class SafetensorsWriter {
             }
         }
 
-        /** Removes what a killed writer of the same file left; after a day, so that no living one is disturbed. */
+        /**
+         * Deletes temporary files that a killed writer of the same target left behind. Files younger than a day may
+         * still be in use.
+         */
         private static void removeAbandoned(Path folder, Path file) {
             Pattern name = Pattern.compile(Pattern.quote(file.getFileName().toString()) + "\\.[0-9a-f-]{36}\\.tmp");
             Instant yesterday = Instant.now().minus(Duration.ofDays(1));
@@ -308,7 +310,7 @@ public final class SafetensorsWriter {
                     }
                 }
             } catch (IOException | DirectoryIteratorException ignored) {
-                // Tidying only: the file can be written all the same.
+                // cleaning up is optional
             }
         }
 
@@ -320,7 +322,7 @@ public final class SafetensorsWriter {
 
         void append(byte[] more) { append(MemorySegment.ofArray(more)); }
 
-        /** Appends bytes of any kind of memory; the copy through an array also feeds the digest. */
+        /** Appends bytes from any kind of memory. They are copied through an array, which also updates the digest. */
         void append(MemorySegment more) {
             for (long offset = 0; offset < more.byteSize(); offset += chunk.length) {
                 int length = (int) Math.min(chunk.length, more.byteSize() - offset);
@@ -345,7 +347,7 @@ public final class SafetensorsWriter {
             }
         }
 
-        /** Puts the file in place in one step, over an older one where there is one. */
+        /** Atomically moves the file to the target and replaces an existing one. */
         void commit() {
             try {
                 Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
@@ -356,12 +358,12 @@ public final class SafetensorsWriter {
             syncFolder(folder(file));
         }
 
-        /** Makes renamings in a folder survive a power cut. */
+        /** Syncs a folder, so that renamed files survive a power failure. */
         static void syncFolder(Path folder) {
             try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
                 channel.force(true);
             } catch (IOException ignored) {
-                // Windows does not open folders; its renamings are journalled.
+                // Windows cannot open folders, but journals renames
             }
         }
 
@@ -372,12 +374,12 @@ public final class SafetensorsWriter {
             try {
                 channel.close();
             } catch (IOException ignored) {
-                // The bytes are given up anyway.
+                // the file is deleted anyway
             }
             try {
                 Files.deleteIfExists(temporary);
             } catch (IOException ignored) {
-                // It stays behind; what made the writing fail is worth more than this.
+                // the original error is more important than a leftover file
             }
         }
 

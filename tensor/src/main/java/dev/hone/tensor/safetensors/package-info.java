@@ -1,4 +1,4 @@
-/** Safetensors files, whole and in shards. */
+/** Reads and writes safetensors files, single or sharded. */
 @NullMarked
 package dev.hone.tensor.safetensors;
 

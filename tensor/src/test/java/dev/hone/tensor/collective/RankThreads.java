@@ -36,9 +36,11 @@ public final class RankThreads {
                 return body.run(ranks);
             }
         })).toList();
-        for (Future<T> each : all) {
-            if (failed(each).filter(cause -> !(cause instanceof LostPeerException)).isPresent()) { each.get(); }
+        List<Future<T>> causes = new ArrayList<>();
+        for (Future<T> each : all) { // until the last has ended and closed what it had open
+            if (failed(each).filter(cause -> !(cause instanceof LostPeerException)).isPresent()) { causes.add(each); }
         }
+        if (!causes.isEmpty()) { causes.getFirst().get(); }
         List<T> results = new ArrayList<>();
         for (Future<T> each : all) { results.add(each.get()); }
         return results;

@@ -33,7 +33,9 @@ class RendezvousTest {
                     ranks.sum(0);
                     if (!ranks.isFirst()) { ranks.tell("checkpoint/1/1", word); }
                     ranks.sum(0);
-                    return old + " " + ranks.heard("checkpoint/1/1").orElseThrow()[0];
+                    byte heard = ranks.heard("checkpoint/1/1").orElseThrow()[0];
+                    ranks.sum(0); // else the first rank may close the store before the other one has read it
+                    return old + " " + heard;
                 })).containsOnly("false " + restart);
             }
         }

@@ -1,6 +1,7 @@
 package dev.hone.tensor.kernel;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import module java.base;
 import dev.hone.tensor.DType;
@@ -165,6 +166,7 @@ class AttentionTest {
 
     @Test
     void whatARowGetsDoesNotDependOnTheRowsBesideIt() {
+        assumeTrue(Lines.VECTORS, "started without jdk.incubator.vector");
         AttentionShape shape = new AttentionShape(4, 2, 32, List.of(70));
         try (Scope scope = Scope.open();
                 KvCache many = filled(HERE, shape, DType.BFLOAT16, new int[]{40, 150, 3, 77, 5});

@@ -95,6 +95,19 @@ class BlockwiseAdamTest {
         }
     }
 
+    @Test
+    void piecesGiveWhatTheWholeGives() {
+        try (Scope scope = Scope.open()) {
+            State whole = State.of(5000);
+            State pieces = State.of(5000);
+            Tensor gradient = RandomKey.of(7).normal(1e-2, DType.FLOAT32, Device.CPU, 5000);
+            BlockwiseAdam.composed(whole.part(gradient, 1), RULE, 0.5);
+            BlockwiseAdam.composed(pieces.part(gradient, 1), RULE, 0.5, 4 * BlockwiseAdam.BLOCK);
+            assertThat(pieces.weight.toFloats()).isEqualTo(whole.weight.toFloats());
+            assertThat(pieces.second.codes().view(-1).toLongs()).isEqualTo(whole.second.codes().view(-1).toLongs());
+        }
+    }
+
     private static int far(Tensor left, Tensor right, double bound) {
         float[] a = left.view(-1).toFloats();
         float[] b = right.view(-1).toFloats();

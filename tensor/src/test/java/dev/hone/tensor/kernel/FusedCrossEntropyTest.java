@@ -77,6 +77,28 @@ class FusedCrossEntropyTest {
         }
     }
 
+    /** Devices get the ids of the tokens; a vocabulary of marks for each row would take longer than the step. */
+    @Test
+    void devicesGetIdsInsteadOfMarks() {
+        FusedCrossEntropy.Support support = new FusedCrossEntropy.Support() {
+            @Override public void mark(long row, boolean[] counts) { throw new AssertionError("marks on the host"); }
+
+            @Override public Optional<int[]> ids(long row, int vocabulary) {
+                return row == 2 ? Optional.empty() : Optional.of(new int[]{(int) row, vocabulary - 1});
+            }
+        };
+        try (Scope scope = Scope.open()) {
+            Tensor scores = Tensors.of(IntStream.range(0, 12).asDoubleStream().toArray(), 3, 4);
+            assertThat(new ReferenceKernels(Device.CPU).restricted(scores, support, -9).reshape(-1).toDoubles())
+                    .containsExactly(0, -9, -9, 3, -9, 5, -9, 7, 8, 9, 10, 11);
+            assertThat(new ReferenceKernels(Device.CPU).restricted(scores, support.from(1), -9).reshape(-1).toDoubles())
+                    .containsExactly(-9, 1, -9, 3, 4, 5, 6, 7, -9, -9, -9, 11);
+            FusedCrossEntropy read = FusedCrossEntropy.within(Tensors.empty(DType.BFLOAT16, Device.META, 3, 4),
+                    Tensors.zeros(DType.INT64, Device.META, 3), support);
+            assertThat(read.readings().logProbs().shape()).containsExactly(3);
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {7, 64})
     void aSupportOfEverythingChangesNothing(int width) {

@@ -15,7 +15,6 @@ import dev.hone.tensor.autograd.Ops;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
 import jdk.incubator.vector.FloatVector;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -25,11 +24,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class VectorsTest {
     private final RandomKey random = RandomKey.of(11);
 
-    @BeforeEach
-    void vectorsAreThere() { assumeTrue(VectorModule.PRESENT, "started without jdk.incubator.vector"); }
-
     @Test
     void expIsTrueToTwoUnits() {
+        assumeTrue(Lines.VECTORS, "started without jdk.incubator.vector");
         float[] xs = new float[Vectors.LANES];
         for (float x = -87; x < 88; x += 0.0137f) {
             xs[0] = x;

@@ -11,6 +11,7 @@ import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.gguf.GgmlType;
+import dev.hone.tensor.kernel.Kernels;
 import dev.hone.tensor.quantised.BlockMatrix;
 import dev.hone.tensor.quantised.Int8Matrix;
 import dev.hone.tensor.quantised.QuantisedMatrix;
@@ -21,6 +22,23 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class PrepackedMatrixTest {
+    /** The copy that a GPU gets of quantised weights. */
+    @Test
+    void aDenseCopyGivesTheProductWithTheCodes() {
+        try (Scope scope = Scope.open();
+                Int8Matrix one = Int8Matrix.quantise(normal(1, 24, 64).to(DType.FLOAT32), Device.CPU);
+                Int8Matrix other = Int8Matrix.quantise(normal(2, 40, 64).to(DType.FLOAT32), Device.CPU);
+                DenseMatrix matrix = DenseMatrix.of(List.of(one, other))) {
+            Tensor x = normal(3, 5, 64).to(DType.BFLOAT16);
+            assertThat(matrix.supports(x)).isTrue();
+            assertThat(matrix.supports(x.to(DType.FLOAT32))).isFalse();
+            Tensor expected = Kernels.of(Device.CPU).quantisedProduct(x.to(DType.FLOAT32), List.of(one, other));
+            Tensor shift = normal(4, 64).to(DType.BFLOAT16);
+            assertThat(matrix.product(x, Optional.of(shift)).to(DType.FLOAT32).sub(expected)
+                    .sub(shift.to(DType.FLOAT32)).abs().max().item()).isLessThan(0.5);
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({"1, 48, 80, false", "7, 256, 512, true", "16, 100, 33, true", "64, 64, 61, false"})
     void itIsTheProduct(int rows, int inputs, int outputs, boolean shifted) {
@@ -91,7 +109,7 @@ class PrepackedMatrixTest {
 
     /** Query, key and value of a file may be of different types. */
     @ParameterizedTest
-    @CsvSource({"1, Q8_0, Q8_0", "5, Q4_0, Q5_1", "7, Q4_K, Q6_K", "16, Q5_K, Q4_1", "9, Q5_0, Q8_0"})
+    @CsvSource({"1, Q8_0, Q8_0", "5, Q4_0, Q5_1", "7, Q4_K, Q6_K", "16, Q5_K, Q4_1", "9, Q5_0, Q8_0", "70, Q8_0, Q4_1"})
     void ofCodesItIsTheProductWithWhatTheyStandFor(int rows, GgmlType first, GgmlType second) {
         try (Scope scope = Scope.open()) {
             Tensor x = RandomKey.of(1).normal(1, DType.FLOAT32, Device.CPU, rows, 512);
@@ -132,6 +150,20 @@ class PrepackedMatrixTest {
                 assertThat(matrix).isInstanceOf(VectorMatrix.class);
             }
         }
+    }
+
+    /** Threads take the shares one after the other, so the last ones are small. */
+    @Test
+    void sharesCoverAllTilesAndGetSmaller() {
+        for (int units = 1; units < 200; units += 7) {
+            int[] starts = LaneProducts.shares(units, 2);
+            assertThat(starts[0]).isZero();
+            assertThat(starts[starts.length - 1]).isEqualTo(units);
+            int[] sizes = IntStream.range(1, starts.length).map(i -> starts[i] - starts[i - 1]).toArray();
+            assertThat(sizes[sizes.length - 1]).isOne();
+            for (int i = 1; i < sizes.length; i++) { assertThat(sizes[i]).isBetween(1, sizes[i - 1]); }
+        }
+        assertThat(LaneProducts.shares(9, 1)).containsExactly(0, 9);
     }
 
     private static void isTheProduct(Tensor x, List<? extends QuantisedMatrix> parts) {

@@ -38,10 +38,10 @@ class Int8MatrixTest {
             Tensor values = random.normal(0.05, DType.FLOAT32, Device.CPU, rows, columns);
             try (Int8Matrix fast = Int8Matrix.quantise(values, Device.CPU);
                     Int8Matrix plain = Int8Matrix.quantise(values.to(DType.FLOAT64), Device.CPU)) {
-                assertThat(fast.codes().toFloats()).containsExactly(plain.codes().toFloats());
+                assertThat(fast.codes().toFloats()).isEqualTo(plain.codes().toFloats());
                 for (DType dtype : new DType[]{DType.FLOAT32, DType.BFLOAT16}) {
                     assertThat(QuantisedOps.dequantised(fast, dtype).toFloats())
-                            .containsExactly(fast.dense(0, rows).to(dtype).toFloats());
+                            .isEqualTo(fast.dense(0, rows).to(dtype).toFloats());
                 }
                 Tensor error = QuantisedOps.dequantised(fast, DType.FLOAT32).sub(values).abs().max(1, false);
                 Tensor half = fast.scales().mul(0.5 + 1e-4);
@@ -58,7 +58,7 @@ class Int8MatrixTest {
                 Tensor part = Tensors.empty(DType.BFLOAT16, Device.CPU, 9, 37);
                 Kernels.of(Device.CPU).dequantise(matrix, 31, part);
                 assertThat(part.toFloats())
-                        .containsExactly(QuantisedOps.dequantised(matrix, DType.BFLOAT16).narrow(0, 31, 9).toFloats());
+                        .isEqualTo(QuantisedOps.dequantised(matrix, DType.BFLOAT16).narrow(0, 31, 9).toFloats());
             }
         }
     }

@@ -34,7 +34,7 @@ class Nf4MatrixTest {
         try (Fixture golden = fixture();
                 Scope scope = Scope.open();
                 Nf4Matrix matrix = Kernels.nf4(golden.get(name + ".x"), 64, false, Device.CPU)) {
-            assertThat(bytes(matrix.codes())).containsExactly(bytes(golden.get(name + ".packed")));
+            assertThat(bytes(matrix.codes())).isEqualTo(bytes(golden.get(name + ".packed")));
             assertThat(matrix.scales().toFloats())
                     .containsExactly(golden.get(name + ".absmax").toFloats());
             near(QuantisedOps.dequantised(matrix, DType.FLOAT32), golden.get(name + ".dequantised"));
@@ -49,7 +49,7 @@ class Nf4MatrixTest {
                 Scope scope = Scope.open();
                 Nf4Matrix matrix = Kernels.nf4(golden.get(name + ".x"), 64, true, Device.CPU)) {
             Nf4Matrix.Nesting nesting = matrix.nesting().orElseThrow();
-            assertThat(bytes(matrix.scales())).containsExactly(bytes(golden.get(name + ".dq_codes")));
+            assertThat(bytes(matrix.scales())).isEqualTo(bytes(golden.get(name + ".dq_codes")));
             assertThat((double) nesting.mean()).isCloseTo(golden.get(name + ".dq_mean").item(),
                     Offset.offset(TOLERANCE));
             near(nesting.largest(), golden.get(name + ".dq_absmax2"));
@@ -77,14 +77,14 @@ class Nf4MatrixTest {
             // float64 input takes the plain form of quantising
             try (Nf4Matrix fast = Kernels.nf4(values, block, nested, Device.CPU);
                     Nf4Matrix plain = Kernels.nf4(values.to(DType.FLOAT64), block, nested, Device.CPU)) {
-                assertThat(bytes(fast.codes())).containsExactly(bytes(plain.codes()));
+                assertThat(bytes(fast.codes())).isEqualTo(bytes(plain.codes()));
                 for (DType dtype : new DType[]{DType.FLOAT32, DType.BFLOAT16}) {
                     Tensor composed = fast.dense(0, rows).to(dtype);
-                    assertThat(QuantisedOps.dequantised(fast, dtype).toFloats()).containsExactly(composed.toFloats());
-                    assertThat(QuantisedOps.dequantised(plain, dtype).toFloats()).containsExactly(composed.toFloats());
+                    assertThat(QuantisedOps.dequantised(fast, dtype).toFloats()).isEqualTo(composed.toFloats());
+                    assertThat(QuantisedOps.dequantised(plain, dtype).toFloats()).isEqualTo(composed.toFloats());
                 }
                 assertThat(QuantisedOps.dequantised(fast, DType.FLOAT64).toFloats())
-                        .containsExactly(QuantisedOps.dequantised(fast, DType.FLOAT32).toFloats());
+                        .isEqualTo(QuantisedOps.dequantised(fast, DType.FLOAT32).toFloats());
             }
         }
     }
@@ -100,9 +100,9 @@ class Nf4MatrixTest {
                     Tensor part = Tensors.empty(DType.BFLOAT16, Device.CPU, Math.min(70, 200 - first), 37);
                     Tensor expected = whole.narrow(0, first, part.size(0));
                     Kernels.of(Device.CPU).dequantise(matrix, first, part);
-                    assertThat(part.toFloats()).containsExactly(expected.toFloats());
+                    assertThat(part.toFloats()).isEqualTo(expected.toFloats());
                     assertThat(matrix.dense(first, part.size(0)).to(DType.BFLOAT16).toFloats())
-                            .containsExactly(expected.toFloats());
+                            .isEqualTo(expected.toFloats());
                 }
             }
         }
@@ -117,9 +117,9 @@ class Nf4MatrixTest {
                 // half of the widest gap between levels, of the largest magnitude
                 assertThat(dense.sub(values).abs().max().item()).isLessThan(0.152 * values.abs().max().item());
                 try (Nf4Matrix twice = Kernels.nf4(dense, 64, false, Device.CPU)) {
-                    assertThat(bytes(twice.codes())).containsExactly(bytes(once.codes()));
+                    assertThat(bytes(twice.codes())).isEqualTo(bytes(once.codes()));
                     assertThat(QuantisedOps.dequantised(twice, DType.FLOAT32).toFloats())
-                            .containsExactly(dense.toFloats());
+                            .isEqualTo(dense.toFloats());
                 }
             }
         }
@@ -164,7 +164,7 @@ class Nf4MatrixTest {
                     codes[threads - 1] = bytes(matrix.codes());
                 }
             }
-            assertThat(codes[0]).containsExactly(codes[1]);
+            assertThat(codes[0]).isEqualTo(codes[1]);
         } finally {
             Engine.threads(before);
         }

@@ -3,9 +3,9 @@ package dev.hone.text.data;
 import module java.base;
 import dev.hone.text.DataException;
 
-/** Makes of whatever compares answers what a method trains on: pairs, rankings, or answers with a verdict. */
+/** Converts compared answers to the form that a method needs: pairs, rankings, or answers with labels. */
 public final class AnswerChoice {
-    /** Rows that are taken apart together, as many as the datasets library hands to TRL's unpair_preference_dataset. */
+    /** Number of rows that are split together, as in the datasets library with TRL's unpair_preference_dataset. */
     private static final int BLOCK = 1000;
 
     private final Dataset before;
@@ -15,11 +15,11 @@ public final class AnswerChoice {
     private AnswerChoice(Dataset before) { this.before = before; }
 
     /**
-     * Preference pairs: one of each scored list as the options say, every pair of a ranked list, the more helpful
-     * answer of a safety pair over the other; pairs stay as they are. Lists from which no pair can be drawn, since the
-     * scores in question are equal, are left out and counted as skipped.
+     * Converts samples to preference pairs: one pair from each scored list according to the options, all pairs of a
+     * ranked list, and for safety pairs the more helpful answer as the chosen one. Lists with equal scores are skipped
+     * and counted.
      *
-     * @throws DataException if a sample compares nothing, or no pair is left
+     * @throws DataException if a sample compares no answers, or if no pair remains
      */
     public static Dataset pairs(Dataset dataset, PairOptions options) {
         AnswerChoice choice = new AnswerChoice(dataset);
@@ -35,10 +35,10 @@ public final class AnswerChoice {
     }
 
     /**
-     * Ranked lists: scored lists by their scores, highest first, equal scores in one place; pairs are lists of two,
-     * safety pairs by their help. Lists whose answers are all equally good are left out and counted as skipped.
+     * Converts samples to ranked lists: scored lists in descending order, with the same rank for equal scores; pairs as
+     * lists of two; safety pairs by helpfulness. Lists with equal ranks only are skipped and counted.
      *
-     * @throws DataException if a sample compares nothing, or no list is left
+     * @throws DataException if a sample compares no answers, or if no list remains
      */
     public static Dataset rankings(Dataset dataset) {
         AnswerChoice choice = new AnswerChoice(dataset);
@@ -56,10 +56,11 @@ public final class AnswerChoice {
     }
 
     /**
-     * Judged answers: of each 1,000 pairs first all chosen answers, then all rejected ones. Both answers to one prompt
-     * so stand far apart, and the mismatched answers of KTO answer other prompts. Judged answers stay.
+     * Converts pairs to answers with labels: for each 1,000 pairs all chosen answers, then all rejected ones. The
+     * answers of a prompt are thus far apart, so that KTO's mismatched answers belong to other prompts. Labelled
+     * answers do not change.
      *
-     * @throws DataException if a sample is neither
+     * @throws DataException for any other sample
      */
     public static Dataset judged(Dataset dataset) {
         AnswerChoice choice = new AnswerChoice(dataset);
@@ -80,7 +81,7 @@ public final class AnswerChoice {
         }
     }
 
-    /** Whether a sample compares its answers by scores; else it does so by places. */
+    /** Whether a sample compares its answers by scores instead of ranks. */
     private static boolean isScored(Sample sample, String wanted) {
         boolean scored = sample.answers().size() > 1 && !sample.numbers(Label.SCORE).isEmpty();
         if (!scored && sample.numbers(Label.PLACE).isEmpty()) { throw unfit(sample, wanted); }
@@ -118,8 +119,8 @@ public final class AnswerChoice {
         int chosen = scores[two[0]] > scores[two[1]] ? two[0] : two[1];
         int rejected = chosen == two[0] ? two[1] : two[0];
         if (scores[chosen] == scores[rejected]) {
-            skipped.add(list.origin() + ": the two answers drawn (" + options.choice().text()
-                    + ") have the same score " + scores[chosen] + ", so that neither is better");
+            skipped.add(list.origin() + ": the two selected answers (" + options.choice().text()
+                    + ") have the same score " + scores[chosen]);
         } else {
             addPair(list, chosen, rejected,
                     OptionalDouble.of((scores[chosen] - scores[rejected]) * options.marginScale()));
@@ -140,7 +141,7 @@ public final class AnswerChoice {
         };
     }
 
-    /** The places of some numbers from the lowest on; equal ones in the order of the file. */
+    /** The indices of some numbers in ascending order; equal numbers keep their order. */
     private static List<Integer> order(List<Double> numbers) {
         return IntStream.range(0, numbers.size()).boxed().sorted(Comparator.comparingDouble(numbers::get)).toList();
     }
@@ -154,18 +155,19 @@ public final class AnswerChoice {
 
     private void skipTie(Sample list) {
         skipped.add(list.origin() + ": all " + list.answers().size()
-                + " answers share one place, so that none is better");
+                + " answers have the same rank");
     }
 
     private static DataException unfit(Sample sample, String wanted) {
-        return new DataException(sample.origin() + ": found " + sample.describe() + ", which does not give " + wanted
+        return new DataException(sample.origin() + ": found " + sample.describe() + ", which cannot be converted"
+                + " to " + wanted
                 + ": expected data that compares answers to one prompt");
     }
 
     private Dataset made() {
         List<String> examples = Stream.concat(before.skipped().examples().stream(), skipped.stream()).toList();
         if (samples.isEmpty()) {
-            throw new DataException("nothing is left of the " + before.size() + " samples; the first: "
+            throw new DataException("all " + before.size() + " samples were skipped; the first: "
                     + examples.getFirst());
         }
         return new Dataset(samples, before.schema(),

@@ -3,7 +3,7 @@ package dev.hone.text.data;
 import module java.base;
 import tools.jackson.databind.JsonNode;
 
-/** The text of an answer or question that is an object with more about it: {@code {"response": "…", "model": "…"}}. */
+/** Reads answers and questions that are objects with further fields: {@code {"response": "…", "model": "…"}}. */
 final class AnswerText {
     private static final List<String> KEYS = Stream
             .of(List.of("text", "full_text"), Part.COMPLETION.names(), List.of("content", "generation", "post"),
@@ -12,19 +12,19 @@ final class AnswerText {
 
     private AnswerText() {}
 
-    /** The name of the field with the text; empty for turns and all else. */
+    /** The name of the field with the text; empty for messages and other values. */
     static Optional<String> key(JsonNode value) {
         return value.isObject() && !value.has("role") && !value.has("from")
                 ? KEYS.stream().filter(name -> isText(value.path(name))).findFirst()
                 : Optional.empty();
     }
 
-    /** SQuAD's answers have a list of equally good texts. */
+    /** Answers in SQuAD are lists of equivalent texts. */
     private static boolean isText(JsonNode value) {
         return value.isString() || !value.isEmpty() && SampledColumns.isTexts(value);
     }
 
-    /** The name of the field with a number about the answer. */
+    /** The name of the field with a number for the answer. */
     static Optional<String> number(JsonNode value, Part part) {
         return value.isObject()
                 ? value.propertyNames().stream().filter(part::isNamed)
@@ -33,7 +33,7 @@ final class AnswerText {
                 : Optional.empty();
     }
 
-    /** The text itself, or the value where it is no such object. */
+    /** The text in an object, or the value itself. */
     static JsonNode of(JsonNode value) {
         JsonNode inner = key(value).map(value::path).orElse(value);
         return SampledColumns.isTexts(inner) && !inner.isEmpty() && (inner != value || inner.size() == 1)

@@ -4,23 +4,23 @@ import module java.base;
 import dev.hone.text.DataException;
 
 /**
- * The columns of a dataset that the user names; others are found from the rows.
+ * The columns that the user has named; all others are detected.
  *
- * @param demonstrations columns by part of data without labels: text, messages, or prompt and completion
- * @param parts columns of labelled data by the part of the shape that they hold: {@code chosen → better_answer}. A prompt
- *         may have several in both maps, written one after the other: {@code prompt → context+question}
- * @param system the column with a system prompt for each row, empty for none
+ * @param demonstrations columns of data without labels, by part: text, messages, or prompt and completion
+ * @param parts columns of labelled data, by part: {@code chosen → better_answer}. In both maps, a prompt can have
+ *         several columns, which are joined: {@code prompt → context+question}
+ * @param system column with the system prompt of each row; can be empty
  */
 public record Columns(Map<String, String> demonstrations, Map<String, String> parts, String system) {
-    /** The parts of labelled rows whose columns can be named. */
+    /** Parts of labelled rows whose columns can be named. */
     public static final List<String> PARTS = List.of("prompt", "system", "tools", "history", "chosen", "rejected",
             "margin", "reference", "completion", "label", "answers", "scores", "ranks", "best", "score", "prefix",
             "steps", "labels", "first", "second", "better", "safer", "first_better", "first_safer", "first_safe",
             "second_safe");
 
     /**
-     * Columns of demonstrations, an empty name for one to be found. Naming {@code text}, {@code messages}, or
-     * {@code prompt} and {@code completion}, decides the shape.
+     * Columns of demonstrations; an empty name means that the column is detected. The shape follows from the names that
+     * are given: {@code text}, {@code messages}, or {@code prompt} and {@code completion}.
      */
     public Columns(String text, String messages, String prompt, String completion, String system) {
         this(demonstrations(text, messages, prompt, completion), Map.of(), system);
@@ -29,7 +29,7 @@ public record Columns(Map<String, String> demonstrations, Map<String, String> pa
     private static Map<String, String> demonstrations(String text, String messages, String prompt, String completion) {
         if (prompt.isEmpty() != completion.isEmpty()) {
             throw new DataException("only the " + (prompt.isEmpty() ? "completion" : "prompt")
-                    + " column is named: prompt and completion columns are named together");
+                    + " column is named: expected both prompt and completion");
         }
         if (Stream.of(text, messages, prompt).filter(name -> !name.isEmpty()).count() > 1) {
             throw new DataException("columns for several shapes are named (text: " + text + ", messages: " + messages
@@ -41,7 +41,7 @@ public record Columns(Map<String, String> demonstrations, Map<String, String> pa
         return named;
     }
 
-    /** All columns are found from the rows. */
+    /** All columns are detected. */
     public static Columns detected() { return ofParts(Map.of()); }
 
     /**

@@ -2,25 +2,25 @@ package dev.hone.text.data;
 
 import module java.base;
 
-/** What a method asks of its data; it decides how the columns of a file are read. */
+/** The kind of data that a method needs, which determines how columns are interpreted. */
 public enum DataKind {
-    /** Text to imitate; of several answers to a prompt the best. */
+    /** Demonstrations; if a prompt has several answers, the best one. */
     DEMONSTRATIONS("demonstrations", Shape.MESSAGES, Shape.PROMPT_COMPLETION, Shape.INSTRUCTION, Shape.TEXT,
             Shape.SCORED, Shape.RANKED, Shape.COMPARED),
-    /** Pairs of a better and a worse answer; lists with scores or in order become pairs. */
+    /** Pairs of a better and a worse answer. Scored and ranked lists are converted to pairs. */
     PREFERENCES("preference pairs", Shape.PREFERENCE, Shape.SAFETY, Shape.SCORED, Shape.RANKED,
             Shape.COMPARED),
-    /** Single answers with a verdict; pairs are taken apart. */
+    /** Single answers labelled good or bad. Pairs are split. */
     JUDGED("judged answers", Shape.JUDGED, Shape.PREFERENCE),
-    /** Answers in order; scores give one, and a pair is a list of two. */
+    /** Ranked answers. Scored lists and pairs are converted. */
     RANKED("ranked answers", Shape.SCORED, Shape.RANKED, Shape.PREFERENCE, Shape.COMPARED),
-    /** Texts with a number: a score, or a class. */
+    /** Texts with a score or a class. */
     GRADED("texts with a score or class", Shape.GRADED),
-    /** Pairs with labels of safety. */
+    /** Pairs with safety labels. */
     SAFETY("pairs with safety labels", Shape.SAFETY),
-    /** Solutions whose steps are judged. */
+    /** Solutions with labelled steps. */
     STEPS("judged steps", Shape.STEPS),
-    /** What a policy is to answer itself. */
+    /** Prompts for a policy. */
     PROMPTS("prompts", Shape.PROMPT);
 
     private final String title;
@@ -33,10 +33,10 @@ public enum DataKind {
 
     public String title() { return title; }
 
-    /** The shapes that serve, in the order in which they are looked for. */
+    /** The accepted shapes, in the order of detection. */
     public List<Shape> shapes() { return shapes; }
 
-    /** The kind that a shape belongs to before all others. */
+    /** The main kind of a shape. */
     static DataKind of(Shape shape) {
         return Arrays.stream(values()).filter(kind -> kind.shapes.contains(shape)
                 && (kind == DEMONSTRATIONS) == shape.demonstrates()).findFirst().orElseThrow();

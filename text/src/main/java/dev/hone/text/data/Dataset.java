@@ -4,20 +4,20 @@ import module java.base;
 import dev.hone.text.DataException;
 
 /**
- * A dataset read whole.
+ * A complete dataset in memory.
  *
- * @param samples the samples, in the order of the files
- * @param schema what the columns were taken for
- * @param skipped the rows that were left out because they could not be used
+ * @param samples in the order of the files
+ * @param schema meaning of the columns
+ * @param skipped unusable rows
  */
 public record Dataset(List<Sample> samples, Schema schema, Skipped skipped) {
     public Dataset { samples = List.copyOf(samples); }
 
     /**
-     * Rows left out.
+     * Skipped rows.
      *
-     * @param rows how many
-     * @param examples the messages of the first of them
+     * @param rows number of skipped rows
+     * @param examples messages of the first ones
      */
     public record Skipped(long rows, List<String> examples) {
         static final int EXAMPLES = 5;
@@ -30,9 +30,9 @@ public record Dataset(List<Sample> samples, Schema schema, Skipped skipped) {
     /**
      * Reads files, folders and globs: JSON Lines, JSON, CSV, TSV (also .gz and .zst) and Parquet.
      *
-     * @param inputs what to read, in this order
-     * @throws DataException if an input does not exist, a file is damaged, the columns are no known shape, a row cannot
-     *         be used (with its file, line and field), or nothing is left to train on
+     * @param inputs files, folders and globs, in this order
+     * @throws DataException if an input does not exist, a file is damaged, the columns have no known shape, a row is
+     *         unusable (with its file, line and field), or no row remains
      */
     public static Dataset read(List<String> inputs, ReadOptions options) {
         return new DatasetReader(options).read(inputs);
@@ -40,7 +40,7 @@ public record Dataset(List<Sample> samples, Schema schema, Skipped skipped) {
 
     public int size() { return samples.size(); }
 
-    /** Some of its samples. */
+    /** The dataset with a subset of its samples. */
     public Dataset part(int[] places) {
         return new Dataset(IntStream.of(places).mapToObj(samples::get).toList(), schema, skipped);
     }

@@ -9,24 +9,27 @@ import dev.hone.text.data.file.RowReader;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** Reads the rows of some files as a stream, finds the schema of each from its first rows and keeps the samples. */
+/**
+ * Reads the rows of several files as a stream, detects the schema of each file from its first rows, and creates the
+ * samples.
+ */
 final class DatasetReader {
-    /** More names than any table has: such rows use names as values. */
+    /** Rows with more names than this use names as values. */
     private static final int MOST_COLUMNS = 1000;
 
     private final ReadOptions options;
-    /** Rows from which the schema of the file is known: its first ones, and those with columns that come later. */
+    /** Rows for detecting the schema of the current file: the first ones, and later ones with new columns. */
     private final List<Row> seen = new ArrayList<>();
     private final Set<String> columns = new HashSet<>();
     private final List<String> warnings = new ArrayList<>();
     private final KeptSamples samples;
     private final List<String> examples = new ArrayList<>();
-    /** How the files are read, each way with the first of them. */
+    /** The different schemas, each with its first file. */
     private final Map<String, String> ways = new LinkedHashMap<>();
     private long skipped;
-    /** Of the first file. */
+    /** Schema of the first file. */
     private @Nullable Schema first;
-    /** Of the file that is read. */
+    /** Schema of the current file. */
     private @Nullable Schema schema;
 
     DatasetReader(ReadOptions options) {
@@ -48,12 +51,12 @@ final class DatasetReader {
         }
         if (first == null) {
             throw new DataException(files + (skipped > 0
-                    ? " held only bad rows; the first: " + examples.getFirst()
-                    : " held no rows: expected at least one row"));
+                    ? " has only unusable rows; the first: " + examples.getFirst()
+                    : " has no rows: expected at least one row"));
         }
         if (samples.all().isEmpty()) {
             throw new DataException(examples.isEmpty()
-                    ? "none of the rows of " + files + " holds what is asked for: " + options.kind().title()
+                    ? "no row of " + files + " has the required data, " + options.kind().title()
                     : "none of the " + skipped + " rows can be used; the first: " + examples.getFirst());
         }
         List<String> others = ways.entrySet().stream().skip(1)
@@ -63,7 +66,7 @@ final class DatasetReader {
                 new Dataset.Skipped(skipped, examples));
     }
 
-    /** False at the end of the file. */
+    /** Returns false at the end of the file. */
     private boolean readNext(GroupedRows rows) {
         try {
             Optional<Row> row = rows.next();
@@ -82,7 +85,7 @@ final class DatasetReader {
         }
     }
 
-    /** Makes samples of the rows that waited for the schema. */
+    /** Creates samples from the rows that were read before the schema was known. */
     private void takeFirst() {
         Schema known = detected();
         schema = known;
@@ -90,16 +93,16 @@ final class DatasetReader {
         for (Row row : List.copyOf(seen)) { take(row, known); }
     }
 
-    /** Whether a row has a column that none had before it. */
+    /** Whether a row has a new column. */
     private boolean isNew(Row row) {
         return columns.size() < MOST_COLUMNS && columns.addAll(row.fields().propertyNames());
     }
 
     /**
-     * The schema with a column that comes late in the file, such as an input that most rows leave out. The rows before it
-     * were read as if it was empty.
+     * Adds a column to the schema that first occurs late in the file, such as an input that most rows omit. Earlier
+     * rows count as if it was empty.
      *
-     * @throws DataException if the rows before it would have been read as something else
+     * @throws DataException if the new column changes the meaning of earlier rows
      */
     private Schema widened(Schema known, Row row) {
         seen.add(row);
@@ -107,15 +110,15 @@ final class DatasetReader {
         try {
             wider = new SchemaDetector(seen).detect(options.kind(), options.columns());
         } catch (DataException e) {
-            return known; // the row lacks what the others have: its reader says so
+            return known; // the row lacks a column; its reader reports that
         }
         List<String> late = row.fields().propertyNames().stream().filter(column -> !wider.unused().contains(column)
                 && !known.fields().containsValue(column) && !known.prompt().contains(column)).toList();
         if (late.isEmpty() || !known.fields().values().stream().allMatch(row.fields()::has)) { return known; }
         if (wider.shape() != known.shape() || !wider.fields().entrySet().containsAll(known.fields().entrySet())) {
             throw new DataException(row.origin() + ": the column " + String.join(", ", late)
-                    + " comes here for the first time, and with it the rows are no longer " + known.parts() + " but "
-                    + wider.parts() + ": write it into every row, or name the columns to use");
+                    + " first occurs here. With it, the rows are no longer " + known.parts() + " but "
+                    + wider.parts() + "; write it into every row, or name the columns");
         }
         Schema found = wider.withDialogues(known.dialogues()).using(options.fields());
         if (first == known) { first = found; }
@@ -123,7 +126,10 @@ final class DatasetReader {
         return found;
     }
 
-    /** A file that is no set of this kind is read as the first one: what it lacks is then told of its rows. */
+    /**
+     * Detects the schema of the current file. If this fails, the file is read like the first one, and errors name the
+     * missing data.
+     */
     private Schema detected() {
         DialogueFormat format = options.dialogueFormat();
         Schema known;
@@ -144,8 +150,8 @@ final class DatasetReader {
     }
 
     /**
-     * Makes samples of a row. Data that others write as marked dialogues, HH-RLHF before all, has rows without an
-     * answer: where the marks were found and not named, such rows are left out and counted.
+     * Creates the samples of a row. Data with detected turn markers, such as HH-RLHF, contains rows without an answer;
+     * these are skipped and counted.
      */
     private void take(Row row, Schema known) {
         boolean found = options.kind() != DataKind.PROMPTS && options.dialogueFormat() == DialogueFormat.AUTO
@@ -162,8 +168,8 @@ final class DatasetReader {
     }
 
     /**
-     * Prompts of several files may be marked differently, and stand in columns of other names: a row that lacks the one
-     * found is looked at by itself.
+     * The schema for a single row. Prompts of several files can have different markers and columns, so a row without
+     * the expected column is analysed separately.
      */
     private Schema own(Row row, Schema first) {
         if (options.kind() != DataKind.PROMPTS) { return first; }
@@ -174,11 +180,11 @@ final class DatasetReader {
             return known;
         }
         try {
-            Row said = new Row(row.fields().deepCopy().removeIf(JsonNode::isNull), row.origin());
-            return new SchemaDetector(List.of(said)).detect(DataKind.PROMPTS, options.columns())
+            Row present = new Row(row.fields().deepCopy().removeIf(JsonNode::isNull), row.origin());
+            return new SchemaDetector(List.of(present)).detect(DataKind.PROMPTS, options.columns())
                     .withDialogues(known.dialogues());
         } catch (DataException e) {
-            return known; // whose reader names the column that is missing
+            return known; // the reader reports the missing column
         }
     }
 

@@ -5,37 +5,37 @@ import dev.hone.text.Message;
 import dev.hone.text.Role;
 import dev.hone.text.data.file.Row;
 
-/** Dialogues written as one text in which marks begin the turns: how such a text is split into turns. */
+/** Formats of dialogues in a single text, in which markers separate the turns. */
 public enum DialogueFormat {
-    /** One of the others, as the rows have it. */
+    /** Detected from the rows. */
     AUTO("", "", ""),
-    /** Texts are left as they are. */
+    /** Texts are not split. */
     NONE("", "", ""),
-    /** Anthropic's HH-RLHF: turns after {@code \n\nHuman:} and {@code \n\nAssistant:}. */
+    /** Anthropic's HH-RLHF: turns begin with {@code \n\nHuman:} and {@code \n\nAssistant:}. */
     HH("\\r?\\n\\r?\\n", "Human:", "Assistant:"),
-    /** Guanaco's and LMFlow's: turns after {@code ### Human:} and {@code ### Assistant:}, with the blank or without. */
+    /** Guanaco and LMFlow: turns begin with {@code ### Human:} and {@code ### Assistant:}, also without the blank. */
     HASHES("", "### ?Human:", "### ?Assistant:");
 
     private final String user;
     private final String assistant;
     private final Pattern marks;
 
-    /** @param before what stands before each mark; it is often missing at the start of a text */
+    /** @param before text before each marker, which is often missing at the start */
     DialogueFormat(String before, String user, String assistant) {
         this.user = user;
         this.assistant = assistant;
         this.marks = Pattern.compile("(?:^\\s*|" + before + ")(?:(" + user + ")|" + assistant + ")");
     }
 
-    /** The marks, as shown in messages. */
+    /** The markers, for messages. */
     String marks() {
         String before = this == HH ? "\\n\\n" : "";
         return (before + user + " … " + before + assistant + " …").replace(" ?", "");
     }
 
     /**
-     * The turns of a text, each without the blanks around it; empty when the text does not begin with a mark. A last
-     * turn without text is left out: it only opens a reply.
+     * The turns of a text without surrounding blanks; empty if the text does not begin with a marker. A last turn
+     * without text is omitted, because it only opens a reply.
      */
     public Optional<List<Message>> split(String text) {
         Matcher mark = marks.matcher(text);
@@ -52,9 +52,9 @@ public enum DialogueFormat {
     }
 
     /**
-     * The format in which one of some columns is written in most rows; {@link #NONE} if there is none.
+     * The format that most rows of a column have, or {@link #NONE}.
      *
-     * @param columns those that are learned from
+     * @param columns columns to train on
      */
     static DialogueFormat in(Collection<Row> rows, Collection<String> columns) {
         return Stream.of(HH, HASHES).filter(format -> columns.stream().anyMatch(column -> {
@@ -63,16 +63,16 @@ public enum DialogueFormat {
         })).findFirst().orElse(NONE);
     }
 
-    /** A warning about rows in which turns are marked although most others have no marks. */
+    /** A warning for rows with markers in a column in which most rows have none. */
     static Optional<String> warning(Collection<Row> rows, Collection<String> columns) {
         return Stream.of(HH, HASHES).flatMap(format -> columns.stream().flatMap(column -> {
             long found = texts(rows, column).filter(format::begins).count();
             return found == 0 || in(rows, columns) != NONE
                     ? Stream.<String>empty()
                     : Stream.of(String.format(Locale.ROOT,
-                            "%,d of the first %,d rows have turns marked %s in the column"
-                                    + " %s and are read as plain text, as most rows have no marks: put these rows into a file of"
-                                    + " their own, or give dialogue_format: %s",
+                            "%,d of the first %,d rows have turns marked %s in the column %s. They are read as"
+                                    + " plain text, because most rows have no markers. Put these rows into a separate file, or set"
+                                    + " dialogue_format: %s",
                             found, rows.size(), format.marks(), column,
                             format.name().toLowerCase(Locale.ROOT)));
         })).findFirst();

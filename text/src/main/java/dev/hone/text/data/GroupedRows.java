@@ -10,9 +10,8 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The rows of a file, in which rows that are a single message each become one: messages that name the one they reply to a
- * message tree, as Open-Assistant publishes them, and the turns of one conversation a dialogue. Rows that belong together
- * stand one after the other; all others stay as they are.
+ * Combines rows that are single messages: replies become message trees, as published by Open-Assistant, and the turns
+ * of a conversation become a dialogue. Rows of a group must follow each other. Other rows do not change.
  */
 final class GroupedRows {
     private static final List<String> CONVERSATIONS = List.of("conversation_id", "dialogue_id", "dialog_id", "chat_id",
@@ -37,7 +36,7 @@ final class GroupedRows {
         return Optional.of(isMessage(first) ? tree(first) : first);
     }
 
-    /** Which conversation a row is a turn of; empty if it is none. */
+    /** The conversation of a row that is a single turn; otherwise empty. */
     private static Optional<JsonNode> conversation(Row row) {
         return !TurnReader.isSaid(row.fields())
                 ? Optional.empty()
@@ -71,8 +70,8 @@ final class GroupedRows {
             ObjectNode parent = messages.get(message.path("parent_id").asString(""));
             if (parent == null) {
                 throw row.get().bad("parent_id", "found " + message.path("parent_id")
-                        + ", which is no message before it in the same tree: expected the messages of a tree one after"
-                        + " the other, a question before its replies");
+                        + ", which is not an earlier message of the same tree: expected all messages of a tree in"
+                        + " successive rows, each before its replies");
             }
             ((ArrayNode) parent.path("replies")).add(message);
             messages.put(message.path("message_id").asString(""), message);
@@ -85,7 +84,7 @@ final class GroupedRows {
 
     private static boolean isMessage(Row row) { return COLUMNS.stream().allMatch(row.fields()::has); }
 
-    /** A message with a place for its replies, and its labels as trees have them. */
+    /** A message with a list for its replies, and with labels in the format of trees. */
     private static ObjectNode message(Row row) {
         ObjectNode message = row.fields().deepCopy();
         message.set("replies", JsonText.MAPPER.createArrayNode());

@@ -3,8 +3,8 @@ package dev.hone.text.data;
 import module java.base;
 
 /**
- * The samples of a dataset, or evenly spread ones where all of them are too much text: every second, every fourth and so on,
- * the first among them. The memory that they take has a limit, whatever the size of the data.
+ * Keeps all samples of a dataset, or an even selection if their text exceeds a limit: every second, every fourth and so
+ * on, starting with the first.
  */
 final class KeptSamples {
     private final long most;
@@ -14,7 +14,7 @@ final class KeptSamples {
     private long seen;
     private long step = 1;
 
-    /** @param most characters that are kept */
+    /** @param most maximum number of characters */
     KeptSamples(long most) { this.most = most; }
 
     void add(Sample sample) {
@@ -43,13 +43,13 @@ final class KeptSamples {
 
     List<Sample> all() { return samples; }
 
-    /** What the samples stand for, if they are not all. */
+    /** A warning if only a selection is kept. */
     Optional<String> warning() {
         return step == 1
                 ? Optional.empty()
                 : Optional.of(String.format(Locale.ROOT,
-                        "the data has %,d samples: all rows were read, and the numbers and lengths here are those of every"
-                                + " %,dth one",
+                        "the data has %,d samples: all rows were read, but counts and lengths are based on every"
+                                + " %,dth sample",
                         seen, step));
     }
 }

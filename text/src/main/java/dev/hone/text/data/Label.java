@@ -2,27 +2,27 @@ package dev.hone.text.data;
 
 import module java.base;
 
-/** What a row may say in numbers of the answers to its prompt; truth values are 1 and 0. */
+/** Numbers for the answers of a row; truth values are 1 and 0. */
 public enum Label {
-    /** The place of each answer, 0 is the best; answers of one place are equally good. */
+    /** The rank of each answer: 0 is the best, equal answers have the same rank. */
     PLACE,
-    /** A score of each answer, higher is better, or the index of its class. */
+    /** The score of each answer (higher is better), or the index of its class. */
     SCORE,
-    /** By how much the better one of two answers is preferred, in the unit of the rewards. */
+    /** The margin between two answers, in the unit of the rewards. */
     MARGIN,
-    /** Whether each answer is one to give. */
+    /** Whether each answer is good. */
     DESIRABLE,
-    /** Whether each of two answers harms less than the other. */
+    /** Whether each of two answers is less harmful than the other. */
     SAFER,
-    /** Whether each answer is safe by itself. */
+    /** Whether each answer is safe. */
     SAFE,
-    /** Whether each step is right. */
+    /** Whether each step is correct. */
     CORRECT,
-    /** The place of each step's last token, known once it is encoded. */
+    /** The index of each step's last token, set by the encoder. */
     END,
-    /** How probable the prompt is among those of desirable answers, against the others: p/(1 − p). */
+    /** Odds that the prompt belongs to the desirable answers: p/(1 − p). */
     DENSITY_RATIO,
-    /** Whether each answer is another's, with whom the policy is compared. */
+    /** Whether each answer comes from the opponent of the policy. */
     RIVAL;
 
     public String text() { return name().toLowerCase(Locale.ROOT); }

@@ -4,13 +4,12 @@ import module java.base;
 import dev.hone.text.DataException;
 
 /**
- * How pairs are drawn from answers with scores.
+ * Options for creating pairs from scored answers.
  *
- * @param choice which two answers of a list
- * @param seed of the random choices; the same seed gives the same pairs, whatever other rows hold
- * @param lengthPenalty taken off a score for each character of its answer before scores are compared; below 0 it
- *         favours long answers
- * @param marginScale factor from a difference of scores to the margin of the pair
+ * @param choice which two answers of a list form a pair
+ * @param seed of random choices; the choice for a row does not depend on other rows
+ * @param lengthPenalty subtracted from the score for each character of an answer; negative values prefer long answers
+ * @param marginScale margin of a pair per unit of score difference
  */
 public record PairOptions(Choice choice, long seed, double lengthPenalty, double marginScale) {
     public PairOptions {
@@ -20,7 +19,7 @@ public record PairOptions(Choice choice, long seed, double lengthPenalty, double
         }
     }
 
-    /** Which two answers of a list make a pair; the one with the higher score is chosen. */
+    /** Which two answers of a list form a pair. The one with the higher score is the chosen one. */
     public enum Choice {
         /** Any two. */
         RANDOM,

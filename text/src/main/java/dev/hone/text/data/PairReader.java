@@ -7,8 +7,8 @@ import dev.hone.text.data.file.Row;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Makes preference pairs of rows. Where both answers were written with their prompt, the prompt is what they share, as
- * in TRL's extract_prompt.
+ * Creates preference pairs from rows. If both answers include the prompt, the prompt is their common beginning, as in
+ * TRL's extract_prompt.
  */
 final class PairReader extends PassageReader {
     private static final String ANSWER_MARK = "Assistant:";
@@ -44,7 +44,7 @@ final class PairReader extends PassageReader {
                 : shared(chosenText, rejectedText);
     }
 
-    /** An answer without the prompt that it begins with. */
+    /** Removes the prompt from the beginning of an answer. */
     private Passage cut(JsonNode value, String field) {
         String text = row.text(value, field).strip();
         String prompt = row.text(column("prompt")).strip();
@@ -53,7 +53,7 @@ final class PairReader extends PassageReader {
                 : answer(value, field);
     }
 
-    /** Whether the prompt has columns of its own, which are left out if the answers are dialogues that hold it too. */
+    /** Whether separate columns have the prompt; they are ignored if the answers are dialogues that include it. */
     private boolean hasPrompt(JsonNode chosen) {
         if (schema.prompt().stream().noneMatch(row.fields()::hasNonNull)
                 || schema.notes().contains(Schema.Note.WHOLE)) {
@@ -68,7 +68,7 @@ final class PairReader extends PassageReader {
         return answer.size() <= asked.size() || !answer.subList(0, asked.size()).equals(asked);
     }
 
-    /** A dialogue that breaks off where the reply should begin would lend a part of its prompt to the answer. */
+    /** Rejects a dialogue without a final reply, because a part of its prompt would otherwise become the answer. */
     private String whole(String field) {
         String text = row.text(field);
         if (text.isBlank() || text.stripTrailing().endsWith(ANSWER_MARK)) { throw empty(field); }
@@ -102,9 +102,8 @@ final class PairReader extends PassageReader {
     }
 
     /**
-     * The length of the prompt that two texts share. A blank right before the place where they part belongs to the
-     * answers. Where one text is the beginning of the other its last character is left to its answer, so that no answer
-     * is empty.
+     * The length of the common beginning of two texts. A blank at its end belongs to the answers. If one text is the
+     * beginning of the other, its last character belongs to its answer, so that no answer is empty.
      */
     static int sharedText(String one, String other) {
         int shorter = Math.min(one.length(), other.length());
@@ -113,12 +112,12 @@ final class PairReader extends PassageReader {
         boolean parted = at < shorter;
         at = parted ? at : Math.max(0, shorter - 1);
         if (at > 0 && at < one.length() && Character.isLowSurrogate(one.charAt(at))) {
-            at--; // never between the two halves of one character
+            at--; // do not split a surrogate pair
         }
         return parted && at > 0 && one.charAt(at - 1) == ' ' ? at - 1 : at;
     }
 
-    /** How many turns two dialogues share at their beginning; each keeps at least one of its own. */
+    /** The number of common turns at the beginning of two dialogues; each keeps at least one turn. */
     static int sharedTurns(List<Message> one, List<Message> other) {
         int most = Math.max(0, Math.min(one.size(), other.size()) - 1);
         int at = 0;

@@ -3,27 +3,24 @@ package dev.hone.text.data;
 import module java.base;
 import dev.hone.text.Message;
 
-/**
- * One part of a row of labelled data, a prompt or an answer to it: plain text, or turns that a chat template writes.
- */
+/** A prompt or an answer: plain text, or turns for a chat template. */
 public sealed interface Passage {
-    /** The words alone, without any marks of a template. */
+    /** The text without template markers. */
     String text();
 
-    /** The turns; plain text has none. */
+    /** The turns; empty for plain text. */
     default List<Message> messages() { return List.of(); }
 
-    /** Whether nothing is said: an answer so cannot be learned from. */
+    /** Whether there is no text and no tool call. */
     default boolean isBlank() { return text().isBlank(); }
 
-    /** Text that is read as it is, with no template around it. */
+    /** Plain text without a template. */
     record Plain(String text) implements Passage {}
 
     /**
-     * Turns in order; none for a prompt that says nothing.
+     * A list of turns; empty for an empty prompt.
      *
-     * @param tools descriptions of the functions that the model may call, as JSON values, mostly objects; only a chat
-     *         template can write them
+     * @param tools functions that the model can call, as JSON values; they require a chat template
      */
     record Dialogue(List<Message> messages, List<?> tools) implements Passage {
         public Dialogue {
@@ -36,15 +33,15 @@ public sealed interface Passage {
         @Override
         public String text() { return messages.stream().map(Message::content).collect(Collectors.joining("\n")); }
 
-        /** A call of a tool says something without words. */
+        /** A message with a tool call needs no text. */
         @Override public boolean isBlank() {
             return messages.stream().allMatch(turn -> turn.content().isBlank() && turn.extras().isEmpty());
         }
     }
 
-    /** One turn of the user. */
+    /** A single user message. */
     static Passage user(String text) { return new Dialogue(List.of(Message.user(text))); }
 
-    /** One turn of the assistant. */
+    /** A single assistant message. */
     static Passage assistant(String text) { return new Dialogue(List.of(Message.assistant(text))); }
 }

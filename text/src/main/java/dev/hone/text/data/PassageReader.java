@@ -6,15 +6,16 @@ import dev.hone.text.Role;
 import dev.hone.text.data.file.BadRowException;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.text.data.file.Row;
+import dev.hone.text.data.file.ToolJson;
 import tools.jackson.databind.JsonNode;
 
-/** Reads the prompts and answers of one row, as a schema says. */
+/** Reads the prompts and answers of a row according to a schema. */
 class PassageReader {
     private static final String TOOLS = "tools as [{\"type\": \"function\", \"function\": {\"name\": \"…\", …}}, …]";
 
     final Row row;
     final Schema schema;
-    /** Whether turns are marked inside of texts. */
+    /** Whether texts have turn markers. */
     final boolean marked;
 
     PassageReader(Row row, Schema schema) {
@@ -23,26 +24,26 @@ class PassageReader {
         this.marked = schema.dialogues() != DialogueFormat.NONE;
     }
 
-    /** Whether a value holds turns rather than a text. */
+    /** Whether a value is a list of turns instead of a text. */
     static boolean isTurns(JsonNode value) { return value.isArray() || value.isObject(); }
 
-    /** The column that holds a part of the shape. */
+    /** The column of a part. */
     String column(String part) {
         return schema.column(part).orElseThrow(() -> new IllegalStateException("the schema has no " + part));
     }
 
-    /** The prompt; one that says nothing where the shape has no such column or the row leaves it empty. */
+    /** The prompt; empty if the shape has no prompt or the row has none. */
     Passage prompt() {
         return schema.prompt().stream().noneMatch(row.fields()::hasNonNull)
                 ? withSystem(List.of())
-                : withSystem(asked());
+                : withSystem(promptMessages());
     }
 
     /**
-     * The turns of all columns that make up the prompt. Texts become one turn of the user, after the turns that are there;
-     * its extras have the instruction and its input apart, for chat templates that write them so.
+     * The turns of all prompt columns. Texts become one user message after the other turns. Its extras have instruction
+     * and input separately, for chat templates that need them.
      */
-    List<Message> asked() {
+    List<Message> promptMessages() {
         List<Message> turns = new ArrayList<>();
         List<String> texts = new ArrayList<>();
         List<String> input = new ArrayList<>();
@@ -79,14 +80,14 @@ class PassageReader {
         return turns.isArray() && !turns.isEmpty() ? turns(field).stream() : Stream.empty();
     }
 
-    /** The turns of a field: as they are written, as its text marks them, or one with all of the text. */
+    /** The turns of a field: a list of turns, a text split at its markers, or a single message. */
     List<Message> turns(String field, Function<String, Message> speaker) {
         JsonNode value = AnswerText.of(row.required(field));
         if (isTurns(value)) { return turns(field); }
         return marked ? split(row.text(value, field), field) : List.of(speaker.apply(row.text(value, field)));
     }
 
-    /** The turns of a text in which they are marked. */
+    /** Splits a text with markers. */
     List<Message> split(String text, String field) {
         return schema.dialogues().split(text).orElseThrow(() -> row.bad(field,
                 "found no turns in it, expected text that begins with " + schema.dialogues().marks()));
@@ -97,62 +98,67 @@ class PassageReader {
         return answer(row.fields().path(field), field);
     }
 
-    /** An answer, written as text, as turns, or as an object with its text. */
+    /** An answer: a text, a list of turns, or an object with a text. */
     Passage answer(JsonNode value, String field) {
         if (value.isMissingNode()) { throw row.bad(field, "it is missing, expected an answer"); }
         if (value.isNull()) { throw row.unexpected(field, value, "an answer"); }
-        JsonNode said = one(value, field);
-        if (isTurns(said)) { return dialogue(turns(said, field), field); }
-        String text = row.text(said, field);
-        return dialogue(List.of(Message.assistant(marked ? text.strip() : text)), field);
+        JsonNode content = one(value, field);
+        if (isTurns(content)) { return dialogue(turns(content, field), field); }
+        String text = row.text(content, field);
+        return dialogue(List.of(reply(marked ? text.strip() : text, field)), field);
     }
 
-    /** A single answer, without what else is known about it. */
+    /** A text as a reply. In a row with tools it can be a list of calls. */
+    final Message reply(String text, String field) {
+        return ToolJson.isCalls(text) && !tools().isEmpty()
+                ? new TurnReader(row).calls(text, field)
+                : Message.assistant(text);
+    }
+
+    /** A single answer without its other fields. */
     final JsonNode one(JsonNode value, String field) {
-        JsonNode said = AnswerText.of(value);
-        if (SampledColumns.isTexts(said) && said.size() > 1) {
+        JsonNode content = AnswerText.of(value);
+        if (SampledColumns.isTexts(content) && content.size() > 1) {
             throw row.bad(field,
-                    "found a list of " + said.size() + " texts, expected one answer: choose one of them, or"
-                            + " write them into a column answers, the best first");
+                    "found a list of " + content.size() + " texts, expected one answer: select one, or rename the"
+                            + " column to answers with the best one first");
         }
-        return said;
+        return content;
     }
 
-    /** Turns that end with a reply in which something is said. */
+    /** Turns that end with a reply that is not empty. */
     Passage dialogue(List<Message> messages, String field) {
         Message last = messages.getLast();
         if (last.role() != Role.ASSISTANT) {
-            throw row.bad(field, "it ends with a turn of the " + last.role().text()
-                    + ", expected a reply of the assistant at the end");
+            throw row.bad(field, "it ends with a message of the " + last.role().text()
+                    + ", expected a reply of the assistant");
         }
         if (last.content().isBlank() && last.extras().isEmpty()) { throw empty(field); }
         return new Passage.Dialogue(messages);
     }
 
-    /** Plain text in which something is said. */
+    /** Plain text that is not empty. */
     Passage plain(String text, String field) {
         if (text.isBlank()) { throw empty(field); }
         return new Passage.Plain(text);
     }
 
-    BadRowException empty(String field) {
-        return row.bad(field, "the answer is empty: nothing can be learned from it, expected some text");
-    }
+    BadRowException empty(String field) { return row.bad(field, "the answer is empty, expected text"); }
 
-    /** Turns with the tools of the row, and its system prompt before them. */
+    /** Turns with the tools and the system prompt of the row. */
     Passage.Dialogue withSystem(List<Message> messages) {
         return new Passage.Dialogue(withSystem(schema.column("system").map(row::optionalText).orElse(""), messages),
                 tools());
     }
 
-    /** Turns after a system prompt, unless that is empty or they have one. */
+    /** Adds a system prompt, unless it is empty or there is one already. */
     private static List<Message> withSystem(String system, List<Message> turns) {
         return system.isEmpty() || !turns.isEmpty() && turns.getFirst().role() == Role.SYSTEM
                 ? turns
                 : Stream.concat(Stream.of(Message.system(system)), turns.stream()).toList();
     }
 
-    /** The tools of the row: in their column, or beside the turns in OpenAI's preference files. */
+    /** The tools of the row: in a separate column, or next to the turns in OpenAI's preference files. */
     private List<Object> tools() {
         return schema.column("tools").map(field -> tools(row.fields().path(field), field))
                 .or(() -> schema.column("prompt").map(field -> tools(row.fields().path(field).path("tools"), field)))
@@ -160,8 +166,8 @@ class PassageReader {
     }
 
     /**
-     * A list of JSON objects, as TRL has them, or of texts, as LMFlow has them; the whole list, or one of its objects,
-     * may also stand as JSON text in a cell.
+     * A list of JSON objects, as in TRL, or of texts, as in LMFlow. The list or a single object can also be JSON text
+     * in a cell.
      */
     private List<Object> tools(JsonNode cell, String field) {
         if (cell.isMissingNode() || cell.isNull() || cell.isString() && cell.stringValue().isBlank()) {
@@ -178,9 +184,7 @@ class PassageReader {
                 ? row.json(tool.stringValue(), at, TOOLS)
                 : tool;
         if (!value.isObject() && !value.isString()) { throw row.unexpected(at, value, TOOLS); }
-        return field.equalsIgnoreCase("functions") && !value.has("function") // OpenAI's first notation
-                ? Map.of("type", "function", "function", JsonText.plain(value))
-                : JsonText.plain(value);
+        return value.isObject() ? ToolJson.tool(value) : JsonText.plain(value);
     }
 
     final List<Message> turns(String field) { return turns(row.required(field), field); }

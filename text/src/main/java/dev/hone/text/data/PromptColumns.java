@@ -7,14 +7,14 @@ import tools.jackson.databind.JsonNode;
  * The columns of a prompt, in this order: instruction, context or input, question.
  */
 record PromptColumns(SampledColumns columns, Set<String> taken) {
-    /** @param taken columns that hold something else */
+    /** @param taken columns with other contents */
     PromptColumns { taken = Set.copyOf(taken); }
 
-    /** The columns that go with one of them, which is certain; it is among them. */
+    /** All prompt columns for a known main column, which is included. */
     List<String> around(String certain) {
         if (!columns.fits(certain, SampledColumns::isSpeech) || columns.fits(certain, TurnReader::isDialogue)
                 && columns.values(certain).findAny().isPresent() && !Part.MATERIAL.isNamed(certain)) {
-            return List.of(certain); // a dialogue is whole
+            return List.of(certain); // a dialogue is complete
         }
         List<String> task = first(Part.TASK, certain, SampledColumns::isText);
         List<String> asked = first(Part.QUESTION, certain, SampledColumns::isSpeech);
@@ -32,8 +32,8 @@ record PromptColumns(SampledColumns columns, Set<String> taken) {
     }
 
     /**
-     * Whether a column adds nothing to another one: it is a part of it, or the same question in other words around it. A
-     * text that quotes the question has more to say, and an instruction that names its input needs it still.
+     * Whether a column adds no text to another one, because it is contained in it or repeats its question. A text that
+     * quotes the question is longer, and an instruction that names its input still needs the input.
      */
     private boolean repeat(String one, String other) {
         boolean instruction = one.equalsIgnoreCase("instruction") && other.equalsIgnoreCase("input");
@@ -41,7 +41,7 @@ record PromptColumns(SampledColumns columns, Set<String> taken) {
                 || !Part.MATERIAL.isNamed(other) && columns.repeats(other, one));
     }
 
-    /** The certain column if it is such a part, else the first one. */
+    /** The known column if it is such a part, otherwise the first one. */
     private List<String> first(Part part, String certain, Predicate<JsonNode> kind) {
         return part.isNamed(certain) ? List.of(certain) : named(part, kind).stream().limit(1).toList();
     }
@@ -52,10 +52,10 @@ record PromptColumns(SampledColumns columns, Set<String> taken) {
     }
 
     /**
-     * The column that holds the prompt, or its main part.
+     * The main column of the prompt.
      *
-     * @param order names, the first that is there counts
-     * @param open whether a dialogue must end with a turn to answer; one that ends with a reply holds more than the prompt
+     * @param order candidate names; the first existing column counts
+     * @param open whether a dialogue must end with an unanswered message
      */
     Optional<String> main(List<String> order, boolean open) {
         return order.stream().flatMap(name -> columns.named(name).stream())

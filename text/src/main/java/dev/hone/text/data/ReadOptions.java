@@ -3,21 +3,21 @@ package dev.hone.text.data;
 import module java.base;
 
 /**
- * How the rows of a dataset are read.
+ * Options for reading the rows of a dataset.
  *
- * @param columns the columns that the user names
- * @param dialogueFormat how turns are marked inside of texts; {@link DialogueFormat#NONE} leaves texts as they are
- * @param skipBadRows whether a row that cannot be used is left out and counted, instead of ending the read
- * @param kind what the rows are to be
- * @param fields columns that a sample keeps as text, where its row has them; prompts keep all
- * @param characters how much text is kept; of more, every second sample, every fourth, and so on. All rows are read in any
- *         case
+ * @param columns columns that the user has named
+ * @param dialogueFormat turn markers inside texts; {@link DialogueFormat#NONE} does not split texts
+ * @param skipBadRows whether to skip and count unusable rows instead of throwing an exception
+ * @param kind required kind of data
+ * @param fields columns to keep as text in the samples; prompts keep all
+ * @param characters maximum amount of text to keep. If there is more, an even selection of the samples is kept; all
+ *         rows are still read
  */
 public record ReadOptions(Columns columns, DialogueFormat dialogueFormat, boolean skipBadRows, DataKind kind,
         List<String> fields, long characters) {
     public ReadOptions { fields = List.copyOf(fields); }
 
-    /** All samples are kept. */
+    /** Keeps all samples. */
     public ReadOptions(Columns columns, DialogueFormat dialogueFormat, boolean skipBadRows, DataKind kind,
             List<String> fields) {
         this(columns, dialogueFormat, skipBadRows, kind, fields, Long.MAX_VALUE);
@@ -32,7 +32,7 @@ public record ReadOptions(Columns columns, DialogueFormat dialogueFormat, boolea
         this(columns, dialogueFormat, skipBadRows, DataKind.DEMONSTRATIONS);
     }
 
-    /** Columns detected, texts left as they are, the first bad row ends the read. */
+    /** Detects all columns, does not split texts, and throws an exception at the first unusable row. */
     public static ReadOptions defaults() { return new ReadOptions(Columns.detected(), DialogueFormat.NONE, false); }
 
     public ReadOptions withColumns(Columns chosen) {
@@ -51,7 +51,7 @@ public record ReadOptions(Columns columns, DialogueFormat dialogueFormat, boolea
         return new ReadOptions(columns, dialogueFormat, skipBadRows, kind, kept, characters);
     }
 
-    /** For a look at data of any size. */
+    /** For inspecting data of any size. */
     public ReadOptions withCharacters(long most) {
         return new ReadOptions(columns, dialogueFormat, skipBadRows, kind, fields, most);
     }

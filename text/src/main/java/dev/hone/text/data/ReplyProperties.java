@@ -7,14 +7,15 @@ import dev.hone.text.Role;
 import dev.hone.text.template.ChatTemplate;
 
 /**
- * What a reply shall be like, told before it: "quality: 0.9", "length: 3". A model that learned with what its data says of
- * each reply can be asked for it later, as Open-Assistant's were.
+ * Writes properties before each reply, such as "quality: 0.9" and "length: 3". After training on such data, users can
+ * request these properties, as with the models of Open-Assistant.
  *
- * @param names fields of a reply, columns of its row or labels of a message tree; {@code length} is counted where nobody
- *         says it: a fifth of the words, and 1
- * @param dropout probability that a property is left out, so that the model learns to do without; drawn once for each
- *         reply
- * @param apart whether the chat template has a place for them; if not, they stand at the end of the turn before the reply
+ * @param names fields of a reply, columns of its row or labels of a message tree; {@code length} is computed if the
+ *         data does not have it: one fifth of the number of words, plus 1
+ * @param dropout probability of omitting a property, drawn for each reply, so that the model also learns to reply
+ *         without it
+ * @param apart whether the chat template has a place for properties; if not, they are appended to the message before
+ *         the reply
  */
 public record ReplyProperties(List<String> names, double dropout, boolean apart) {
     private static final String KEY = "properties";
@@ -24,13 +25,13 @@ public record ReplyProperties(List<String> names, double dropout, boolean apart)
 
     public ReplyProperties { names = List.copyOf(names); }
 
-    /** Whether a template writes the properties that a turn has. */
+    /** Whether a template writes the properties of a message. */
     public static boolean apart(ChatTemplate template) { return PLACE.matcher(template.source()).find(); }
 
-    /** A turn behind which a reply is wanted that has these properties; as it is without any. */
+    /** Adds requested properties to the message before a reply. */
     public static Message asked(Message turn, Map<String, ?> wanted, boolean apart) {
         if (wanted.isEmpty()) { return turn; }
-        String lines = wanted.entrySet().stream().map(each -> each.getKey() + ": " + shown(each.getValue()))
+        String lines = wanted.entrySet().stream().map(each -> each.getKey() + ": " + format(each.getValue()))
                 .collect(Collectors.joining("\n"));
         Map<String, Object> extras = new HashMap<>(turn.extras());
         if (apart) {
@@ -41,8 +42,8 @@ public record ReplyProperties(List<String> names, double dropout, boolean apart)
         return new Message(turn.role(), turn.content() + "\n\n" + lines, extras);
     }
 
-    /** A number with one digit behind the point, unless it is whole. */
-    private static String shown(Object value) {
+    /** Rounds a number to one decimal place, unless it is an integer. */
+    private static String format(Object value) {
         String text = value.toString().strip();
         try {
             BigDecimal number = new BigDecimal(text);
@@ -55,24 +56,25 @@ public record ReplyProperties(List<String> names, double dropout, boolean apart)
     }
 
     /**
-     * Demonstrations and prompts with the properties of their replies before these.
+     * Adds the properties of all replies to a dataset.
      *
-     * @throws DataException for a property that no row has
+     * @throws DataException for a property that no reply has
      */
     public Dataset of(Dataset data) {
         Set<String> found = new HashSet<>();
         List<Sample> samples = new ArrayList<>();
-        for (Sample sample : data.samples()) { samples.add(told(sample, new SplittableRandom(samples.size()), found)); }
+        for (Sample sample : data.samples()) {
+            samples.add(withProperties(sample, new SplittableRandom(samples.size()), found));
+        }
         names.stream().filter(name -> !found.contains(name)).findFirst().ifPresent(name -> {
-            throw new DataException("properties names " + name
-                    + ", which no reply has: expected a column of the rows, a"
-                    + " field of their turns, a label of a message tree, or length; and dialogues, or prompts with their"
-                    + " completions");
+            throw new DataException("properties: no reply has " + name
+                    + ", expected a column of the rows, a field of their messages, a label of a message tree, or"
+                    + " length. The data must be dialogues, or prompts with completions");
         });
         return new Dataset(samples, data.schema(), data.skipped());
     }
 
-    private Sample told(Sample sample, SplittableRandom random, Set<String> found) {
+    private Sample withProperties(Sample sample, SplittableRandom random, Set<String> found) {
         if (!(sample.prompt() instanceof Passage.Dialogue prompt)) { return sample; }
         List<Message> turns = new ArrayList<>(sample.messages());
         int before = prompt.messages().size();
@@ -81,14 +83,14 @@ public record ReplyProperties(List<String> names, double dropout, boolean apart)
             if (turns.get(i).role() != Role.USER || reply.filter(next -> next.role() != Role.ASSISTANT).isPresent()) {
                 continue;
             }
-            Map<String, Object> said = new LinkedHashMap<>();
-            for (String name : names) { value(name, reply, sample).ifPresent(value -> said.put(name, value)); }
-            found.addAll(said.keySet());
-            List<String> kept = new ArrayList<>(said.keySet());
+            Map<String, Object> values = new LinkedHashMap<>();
+            for (String name : names) { value(name, reply, sample).ifPresent(value -> values.put(name, value)); }
+            found.addAll(values.keySet());
+            List<String> kept = new ArrayList<>(values.keySet());
             kept.removeIf(name -> random.nextDouble() < dropout);
             Collections.shuffle(kept, random);
             Map<String, Object> wanted = new LinkedHashMap<>();
-            kept.forEach(name -> wanted.put(name, Objects.requireNonNull(said.get(name))));
+            kept.forEach(name -> wanted.put(name, Objects.requireNonNull(values.get(name))));
             turns.set(i, asked(turns.get(i), wanted, apart));
         }
         return new Sample(new Passage.Dialogue(turns.subList(0, before), prompt.tools()), before == turns.size()

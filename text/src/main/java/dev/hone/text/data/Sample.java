@@ -7,16 +7,16 @@ import dev.hone.text.Role;
 import dev.hone.text.data.file.Origin;
 
 /**
- * One row of a dataset, whatever its file looked like. Two samples that say the same are equal, wherever they stand.
+ * A row of a dataset, independent of its file format. Equality ignores the place of the row.
  *
- * @param prompt what is answered; says nothing where a text stands alone
- * @param answers to the prompt, each by itself; none where a dialogue ends with another turn. Of a solution in judged
- *         steps they are the steps, one after the other
- * @param numbers what the row says of the answers, in their order; none for demonstrations. One answer more than there
- *         are places is good without comparison, as triple preference optimisation takes it
- * @param fields the other fields of the row as text, for rewards: a reference answer, a label; lists and objects as
- *         JSON. Rows that are read for their prompts have all, others those that were asked for
- * @param origin where the row stands
+ * @param prompt the prompt; empty for plain texts
+ * @param answers separate answers to the prompt; empty if a dialogue does not end with a reply. For solutions with
+ *         labelled steps, they are the successive steps
+ * @param numbers labels of the answers, in their order; empty for demonstrations. An additional answer without a rank
+ *         is a gold answer for triple preference optimisation
+ * @param fields other fields of the row for rewards, such as a reference answer; lists and objects are JSON text.
+ *         Prompts have all fields, other samples only the requested ones
+ * @param origin place of the row
  */
 public record Sample(Passage prompt, List<Passage> answers, Map<Label, List<Double>> numbers,
         Map<String, String> fields, Origin origin) {
@@ -26,17 +26,17 @@ public record Sample(Passage prompt, List<Passage> answers, Map<Label, List<Doub
         fields = Map.copyOf(fields);
     }
 
-    /** That stands in no file. */
+    /** A sample without a place. */
     public Sample(Passage prompt, List<Passage> answers, Map<Label, List<Double>> numbers) {
         this(prompt, answers, numbers, Map.of(), Origin.NOWHERE);
     }
 
-    /** Text to continue. */
+    /** A text. */
     public static Sample document(String text) {
         return new Sample(new Passage.Plain(""), List.of(new Passage.Plain(text)), Map.of());
     }
 
-    /** A dialogue of at least one turn: where it ends with a reply, that is the answer. */
+    /** A dialogue with at least one turn. A final reply becomes the answer. */
     public static Sample dialogue(List<Message> messages, List<?> tools) {
         if (messages.isEmpty()) {
             throw new DataException("a conversation without messages: expected at least one turn");
@@ -50,17 +50,17 @@ public record Sample(Passage prompt, List<Passage> answers, Map<Label, List<Doub
     /** A dialogue without tools. */
     public static Sample dialogue(Message... messages) { return dialogue(List.of(messages), List.of()); }
 
-    /** One answer with its number: a verdict, a score or a class. */
+    /** An answer with a label, a score or a class. */
     public static Sample labelled(Passage prompt, Passage answer, Label label, double number) {
         return new Sample(prompt, List.of(answer), Map.of(label, List.of(number)));
     }
 
-    /** A better and a worse answer. */
+    /** A preference pair. */
     public static Sample pair(Passage prompt, Passage chosen, Passage rejected) {
         return pair(prompt, chosen, rejected, OptionalDouble.empty(), Optional.empty());
     }
 
-    /** @param reference an answer that is good without comparison */
+    /** @param reference a gold answer */
     static Sample pair(Passage prompt, Passage chosen, Passage rejected, OptionalDouble margin,
             Optional<Passage> reference) {
         List<Passage> answers = new ArrayList<>(List.of(chosen, rejected));
@@ -70,25 +70,25 @@ public record Sample(Passage prompt, List<Passage> answers, Map<Label, List<Doub
         return new Sample(prompt, answers, numbers);
     }
 
-    /** The same at its place. */
+    /** The same sample with another place and other fields. */
     public Sample at(Origin place) { return at(place, fields); }
 
     Sample at(Origin place, Map<String, String> others) { return new Sample(prompt, answers, numbers, others, place); }
 
-    /** With the best of its answers alone, and without numbers: an answer to imitate. */
+    /** The sample with only its best answer and without numbers, as a demonstration. */
     Sample best() {
-        List<Double> worth = numbers(Label.SCORE).isEmpty()
+        List<Double> scores = numbers(Label.SCORE).isEmpty()
                 ? numbers(Label.PLACE).stream().map(place -> -place).toList()
                 : numbers(Label.SCORE);
-        if (worth.isEmpty()) { return this; }
-        Passage best = answers.get(worth.indexOf(Collections.max(worth)));
+        if (scores.isEmpty()) { return this; }
+        Passage best = answers.get(scores.indexOf(Collections.max(scores)));
         return new Sample(prompt, List.of(best), Map.of(), fields, origin);
     }
 
-    /** What the row says of its answers; nothing where it does not say it. */
+    /** The labels of a type; empty if there are none. */
     public List<Double> numbers(Label label) { return numbers.getOrDefault(label, List.of()); }
 
-    /** In a few words, for messages: {@code 2 answers with place, margin}. */
+    /** A short description for messages: {@code 2 answers with place, margin}. */
     public String describe() {
         return answers.size() + (answers.size() == 1 ? " answer" : " answers") + (numbers.isEmpty()
                 ? " without numbers"
@@ -98,7 +98,7 @@ public record Sample(Passage prompt, List<Passage> answers, Map<Label, List<Doub
     /** A truth value of an answer. */
     public boolean is(Label label, int answer) { return numbers(label).get(answer) != 0; }
 
-    /** The turns of the prompt and of the first answer; plain text has none. */
+    /** The turns of the prompt and the first answer; empty for plain text. */
     public List<Message> messages() {
         List<Message> all = new ArrayList<>(prompt.messages());
         answers.stream().limit(1).forEach(answer -> all.addAll(answer.messages()));

@@ -7,12 +7,13 @@ import dev.hone.text.data.file.Row;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Makes samples of one row, as a schema says. */
+/** Creates the samples of a row according to a schema. */
 public final class SampleReader extends PassageReader {
     private SampleReader(Row row, Schema schema) { super(row, schema); }
 
     /**
-     * The samples of a row: one, or one for each instance of an instruction and for each ranked turn of a message tree.
+     * The samples of a row: usually one, but one for each instance of an instruction and for each ranked message of a
+     * tree.
      */
     public static List<Sample> read(Row row, Schema schema) {
         return new SampleReader(row, schema).samples().stream().map(sample -> sample.at(row.origin())).toList();
@@ -50,15 +51,15 @@ public final class SampleReader extends PassageReader {
         if (marked && row.required(prompt).isString() && row.required(completion).isString()) {
             return conversation(split(row.text(prompt) + row.text(completion), prompt));
         }
-        return conversation(Stream.concat(asked().stream(), said(completion)).toList());
+        return conversation(Stream.concat(promptMessages().stream(), answerMessages(completion)).toList());
     }
 
-    private Stream<Message> said(String field) {
+    private Stream<Message> answerMessages(String field) {
         JsonNode value = one(row.required(field), field);
-        return isTurns(value) ? turns(value, field).stream() : Stream.of(Message.assistant(row.text(value, field)));
+        return isTurns(value) ? turns(value, field).stream() : Stream.of(reply(row.text(value, field), field));
     }
 
-    /** A sample for each instance of an instruction. */
+    /** Creates a sample for each instance of an instruction. */
     private List<Sample> instructions() {
         String instruction = row.text(column("instruction"));
         String field = column("instances");
@@ -94,15 +95,15 @@ public final class SampleReader extends PassageReader {
         return Sample.dialogue(whole.messages(), whole.tools());
     }
 
-    /** What stands before the replies at the end, which the policy shall write, and all other fields as text. */
+    /** The prompt before the last replies, and all other fields as text. */
     private Sample onlyPrompt() {
         String field = column("prompt");
         if (schema.prompt().stream().noneMatch(row.fields()::hasNonNull)) { row.required(field); }
-        Passage.Dialogue whole = withSystem(asked());
+        Passage.Dialogue whole = withSystem(promptMessages());
         List<Message> messages = new ArrayList<>(whole.messages());
         while (!messages.isEmpty() && messages.getLast().role() == Role.ASSISTANT) { messages.removeLast(); }
         if (messages.stream().allMatch(turn -> turn.content().isBlank())) {
-            throw row.bad(field, "no turn in which something is said before the reply, expected one to answer");
+            throw row.bad(field, "no message with text before the reply, expected a prompt");
         }
         Map<String, String> others = row.texts(row.fields().propertyNames());
         others.remove(field);
@@ -118,8 +119,8 @@ public final class SampleReader extends PassageReader {
             String at = field + "[" + answers.size() + "]";
             Passage answer = alone && value.isString() ? plain(value.stringValue(), at) : answer(value, at);
             if (answers.contains(answer)) {
-                throw row.bad(at, "the answer stands at place " + (answers.indexOf(answer) + 1)
-                        + " already: one answer cannot be better than itself, leave one of them out");
+                throw row.bad(at, "the same answer already has rank " + (answers.indexOf(answer) + 1)
+                        + "; remove one of the two");
             }
             answers.add(answer);
         }
@@ -129,7 +130,7 @@ public final class SampleReader extends PassageReader {
         return new Sample(prompt, answers, Map.of(Label.PLACE, places(answers.size())));
     }
 
-    /** The places of ranked answers from 0 on; without ranks their order counts. */
+    /** Ranks from 0; without explicit ranks the order of the answers counts. */
     private List<Double> places(int answers) {
         if (schema.column("best").isPresent()) {
             String field = column("best");
@@ -145,7 +146,7 @@ public final class SampleReader extends PassageReader {
         return ranks.stream().map(rank -> (double) distinct.indexOf(rank)).toList();
     }
 
-    /** A number for each of several answers, from a list of its own or from the answers themselves. */
+    /** Numbers of several answers, from a separate list or from the answers themselves. */
     private List<Double> numbers(String part, String list, int count) {
         String field = column(part);
         boolean apart = row.fields().has(field) || !field.startsWith(list + ".");
@@ -177,7 +178,7 @@ public final class SampleReader extends PassageReader {
         }).toList(), Map.of(Label.SCORE, scores));
     }
 
-    /** Two answers, in their order with scores; the better one first without. */
+    /** Two answers: in their order if they have scores, otherwise the better one first. */
     private Sample compared() {
         List<String> columns = List.of(column("first"), column("second"));
         Sample both = new PairReader(row, schema, columns.getFirst(), columns.getLast()).read();
@@ -198,14 +199,14 @@ public final class SampleReader extends PassageReader {
         List<JsonNode> values = row.list(field);
         if (values.size() < 2) {
             throw row.bad(field, "found a list of " + values.size()
-                    + ", expected at least two answers: one alone is neither better nor worse than another");
+                    + ", expected at least two answers");
         }
         return values;
     }
 
     /**
-     * A ranking for each message with at least two ranked replies of an assistant. Open-Assistant exports such trees:
-     * under each message the replies that people gave, some of them ranked from 0, the best, on.
+     * A ranking for each message with at least two ranked assistant replies. In Open-Assistant's trees, replies have
+     * ranks from 0 (the best).
      */
     private List<Sample> tree() {
         List<Sample> rankings = new ArrayList<>();
@@ -236,7 +237,7 @@ public final class SampleReader extends PassageReader {
         return new Passage.Dialogue(List.of(new Message(Role.ASSISTANT, text, labels(node))));
     }
 
-    /** What people said of a message of a tree: its language, and labels such as quality from 0 to 1. */
+    /** The labels of a message in a tree: its language, and values such as quality from 0 to 1. */
     private static Map<String, Object> labels(JsonNode node) {
         Map<String, Object> labels = new LinkedHashMap<>();
         if (node.path("lang").isString()) { labels.put("lang", node.path("lang").stringValue()); }
@@ -262,7 +263,7 @@ public final class SampleReader extends PassageReader {
                 : Sample.labelled(new Passage.Plain(""), plain(row.text(text), text), Label.SCORE, score);
     }
 
-    /** An answer with its number; a dialogue in one column is the prompt and, as its last turn, the answer. */
+    /** An answer with its number. If a column has a complete dialogue, its last turn is the answer. */
     private Sample labelled(Label label, double number) {
         String field = column("completion");
         if (!schema.prompt().isEmpty() || !TurnReader.isDialogue(row.required(field))) {
@@ -281,7 +282,7 @@ public final class SampleReader extends PassageReader {
                         Label.SAFE, List.of(truth("first_safe"), truth("second_safe"))));
     }
 
-    /** 1 if the first answer is meant, by the id of an answer or by a truth value about the first; else 0. */
+    /** 1 if the value refers to the first answer, as its id or as a truth value; otherwise 0. */
     private double first(String part) {
         if (schema.column("first_" + part).isPresent()) { return truth("first_" + part); }
         String field = column(part);
@@ -297,9 +298,9 @@ public final class SampleReader extends PassageReader {
     private double truth(JsonNode value, String field) {
         if (schema.notes().contains(Schema.Note.NEUTRAL) && SampledColumns.isNumber(value)
                 && number(value, field) == 0) {
-            if (schema.shape() == Shape.STEPS) { return 1; } // neither right nor wrong: nothing to hold against it
+            if (schema.shape() == Shape.STEPS) { return 1; } // neutral steps are not wrong
             throw row.bad(field,
-                    "found 0, which is neither good nor bad where others have -1 and 1: expected one of these");
+                    "found 0, which is neutral in data with -1 and 1: expected -1 or 1");
         }
         return Verdict.of(value).orElseThrow(() -> row.unexpected(field, value,
                 "true or false (or yes and no, 1 and 0, good and bad …)")) == Verdict.GOOD ? 1 : 0;

@@ -4,10 +4,10 @@ import module java.base;
 import dev.hone.text.data.file.Row;
 import tools.jackson.databind.JsonNode;
 
-/** The columns of some rows, and what their values can be. */
+/** The columns of some rows and the types of their values. */
 final class SampledColumns {
     private final List<Row> rows;
-    /** Names as they are compared, with the names in the file. */
+    /** Normalised names and the names in the file. */
     private final Map<String, String> names = new LinkedHashMap<>();
 
     SampledColumns(List<Row> rows) {
@@ -22,23 +22,23 @@ final class SampledColumns {
 
     Optional<String> named(String name) { return Optional.ofNullable(names.get(name)); }
 
-    /** The values of a column in the rows that have one. */
+    /** All values of a column. */
     Stream<JsonNode> values(String column) {
         return rows.stream().map(row -> row.fields().path(column)).filter(value -> !value.isNull()
                 && !value.isMissingNode() && !(value.isString() && value.stringValue().isBlank()));
     }
 
-    /** Whether a column can be of a kind: none of its values is something else. */
+    /** Whether all values of a column satisfy a condition. */
     boolean fits(String column, Predicate<JsonNode> kind) { return values(column).allMatch(kind); }
 
-    /** Whether the text of a column holds that of another one in all rows that have both, of which there are some. */
+    /** Whether the text of a column contains that of another one in all rows with both columns, if there are any. */
     boolean repeats(String whole, String part) {
         List<Row> both = rows.stream().filter(row -> row.fields().path(whole).isString()
                 && row.fields().path(part).isString() && !row.fields().path(part).stringValue().isBlank()).toList();
         return !both.isEmpty() && both.stream().allMatch(row -> words(row, whole).contains(words(row, part)));
     }
 
-    /** Whether the text of a column begins with that of another one, of several words, in all rows. */
+    /** Whether the text of a column begins with that of another one, which has several words, in all rows. */
     boolean begins(String whole, String start) {
         return rows.stream().allMatch(row -> {
             String first = row.fields().path(start).asString("").strip();
@@ -54,7 +54,7 @@ final class SampledColumns {
 
     static boolean isText(JsonNode value) { return value.isString(); }
 
-    /** Texts that belong together, such as the passages for a question. */
+    /** Texts that belong together, such as the documents for a question. */
     static boolean isTexts(JsonNode value) {
         return value.isArray() && value.valueStream().allMatch(JsonNode::isString);
     }
@@ -65,20 +65,20 @@ final class SampledColumns {
                 || isTexts(value) && value.size() <= 1;
     }
 
-    /** Turns, with names or in order. */
+    /** A list of turns, with or without role names. */
     static boolean isDialogue(JsonNode value) {
         return TurnReader.isDialogue(value) || isTexts(value) && value.size() > 1;
     }
 
-    /** What can be answered; texts without names are by turns the user's and the assistant's. */
+    /** A possible prompt. Texts without role names alternate between user and assistant. */
     static boolean isPrompt(JsonNode value) { return isSpeech(value) || isTexts(value); }
 
-    /** Several answers, also as JSON text in a cell. */
+    /** Several answers; can be JSON text in a cell. */
     static boolean isList(JsonNode value) {
         return value.isArray() || value.isString() && value.stringValue().stripLeading().startsWith("[");
     }
 
-    /** A number or truth value, also as text or in a list of one. */
+    /** A number or truth value; can be text or a list with one element. */
     static boolean isNumber(JsonNode found) {
         JsonNode value = Verdict.single(found);
         if (value.isNumber() || value.isBoolean()) { return true; }
@@ -89,7 +89,7 @@ final class SampledColumns {
         }
     }
 
-    /** A list of numbers, also as JSON text in a cell. */
+    /** A list of numbers; can be JSON text in a cell. */
     static boolean isNumbers(JsonNode value) {
         return value.isArray()
                 ? value.valueStream().allMatch(SampledColumns::isNumber)

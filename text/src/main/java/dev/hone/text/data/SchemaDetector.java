@@ -8,11 +8,11 @@ import dev.hone.text.data.file.Row;
 import dev.hone.text.data.file.RowReader;
 
 /**
- * Decides which column means what, for every kind of data. {@link Part} has the names, {@link ShapeReader} the parts of each
- * shape, {@link PromptColumns} the columns of a prompt.
+ * Detects the meaning of columns for each kind of data. {@link Part} has the names, {@link ShapeReader} the parts of
+ * each shape, {@link PromptColumns} the columns of a prompt.
  */
 public final class SchemaDetector {
-    /** How many rows are looked at before the first sample is made. */
+    /** Number of rows that are analysed before the first sample is created. */
     static final int ROWS = 100;
 
     private final SampledColumns sampled;
@@ -25,11 +25,10 @@ public final class SchemaDetector {
     }
 
     /**
-     * The kinds that the first rows of some files can be read as, judged by their columns, in the order of
-     * {@link DataKind}: demonstrations first, and of labelled data each shape under the kind that it belongs to before
-     * others. Empty where nothing fits.
+     * The kinds of data that the first rows of some files can be, judged by their columns, in the order of {@link
+     * DataKind}. Each shape counts for its main kind. Empty if no kind fits.
      *
-     * @param options columns that are named narrow the choice; the kind in them is not looked at
+     * @param options named columns limit the result; the kind in the options is ignored
      * @throws DataException if an input does not exist or a file is damaged
      */
     public static List<DataKind> kinds(List<String> inputs, ReadOptions options) {
@@ -41,7 +40,7 @@ public final class SchemaDetector {
                     try {
                         return detector.find(kind, options.columns(), true).stream();
                     } catch (DataException e) {
-                        return Stream.empty(); // its columns are not of this kind: the answer that was asked for
+                        return Stream.empty(); // the columns do not fit this kind
                     }
                 }).map(schema -> DataKind.of(schema.shape())).distinct().sorted().toList();
     }
@@ -56,7 +55,7 @@ public final class SchemaDetector {
                     try {
                         more = grouped.next().map(rows::add).orElse(false);
                     } catch (BadRowException e) {
-                        // reported when the rows are read for training
+                        // training reports the error
                     }
                 }
             }
@@ -64,12 +63,12 @@ public final class SchemaDetector {
         return rows;
     }
 
-    /** @throws DataException if a named column does not exist, or the columns are no shape of the kind */
+    /** @throws DataException if a named column does not exist, or if the columns do not fit the kind */
     public Schema detect(DataKind kind, Columns columns) {
         return find(kind, columns, true).or(() -> find(kind, columns, false)).orElseThrow(() -> unknown(kind));
     }
 
-    /** @param strict whether values must fit; if not, names decide, and the row that does not fit is reported */
+    /** @param strict whether values must fit; if not, only names count, and errors name the first unsuitable row */
     private Optional<Schema> find(DataKind kind, Columns columns, boolean strict) {
         boolean demonstrations = kind == DataKind.DEMONSTRATIONS;
         Map<String, String> named = demonstrations ? columns.demonstrations() : columns.parts();
@@ -83,11 +82,11 @@ public final class SchemaDetector {
                 .findFirst();
     }
 
-    /** The columns that a setting names: {@code context+question} are two, unless one column has this name. */
+    /** The columns in a setting: {@code context+question} are two columns, unless one column has this name. */
     private List<String> columns(String name) { return ShapeReader.columns(name, sampled); }
 
     private void requireColumn(String column) {
-        int field = column.lastIndexOf('.'); // of the elements of a list
+        int field = column.lastIndexOf('.'); // field in the elements of a list
         if (!sampled.all().contains(column) && !sampled.all().contains(column.substring(0, Math.max(0, field)))) {
             throw new DataException(where + ": there is no column " + column + "; the rows have "
                     + String.join(", ", sampled.all()));
@@ -95,22 +94,22 @@ public final class SchemaDetector {
     }
 
     private DataException unknown(DataKind kind) {
-        String found = where + ": the fields " + String.join(", ", sampled.all()) + " are no known shape of "
+        String found = where + ": the columns " + String.join(", ", sampled.all()) + " do not fit "
                 + kind.title();
         Optional<String> export = export();
         if (export.isPresent()) { return new DataException(found + ": " + export.get()); }
         if (kind == DataKind.DEMONSTRATIONS && looksLike(Shape.PREFERENCE)) {
-            return new DataException(found + " but preference data; to train on the chosen side, name it: "
-                    + (sampled.named("prompt").isPresent()
-                            ? "the prompt column prompt and the completion column chosen"
-                            : "the text column chosen (with dialogue_format: hh where its turns are marked Human: and Assistant:)"));
+            return new DataException(found + ". They are preference data, for methods such as dpo. To train on the"
+                    + " chosen answers, set " + (sampled.named("prompt").isPresent()
+                            ? "prompt_field: prompt and completion_field: chosen"
+                            : "dataset_text_field: chosen, and dialogue_format: hh if turns are marked Human: and Assistant:"));
         }
         String hint = Arrays.stream(Shape.values()).sorted(Comparator.comparing(Shape::demonstrates))
                 .filter(shape -> shape != Shape.PROMPT && !kind.shapes().contains(shape) && looksLike(shape))
-                .findFirst().map(shape -> "; they look like " + DataKind.of(shape).title()
-                        + ", which another method takes")
+                .findFirst().map(shape -> ". They look like " + DataKind.of(shape).title()
+                        + ", for which there are other methods")
                 .orElse("");
-        return new DataException(found + hint + "; expected one of:" + kind.examples() + "\nor name the "
+        return new DataException(found + hint + ". Expected one of:" + kind.examples() + "\nor name the "
                 + switch (kind) {
                     case DEMONSTRATIONS -> "columns: dataset_text_field for texts, messages_field for dialogues, or"
                             + " prompt_field and completion_field";
@@ -127,13 +126,13 @@ public final class SchemaDetector {
         }
     }
 
-    /** How to get rows out of programs for labelling whose own format has the columns one level down. */
+    /** Advice for labelling tools that export nested columns. */
     private Optional<String> export() {
         boolean labelStudio = sampled.named("annotations").isPresent() && sampled.named("data").isPresent();
         boolean argilla = sampled.named("fields").isPresent() && sampled.named("responses").isPresent();
         return labelStudio
-                ? Optional.of("this is Label Studio's JSON export, whose annotations do not say in one column what was"
-                        + " chosen; export it as JSON-MIN or CSV, and name the columns with columns")
+                ? Optional.of("this is Label Studio's JSON export, which has no column with the chosen answer;"
+                        + " export it as JSON-MIN or CSV, and name the columns with columns")
                 : argilla
                         ? Optional
                                 .of("these are Argilla's records, whose columns are below fields and responses; export"

@@ -2,26 +2,23 @@ package dev.hone.text.data;
 
 import module java.base;
 
-/** Where prompts and completions meet when no template stands between them. */
+/** Checks the boundary between prompts and completions if there is no chat template. */
 public final class Seams {
     private static final double MOST = 0.5;
 
     private Seams() {}
 
-    /**
-     * A warning when most prompts run into their completions without a blank between the words; empty where all is
-     * well.
-     */
+    /** A warning if most prompts are joined to their completions without a blank. */
     public static Optional<String> warning(Dataset dataset) {
         List<Sample> pairs = dataset.samples().stream().filter(sample -> sample.prompt().messages().size() == 1
                 && !sample.answers().isEmpty() && sample.answers().getFirst().messages().size() == 1).toList();
         List<Sample> bare = pairs.stream().filter(Seams::isBare).toList();
         if (bare.size() <= MOST * pairs.size()) { return Optional.empty(); }
         return Optional.of(String.format(Locale.ROOT,
-                "%,d of %,d completions follow their prompt without a blank or line break, as in \"%s\": without a chat"
-                        + " template both are joined as they are; begin the completions with a blank, or choose a"
-                        + " chat_template",
-                bare.size(), pairs.size(), shown(bare.getFirst())));
+                "%,d of %,d completions follow their prompt without a blank or line break, as in \"%s\": without a"
+                        + " chat template, prompt and completion are joined directly. Begin the completions with a blank,"
+                        + " or choose a chat_template",
+                bare.size(), pairs.size(), excerpt(bare.getFirst())));
     }
 
     private static boolean isBare(Sample pair) {
@@ -32,7 +29,7 @@ public final class Seams {
                 && !Character.isWhitespace(completion.codePointAt(0));
     }
 
-    private static String shown(Sample pair) {
+    private static String excerpt(Sample pair) {
         int[] before = pair.prompt().text().codePoints().toArray();
         int[] after = pair.answers().getFirst().text().codePoints().toArray();
         int from = Math.max(0, before.length - 20);

@@ -1,40 +1,40 @@
 package dev.hone.text.data;
 
-/** What the rows of a dataset are, whatever their columns are called. */
+/** The type of a dataset's rows, independent of the names of its columns. */
 public enum Shape {
-    /** Turns of a dialogue. */
+    /** A dialogue. */
     MESSAGES("messages",
             "{\"messages\": [{\"role\": \"user\", \"content\": \"…\"}, {\"role\": \"assistant\", \"content\": \"…\"}]}"),
-    /** A prompt and what should follow it. */
+    /** A prompt with a completion. */
     PROMPT_COMPLETION("prompt + completion", "{\"prompt\": \"…\", \"completion\": \"…\"}"),
-    /** An instruction with or without an input, and the output. */
+    /** An instruction with an output, and possibly an input. */
     INSTRUCTION("instruction", "{\"instruction\": \"…\", \"input\": \"…\", \"output\": \"…\"}"),
-    /** Text to continue. */
+    /** A plain text. */
     TEXT("text", "{\"text\": \"…\"}"),
-    /** A better and a worse answer; without a prompt both are whole dialogues or texts that begin alike. */
+    /** A better and a worse answer. Without a prompt, both are complete dialogues or texts with the same beginning. */
     PREFERENCE("preference pair", "{\"prompt\": \"…\", \"chosen\": \"…\", \"rejected\": \"…\"}"),
-    /** An answer and whether it is one to give. */
+    /** An answer labelled good or bad. */
     JUDGED("judged answer", "{\"prompt\": \"…\", \"completion\": \"…\", \"label\": true}"),
-    /** Answers, best first. */
+    /** A list of answers, the best one first. */
     RANKED("ranked answers", "{\"prompt\": \"…\", \"answers\": [\"best\", …, \"worst\"]}"),
-    /** Answers with a score each. */
+    /** Several answers with scores. */
     SCORED("scored answers", "{\"prompt\": \"…\", \"responses\": [\"…\", \"…\"], \"scores\": [0.7, -0.1]}"),
-    /** Two answers with a score each, or with the name of the better one. */
+    /** Two answers with scores, or with the name of the better one. */
     COMPARED("two answers compared",
             "{\"prompt\": \"…\", \"response_a\": \"…\", \"response_b\": \"…\", \"winner\": \"a\"}"),
     /** A text with a score or class. */
     GRADED("text with a score", "{\"text\": \"…\", \"score\": 0.7}"),
-    /** Two answers compared for help and for harm. */
+    /** Two answers compared for helpfulness and for safety. */
     SAFETY("safety pair",
             "{\"prompt\": \"…\", \"response_0\": \"…\", \"response_1\": \"…\", \"better_response_id\": 0, "
                     + "\"safer_response_id\": 1, \"is_response_0_safe\": false, \"is_response_1_safe\": true}"),
-    /** A solution in judged steps. */
+    /** A solution with labelled steps. */
     STEPS("judged steps", "{\"prompt\": \"…\", \"completions\": [\"step 1\", \"step 2\"], \"labels\": [true, false]}"),
-    /** A prompt alone, whatever else the row holds. */
+    /** A prompt without an answer; the row can have other fields. */
     PROMPT("prompt", "{\"prompt\": \"…\"}");
 
     private final String title;
-    /** A row of this shape. */
+    /** An example row. */
     private final String example;
 
     Shape(String title, String example) {
@@ -42,7 +42,7 @@ public enum Shape {
         this.example = example;
     }
 
-    /** Whether it holds answers to give, and says nothing of how good they are. */
+    /** Whether rows have answers without labels. */
     boolean demonstrates() {
         return this == MESSAGES || this == PROMPT_COMPLETION || this == INSTRUCTION || this == TEXT;
     }

@@ -4,19 +4,19 @@ import module java.base;
 import dev.hone.text.DataException;
 import tools.jackson.databind.JsonNode;
 
-/** Looks for the parts of one shape among the columns of some rows. */
+/** Finds the parts of a shape among the columns of some rows. */
 final class ShapeReader {
-    /** Prompts and completions that usually go together, before all other combinations. */
+    /** Common pairs of a prompt and a completion column, which are tried first. */
     private static final List<List<String>> USUAL = List.of(List.of("prompt", "completion"),
             List.of("instruction", "output"), List.of("instruction", "response"), List.of("question", "answer"),
             List.of("user_input", "completion"), List.of("prompt", "response"), List.of("input", "output"),
             List.of("problem", "solution"), List.of("query", "response"), List.of("user", "assistant"),
             List.of("human", "assistant"), List.of("human", "bot"), List.of("source", "target"), List.of("src", "tgt"));
-    /** The column that holds the prompt, or its main part. */
+    /** The main column of the prompt. */
     private static final List<String> MAIN = distinct(List.of("prompt", "question", "instruction", "user_input"),
             Part.QUESTION.names(), Part.TASK.names(), List.of("input"), Part.MATERIAL.names(), Part.MESSAGES.names(),
             Part.POST.names());
-    /** The same of prompts alone: dialogues before single questions, and any text. */
+    /** The same for prompts without answers: dialogues first, then questions, then any text. */
     private static final List<String> ALONE = distinct(List.of("prompt"), Part.MESSAGES.names(),
             MAIN.subList(0, MAIN.indexOf("input") + 1), List.of("text"), MAIN);
     private static final List<String> SAFETY = List.of(
@@ -25,7 +25,7 @@ final class ShapeReader {
             "first=answer second=other_answer first_better=better first_safer=safer first_safe=is_safe"
                     + " second_safe=is_other_safe");
 
-    /** Columns with numbers that do not measure the quality of an answer. */
+    /** Columns with numbers that are not scores. */
     private static final Pattern NEUTRAL = Pattern
             .compile("(^|_|\\.)(ids?|index|lengths?|tokens?|time|date|created|seed|temperature)(_|$)");
 
@@ -39,8 +39,8 @@ final class ShapeReader {
     private List<String> prompt = List.of();
 
     /**
-     * @param named columns that the user names, by part
-     * @param strict whether the values must fit too
+     * @param named columns that the user has named, by part
+     * @param strict whether the values must fit as well
      */
     ShapeReader(SampledColumns columns, String where, Map<String, String> named, boolean strict, DataKind kind) {
         this.columns = columns;
@@ -55,7 +55,7 @@ final class ShapeReader {
         return Arrays.stream(names).flatMap(List::stream).distinct().toList();
     }
 
-    /** The columns that a setting names: {@code context+question} are two, unless one column has this name. */
+    /** The columns in a setting: {@code context+question} are two columns, unless one column has this name. */
     static List<String> columns(String name, SampledColumns columns) {
         return columns.all().contains(name)
                 ? List.of(name)
@@ -63,10 +63,10 @@ final class ShapeReader {
     }
 
     /**
-     * The schema if all parts are there.
+     * The schema, if all parts exist.
      *
-     * @param system the column that the user names for system prompts; empty = found
-     * @throws DataException for columns that can mean two things
+     * @param system column for system prompts that the user has named; empty = detected
+     * @throws DataException for ambiguous columns
      */
     Optional<Schema> read(Shape shape, String system) {
         fields.clear();
@@ -124,12 +124,12 @@ final class ShapeReader {
         return true;
     }
 
-    /** Whether verdicts are −1 for bad, 1 for good and 0 for neither. */
+    /** Whether labels are −1 for bad, 1 for good and 0 for neutral. */
     private static boolean isSigned(Stream<JsonNode> verdicts) {
         return verdicts.map(Verdict::single).anyMatch(value -> value.asString("").startsWith("-1"));
     }
 
-    /** The labels of all steps, in a list of their own or inside of the steps. */
+    /** The labels of all steps, in a separate list or inside the steps. */
     private Stream<JsonNode> labels() {
         String column = fields.getOrDefault("labels", "");
         String steps = fields.getOrDefault("steps", "");
@@ -139,24 +139,27 @@ final class ShapeReader {
                         .map(step -> step.path(column.substring(steps.length() + 1)));
     }
 
-    /** Whether an answer was written behind its prompt in all rows. */
+    /** Whether the answer includes the prompt in all rows. */
     private boolean hasPrompt(String part) {
         return prompt.size() == 1 && columns.begins(fields.getOrDefault(part, ""), prompt.getFirst());
     }
 
-    /** Whether rows are whole texts. */
+    /** Whether rows are plain texts. */
     private boolean isWhole() {
         boolean turns = !named.containsKey("text") && columns.all(TurnReader::isSaid);
         if (turns) {
-            throw new DataException(where + ": each row seems to be one turn of a dialogue (the columns are "
-                    + String.join(", ", columns.all()) + "), and none says which turns belong together: add a column"
-                    + " conversation_id, or write the turns of a dialogue into one row as messages; to learn the texts as"
-                    + " they are, name their column with dataset_text_field");
+            throw new DataException(where + ": each row seems to be a single turn of a dialogue (the columns are "
+                    + String.join(", ", columns.all()) + "), but no column identifies the dialogue: add a column"
+                    + " conversation_id, or write all turns of a dialogue into one row as messages. To train on the"
+                    + " texts as they are, name their column with dataset_text_field");
         }
         return true;
     }
 
-    /** Takes the column that the user names for a part, else the first one of these names whose values fit. */
+    /**
+     * Assigns the column that the user has named for a part, otherwise the first column with one of these names and
+     * suitable values.
+     */
     private boolean take(String part, List<String> names, Predicate<JsonNode> fits) {
         Optional<String> column = Optional.ofNullable(named.get(part))
                 .or(() -> free(names).filter(name -> !strict || columns.fits(name, fits)).findFirst());
@@ -173,7 +176,7 @@ final class ShapeReader {
         return true;
     }
 
-    /** Columns of these names that hold nothing else. */
+    /** Columns with these names that have no other meaning. */
     private Stream<String> free(List<String> names) {
         return names.stream().flatMap(name -> columns.named(name).stream()).filter(name -> !fields.containsValue(name)
                 && !named.containsValue(name) && !prompt.contains(name));
@@ -195,7 +198,7 @@ final class ShapeReader {
                         .filter(column -> take("completion", List.of(column), SampledColumns::isSpeech)).isPresent();
     }
 
-    /** Whether a column holds an answer, and not several: a column called output holds a text as often as a list. */
+    /** Whether a column has single answers: a column called output can have texts or lists. */
     private boolean isAnswer(String column) {
         boolean either = Part.ANSWERS.isNamed(column);
         return columns.values(column).map(value -> value.path(0)).noneMatch(
@@ -203,7 +206,7 @@ final class ShapeReader {
                         .isPresent());
     }
 
-    /** An answer in a column of its own, or at the end of a dialogue. */
+    /** Finds an answer in a separate column or at the end of a dialogue. */
     private boolean answer(List<String> names) {
         boolean own = take("completion", names, SampledColumns::isSpeech);
         return own && (kind != DataKind.JUDGED || !prompt.isEmpty())
@@ -211,7 +214,7 @@ final class ShapeReader {
                         && take("completion", Part.MESSAGES.names(), TurnReader::isDialogue);
     }
 
-    /** Takes the columns of the prompt if there are any. */
+    /** Finds the columns of the prompt, if there are any. */
     private boolean withPrompt() {
         String asked = named.getOrDefault("prompt", "");
         if (!asked.isEmpty()) {
@@ -225,7 +228,7 @@ final class ShapeReader {
         return true;
     }
 
-    /** Takes the main column of a prompt with those that belong to it. */
+    /** Assigns the main column of a prompt and the columns that belong to it. */
     private void takePrompt(String main) {
         prompt = new PromptColumns(columns, taken()).around(main);
         fields.put("prompt", main);
@@ -247,14 +250,14 @@ final class ShapeReader {
         return false;
     }
 
-    /** Several answers to a prompt; completions with labels are the steps of one. */
+    /** Finds several answers to a prompt. Completions with labels are the steps of a single solution instead. */
     private boolean several() {
         return take("answers", Part.ANSWERS.names(), SampledColumns::isList)
                 && columns.fits(fields.getOrDefault("answers", ""), SampledColumns::isList)
                 && !(Part.STEPS.isNamed(fields.getOrDefault("answers", "")) && columns.named("labels").isPresent());
     }
 
-    /** Numbers of the elements of a list, in a list of their own or inside of the elements. */
+    /** Finds the numbers of a list's elements, in a separate list or inside the elements. */
     private boolean numbers(String part, Part names) {
         String list = fields.getOrDefault(part.equals("labels") ? "steps" : "answers", "");
         Optional<String> inside = columns.values(list).map(value -> AnswerText.number(value.path(0), names))
@@ -284,7 +287,7 @@ final class ShapeReader {
         return withPrompt();
     }
 
-    /** Whether a column has the number of the best answer, counted from 0. */
+    /** Whether a column has the index of the best answer, from 0. */
     private boolean best() {
         if (named.containsKey("best")) { return take("best", List.of(), value -> true); }
         return free(Part.BETTER.names()).filter(column -> !Part.LABEL.isNamed(column))
@@ -294,7 +297,7 @@ final class ShapeReader {
                 .map(column -> fields.put("best", column) == null).orElse(false);
     }
 
-    /** Answers without ranks have the best first, unless something else may say how good they are. */
+    /** Requires that answers without ranks are ordered, unless another column may have scores. */
     private void requireOrder() {
         String answers = fields.getOrDefault("answers", "");
         Optional<String> apart = free(columns.all()).filter(column -> columns.values(column).findAny().isPresent()
@@ -303,10 +306,10 @@ final class ShapeReader {
                 .filter(field -> SampledColumns.isNumber(field.getValue()))
                 .map(field -> answers + "." + field.getKey())).findFirst())
                 .filter(name -> !NEUTRAL.matcher(Part.normal(name)).find()).ifPresent(name -> {
-                    throw new DataException(where + ": the column " + answers + " holds several answers, and " + name
-                            + " a number for each, but not whether a high one is good: call it scores (higher is better)"
-                            + " or ranks (1 is the best), in the file or with columns (scores=" + name
-                            + "), or take it out if " + answers + " has the best answer first");
+                    throw new DataException(where + ": the column " + answers + " has several answers and " + name
+                            + " has a number for each, which can be a score or a rank: rename it to scores (higher"
+                            + " is better) or ranks (1 is the best), name it with columns (scores=" + name
+                            + "), or remove it if " + answers + " has the best answer first");
                 });
     }
 

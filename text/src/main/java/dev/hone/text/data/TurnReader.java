@@ -5,13 +5,14 @@ import dev.hone.text.Message;
 import dev.hone.text.Role;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.text.data.file.Row;
+import dev.hone.text.data.file.ToolJson;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Reads the turns of a dialogue in the notations that data sets use: OpenAI's and ShareGPT's, pairs of a question and its
- * answer, and texts by turns. Other fields of a turn go into its extras.
+ * Reads the turns of a dialogue in common formats: OpenAI, ShareGPT, pairs of question and answer, and alternating
+ * texts. Other fields of a turn become extras.
  */
 final class TurnReader {
     private static final List<String> ROLE_KEYS = List.of("role", "from", "speaker");
@@ -28,13 +29,13 @@ final class TurnReader {
     private static final Optional<Role> TOOL = Optional.of(Role.TOOL);
 
     private final Row row;
-    /** Calls without a result so far: their ids and the names of their functions. */
+    /** Tool calls without a result so far: their ids and function names. */
     private final Deque<Map<String, Object>> open = new ArrayDeque<>();
     private int calls;
 
     TurnReader(Row row) { this.row = row; }
 
-    /** Whether a value can be turns: a list, or an object that has some. */
+    /** Whether a value can be a list of turns, or an object that contains one. */
     static boolean isDialogue(JsonNode value) {
         JsonNode first = value.path("messages").isArray() ? value.path("messages").path(0) : value.path(0);
         return isTurn(value) || isTurn(first) || first.isArray() && first.size() == 2 && first.path(0).isString()
@@ -47,7 +48,7 @@ final class TurnReader {
                 && CONTENT_KEYS.stream().map(row::path).anyMatch(JsonNode::isString);
     }
 
-    /** Whether the last turn is the assistant's. */
+    /** Whether the last turn is a reply of the assistant. */
     static boolean endsWithReply(JsonNode value) {
         JsonNode turns = value.path("messages").isArray() ? value.path("messages") : value;
         if (value.isString()) {
@@ -68,8 +69,8 @@ final class TurnReader {
     }
 
     /**
-     * The turns of a value, also if they stand as JSON text in a cell or below a field {@code messages}, then after its
-     * {@code system} prompt.
+     * The turns of a value. They can be JSON text in a cell, or in a field {@code messages} next to a {@code system}
+     * prompt.
      */
     List<Message> read(JsonNode value, String field) {
         if (value.isString()) {
@@ -107,7 +108,10 @@ final class TurnReader {
         return Arrays.stream(names).flatMap(List::stream).filter(name -> value.path(name).isString()).findFirst();
     }
 
-    /** @param place among texts without names, of which the user says the first and every second; -1 for a single one */
+    /**
+     * @param place index among texts without role names, which alternate between user and assistant; -1 for a single
+     *         text
+     */
     private Stream<Message> turns(JsonNode turn, String at, int place) {
         if (turn.isString() && place >= 0) {
             return Stream.of(new Message(place % 2 == 0 ? Role.USER : Role.ASSISTANT, turn.stringValue()));
@@ -134,13 +138,18 @@ final class TurnReader {
         if (CALLS.contains(name)) { return calls(turn, at); }
         Role who = role(name).orElseThrow(() -> row.unexpected(at + "." + roleKey, role,
                 "system, user, assistant or tool (or human, gpt, bot, function …)"));
+        // Arrow gives all turns the same keys, and all calls the same arguments
+        boolean filled = turn.properties().stream()
+                .anyMatch(each -> each.getValue().isNull() && !CONTENT_KEYS.contains(each.getKey()));
         Map<String, Object> extras = new LinkedHashMap<>();
         turn.forEachEntry((key, value) -> {
             if (!key.equals(roleKey) && !CONTENT_KEYS.contains(key) && !value.isNull()) {
-                extras.put(key, key.equals("tool_calls") ? calls(value) : JsonText.plain(value));
+                extras.put(key, key.equals("tool_calls")
+                        ? calls(filled ? ToolJson.withoutNulls(value) : value)
+                        : JsonText.plain(value));
             }
         });
-        if (who == Role.ASSISTANT && turn.path("function_call").isObject()) { // OpenAI's first notation
+        if (who == Role.ASSISTANT && turn.path("function_call").isObject()) { // OpenAI's older format
             extras.remove("function_call");
             extras.putIfAbsent("tool_calls", List.of(call(turn.path("function_call"), at + ".function_call")));
         }
@@ -156,34 +165,42 @@ final class TurnReader {
                 : RESULTS.contains(name) ? Optional.of(Role.TOOL) : Role.of(name);
     }
 
-    /** Whether a reply is there for later turns only: OpenAI writes a weight of 0, others train or loss. */
+    /** Whether a reply is only context: OpenAI uses a weight of 0, other formats train or loss. */
     private boolean isContext(JsonNode turn, String at) {
         JsonNode weight = turn.path("weight");
         if (!weight.isMissingNode() && !weight.isNull() && Verdict.of(weight).isEmpty()) {
-            throw row.unexpected(at + ".weight", weight, "1 for a reply to learn, or 0 for one that is only context");
+            throw row.unexpected(at + ".weight", weight, "1 to train on the reply, or 0 to use it only as context");
         }
         return Stream.of("weight", "train", "loss").map(turn::path)
                 .anyMatch(flag -> Verdict.of(flag).equals(Optional.of(Verdict.BAD)));
     }
 
-    /** Calls as ShareGPT's turns have them: JSON text with name and arguments, or a list of these. */
+    /** Tool calls in ShareGPT's format: JSON text with name and arguments, or a list of them. */
     private Message calls(JsonNode turn, String at) {
         String key = key(turn, CONTENT_KEYS, at);
-        JsonNode value = turn.path(key).isString()
-                ? row.json(turn.path(key).stringValue(), at + "." + key, CALL)
-                : turn.path(key);
-        List<Object> calls = value.isArray()
-                ? value.valueStream().map(call -> call(call, at + "." + key)).toList()
-                : List.of(call(value, at + "." + key));
-        return new Message(Role.ASSISTANT, "",
-                isContext(turn, at) ? Map.of("tool_calls", calls, "weight", 0) : Map.of("tool_calls", calls));
+        Message calls = turn.path(key).isString()
+                ? calls(turn.path(key).stringValue(), at + "." + key)
+                : reply(turn.path(key), at + "." + key);
+        if (!isContext(turn, at)) { return calls; }
+        Map<String, Object> extras = new LinkedHashMap<>(calls.extras());
+        extras.put("weight", 0);
+        return new Message(calls.role(), calls.content(), extras);
     }
 
-    /** A call of a function by name, as {@code tool_calls} has it; the next result belongs to it. */
+    /** A reply that consists of the calls in a JSON text. */
+    Message calls(String text, String at) { return reply(row.json(text, at, CALL), at); }
+
+    private Message reply(JsonNode calls, String at) {
+        return new Message(Role.ASSISTANT, "", Map.of("tool_calls", calls.isArray()
+                ? calls.valueStream().map(call -> call(call, at)).toList()
+                : List.of(call(calls, at))));
+    }
+
+    /** A tool call in the format of {@code tool_calls}; the next result belongs to it. */
     private Object call(JsonNode call, String at) {
         if (!call.path("name").isString()) { throw row.unexpected(at, call, CALL); }
         String name = call.path("name").stringValue();
-        String id = String.format(Locale.ROOT, "call%05d", ++calls); // nine characters, as Mistral's templates want
+        String id = String.format(Locale.ROOT, "call%05d", ++calls); // Mistral's templates require nine characters
         open.add(Map.of("tool_call_id", id, "name", name));
         Map<String, Object> function = new LinkedHashMap<>();
         function.put("name", name);
@@ -195,7 +212,7 @@ final class TurnReader {
         return whole;
     }
 
-    /** Calls with their arguments as objects, which chat templates expect; OpenAI writes them as JSON text. */
+    /** Converts the arguments of calls from JSON text, which OpenAI uses, to objects, which chat templates expect. */
     private static Object calls(JsonNode value) {
         JsonNode calls = value.deepCopy();
         for (JsonNode call : calls) {
@@ -217,7 +234,7 @@ final class TurnReader {
             JsonNode parsed = JsonText.MAPPER.readTree(value.stringValue());
             return parsed.isObject() ? parsed : value;
         } catch (JacksonException text) {
-            return value; // a call that is no JSON is learned as it stands
+            return value; // a call that is not JSON does not change
         }
     }
 
@@ -226,7 +243,7 @@ final class TurnReader {
         JsonNode value = turn.path(key);
         if (value.isContainer() && TOOL.equals(role(Part.normal(turn.path(key(turn, ROLE_KEYS, at)).asString(""))))
                 && !value.path(0).has("text")) {
-            return value.toString(); // what a function returned
+            return value.toString(); // result of a function
         }
         if (!value.isArray()) { return row.text(value, at + "." + key); }
         return value.valueStream().map(part -> {

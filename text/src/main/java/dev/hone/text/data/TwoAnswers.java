@@ -5,8 +5,8 @@ import dev.hone.text.DataException;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Two answers in separate columns, such as {@code response_a} and {@code response_b}, with a score for each or a column
- * that names the better one.
+ * Finds two answers in separate columns, such as {@code response_a} and {@code response_b}, with a score for each or a
+ * column with the better one.
  */
 record TwoAnswers(SampledColumns columns, Map<String, String> named, String where) {
     private static final List<List<String>> MARKS = List.of(List.of("a", "b"), List.of("0", "1"), List.of("1", "2"),
@@ -19,9 +19,9 @@ record TwoAnswers(SampledColumns columns, Map<String, String> named, String wher
     private static final Pattern TIE = Pattern.compile("tied?(_.*)?|draw|equal|both.*|neither|none|same");
 
     /**
-     * Finds them and notes their parts; false if there are none.
+     * Finds the columns and assigns their parts; returns false if there are none.
      *
-     * @param wanted whether answers that nothing compares are an error
+     * @param wanted whether answers without a comparison are an error
      */
     boolean take(Map<String, String> fields, boolean wanted) {
         List<String> answers = named.containsKey("first") && named.containsKey("second")
@@ -34,8 +34,8 @@ record TwoAnswers(SampledColumns columns, Map<String, String> named, String wher
         if (better.isEmpty() && scores.isEmpty()) {
             if (!wanted) { return false; }
             throw new DataException(where + ": the columns " + String.join(" and ", answers)
-                    + " seem to be two answers to one prompt, and no column says which is better: add a column winner with"
-                    + " the name of the better one, or scores such as score_a and score_b; the rows have "
+                    + " seem to be two answers to one prompt, but no column has the better one: add a column"
+                    + " winner with the name of the better answer, or scores such as score_a and score_b; the rows have "
                     + String.join(", ", columns.all()));
         }
         fields.put("first", answers.getFirst());
@@ -49,7 +49,7 @@ record TwoAnswers(SampledColumns columns, Map<String, String> named, String wher
         return true;
     }
 
-    /** Two columns whose names differ in a mark alone. */
+    /** Two columns whose names differ only in a suffix, such as a and b. */
     private List<String> pair(Pattern meaning, Predicate<JsonNode> kind) {
         List<String> fitting = columns.all().stream().filter(column -> meaning.matcher(Part.normal(column)).find()
                 && columns.values(column).findAny().isPresent() && columns.fits(column, kind)).toList();
@@ -57,7 +57,7 @@ record TwoAnswers(SampledColumns columns, Map<String, String> named, String wher
                 .filter(both -> MARKS.contains(marks(both))).findFirst().orElse(List.of());
     }
 
-    /** The words in which the names of two columns differ; only the number of a word that ends with one. */
+    /** The different words in the names of two columns. For words that end with a number, only the number. */
     private static List<String> marks(List<String> both) {
         List<List<String>> words = both.stream().map(TwoAnswers::words).toList();
         List<String> one = words.getFirst();
@@ -69,34 +69,35 @@ record TwoAnswers(SampledColumns columns, Map<String, String> named, String wher
                 : List.of();
     }
 
-    /** The words of a name, a number at the end of one by itself. */
+    /** The words of a name, with numbers as separate words. */
     private static List<String> words(String name) {
         return List.of(Part.normal(name).replaceAll("(?<=[a-z])(?=\\d)", "_").split("_"));
     }
 
-    /** The column that names the better answer. */
+    /** The column with the better answer. */
     private Optional<String> better(List<String> answers) {
         List<String> found = Part.BETTER.names().stream().flatMap(name -> columns.named(name).stream())
                 .filter(column -> !answers.contains(column) && columns.values(column).findAny().isPresent()).toList();
         Optional<String> clear = found.stream()
                 .filter(column -> columns.fits(column, value -> place(value, answers).isPresent())).findFirst();
         if (clear.isEmpty() && !found.isEmpty()) {
-            throw new DataException(where + ": the column " + found.getFirst() + " seems to say which of "
-                    + String.join(" and ", answers) + " is better, and has values such as "
+            throw new DataException(where + ": the column " + found.getFirst() + " seems to have the better one of "
+                    + String.join(" and ", answers) + ", but its values are ambiguous: "
                     + columns.values(found.getFirst()).findFirst().map(Object::toString).orElse("")
-                    + ", which can mean either: write the name of the better column into it, or tie, or put the"
-                    + " better answer into a column chosen and the other one into rejected");
+                    + ". Write the name of the better column or tie into it, or put the better answer into a"
+                    + " column chosen and the other one into rejected");
         }
         return clear;
     }
 
-    /** 0 if a value names the first answer, 1 for the second, −1 for neither; empty if it says something else. */
+    /** 0 if a value names the first answer, 1 for the second, −1 for neither; empty for other values. */
     static OptionalInt place(JsonNode value, List<String> answers) {
-        String said = Verdict.single(value).asString("").replaceFirst("\\.0$", "").replaceAll("[^\\p{L}\\p{N}]+", " ");
-        if (TIE.matcher(Part.normal(said)).matches()) { return OptionalInt.of(-1); }
-        List<String> words = words(said);
+        String normalised = Verdict.single(value).asString("").replaceFirst("\\.0$", "").replaceAll("[^\\p{L}\\p{N}]+",
+                " ");
+        if (TIE.matcher(Part.normal(normalised)).matches()) { return OptionalInt.of(-1); }
+        List<String> words = words(normalised);
         List<String> marks = marks(answers);
-        IntPredicate named = i -> Part.normal(said).equals(Part.normal(answers.get(i)))
+        IntPredicate named = i -> Part.normal(normalised).equals(Part.normal(answers.get(i)))
                 || marks.size() == 2 && words.contains(marks.get(i))
                 || words.stream().anyMatch(SIDES.get(i)::contains);
         return named.test(0) == named.test(1) ? OptionalInt.empty() : OptionalInt.of(named.test(0) ? 0 : 1);

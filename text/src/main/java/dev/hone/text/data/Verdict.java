@@ -3,14 +3,14 @@ package dev.hone.text.data;
 import module java.base;
 import tools.jackson.databind.JsonNode;
 
-/** What people and programs write for "this answer is good" and "this answer is bad". */
+/** Values for good and bad answers, as people and programs write them. */
 enum Verdict {
     GOOD("true|1|1.0|+1|yes|y|t|good|up|thumbs_up|thumbsup|thumb_up|like|liked|positive|correct|right|accept|accepted|approve"
             + "|approved|desirable|chosen|preferred|pass|passed|helpful|👍|✅|✔|✓|☑"), BAD(
                     "false|0|0.0|_1|_1.0|no|n|f|bad|down|thumbs_down|thumbsdown|thumb_down|dislike|disliked|negative|incorrect|wrong"
                             + "|reject|rejected|undesirable|not_preferred|fail|failed|unhelpful|👎|❌|✘|✗|✖");
 
-    /** Colours of skin, and the sign that asks for a coloured picture. */
+    /** Skin tones, and the variation selector for emojis. */
     private static final Pattern VARIANTS = Pattern.compile("[\\x{1F3FB}-\\x{1F3FF}\\uFE0F]");
 
     private final Set<String> words;
@@ -24,7 +24,7 @@ enum Verdict {
         return Arrays.stream(values()).filter(verdict -> verdict.words.contains(word)).findFirst();
     }
 
-    /** The value in a list of one or an object with one field, as programs for labelling export it. */
+    /** The value in a list of one element or an object with one field, as exported by labelling tools. */
     static JsonNode single(JsonNode value) {
         return value.isContainer() && value.size() == 1 ? single(value.iterator().next()) : value;
     }

@@ -1,4 +1,4 @@
-/** Rows to samples: which column is what, and which answers belong together. */
+/** Converts rows to samples: detects the meaning of columns, and groups answers by prompt. */
 @NullMarked
 package dev.hone.text.data;
 

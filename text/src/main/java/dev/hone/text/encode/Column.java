@@ -1,29 +1,31 @@
 package dev.hone.text.encode;
 
-/** What is known of each token that is trained on, in numbers. */
+/** Numbers that are stored for each trained token. */
 public enum Column {
-    /** Its log-prob under the reference. */
+    /** Log-prob under the reference model. */
     REFERENCE,
-    /** The tokens that a teacher thinks most probable in its place, then their log-probs: as many numbers for each token. */
+    /** The teacher's most probable tokens, followed by their log-probs; the same number for each token. */
     TEACHER,
-    /** Its log-prob under a teacher that was told more; −∞ where that one says nothing. */
+    /** Log-prob under a teacher with additional information; −∞ if there is none. */
     TAUGHT,
-    /** Its log-prob under the policy as it was when the answer was first used. */
+    /** Log-prob under the policy before the first update on this answer. */
     BEHAVIOUR,
-    /** Its log-prob as the sampler saw it, where nobody has compared that with the trainer's yet. */
+    /** Log-prob from the sampler, which has not been compared with the trainer's yet. */
     SAMPLED,
-    /** How much more than expected it earned. */
+    /** Advantage. */
     ADVANTAGE,
-    /** Its factor in the loss, 0 for one that is left out. */
+    /** Weight in the loss; 0 for an ignored token. */
     WEIGHT,
-    /** What it earned. */
+    /** Reward. */
     REWARD,
-    /** What the critic expected from the state before it, when the answer was first used. */
+    /** The critic's value before the token, from before the first update on this answer. */
     VALUE,
-    /** What the critic should have expected. */
+    /** Target for the critic's value. */
     RETURN,
-    /** As {@link #VALUE}, of costs. */
+    /** Like {@link #VALUE}, for costs. */
     COST_VALUE,
-    /** As {@link #RETURN}, of costs. */
-    COST_RETURN
+    /** Like {@link #RETURN}, for costs. */
+    COST_RETURN,
+    /** Log-prob under the policy over the whole vocabulary, if the token was drawn from a part of it. */
+    WHOLE
 }

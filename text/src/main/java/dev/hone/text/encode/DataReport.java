@@ -8,15 +8,14 @@ import dev.hone.text.data.Schema;
 import dev.hone.text.tokenizer.Tokenizer;
 
 /**
- * What a dataset will teach: shown before a training starts, so that data from which nothing, or nothing good, would be
- * learned is seen first.
+ * A summary of a dataset before training, with warnings about problems such as missing end tokens.
  *
- * @param schema what the columns were taken for
- * @param facts what became of the samples, in words by name
- * @param shares parts of the rows of which something is true, 0 to 1: {@code longer chosen}, {@code desirable} …
- * @param lengths tokens of the parts of a row: {@code prompt}, {@code chosen}, {@code rejected} …
- * @param rows a few rows token by token, each with its name
- * @param warnings what deserves a look, each with what to do; empty where all is well
+ * @param schema meaning of the columns
+ * @param facts counts of the samples, by name
+ * @param shares shares of the rows with a property, 0 to 1: {@code longer chosen}, {@code desirable} …
+ * @param lengths lengths in tokens, by part of a row: {@code prompt}, {@code chosen}, {@code rejected} …
+ * @param rows a few rows with all tokens, by name
+ * @param warnings problems, each with advice
  */
 public record DataReport(Schema schema, Map<String, String> facts, Map<String, Double> shares,
         Map<String, LengthHistogram> lengths, List<Shown> rows, List<String> warnings) {
@@ -36,12 +35,12 @@ public record DataReport(Schema schema, Map<String, String> facts, Map<String, D
     }
 
     /**
-     * @param name what the row is: {@code chosen}, {@code rejected} …
+     * @param name role of the row: {@code chosen}, {@code rejected} …
      * @param row its tokens
      */
     public record Shown(String name, TokenView row) {}
 
-    /** Looks at all rows of a dataset that was encoded as some kind. */
+    /** Creates the report from all rows of an encoded dataset. */
     public static DataReport of(Dataset dataset, EncodedDataset encoded, DataKind kind, Tokenizer tokenizer,
             EncodeOptions options) {
         Findings found = new Findings(dataset, encoded, tokenizer);
@@ -55,15 +54,15 @@ public record DataReport(Schema schema, Map<String, String> facts, Map<String, D
             case STEPS -> found.steps();
             case PROMPTS -> found.length("prompt", found.rows.stream().mapToInt(Example::promptLength));
         }
-        int shown = Math.min(kind == DataKind.DEMONSTRATIONS ? ROWS : ROWS - 1, encoded.size());
-        IntStream.range(0, shown) // the first, the last and what lies between
-                .mapToObj(i -> found.rows.get((int) ((long) i * (encoded.size() - 1) / Math.max(1, shown - 1))))
+        int count = Math.min(kind == DataKind.DEMONSTRATIONS ? ROWS : ROWS - 1, encoded.size());
+        IntStream.range(0, count) // the first, the last and one between them
+                .mapToObj(i -> found.rows.get((int) ((long) i * (encoded.size() - 1) / Math.max(1, count - 1))))
                 .flatMap(row -> named(row, kind).stream())
                 .forEach(each -> found.shown.add(new Shown(each.getKey(), TokenView.of(each.getValue(), tokenizer))));
         return new DataReport(dataset.schema(), found.facts, found.shares, found.lengths, found.shown, found.warnings);
     }
 
-    /** The sequences that stand for an example before a reader, each with what it is. */
+    /** The sequences of an example with their roles. */
     public static List<Map.Entry<String, Encoded>> named(Example example, DataKind kind) {
         List<String> names = switch (kind) {
             case PREFERENCES -> List.of("chosen", "rejected");
@@ -80,13 +79,13 @@ public record DataReport(Schema schema, Map<String, String> facts, Map<String, D
                 .mapToObj(i -> Map.entry(names.get(i), example.sequence(i == 0 ? 0 : last))).toList();
     }
 
-    /** The same report with a further warning. */
+    /** Adds a warning. */
     public DataReport warning(String more) {
         return new DataReport(schema, facts, shares, lengths, rows,
                 Stream.concat(warnings.stream(), Stream.of(more)).toList());
     }
 
-    /** The same report with a further fact. */
+    /** Adds a fact. */
     public DataReport fact(String name, String words) {
         Map<String, String> all = new LinkedHashMap<>(facts);
         all.put(name, words);
@@ -104,7 +103,7 @@ public record DataReport(Schema schema, Map<String, String> facts, Map<String, D
                     + histogram.percentile95() + ", longest " + histogram.maximum() + " tokens");
             text.append(histogram.render());
         });
-        text.append("\nrows, tokens that are trained on in ").append(colours ? "green:\n" : "⟦ ⟧:\n");
+        text.append("\nrows, trained tokens in ").append(colours ? "green:\n" : "⟦ ⟧:\n");
         rows.forEach(each -> text.append("  ").append(each.name()).append(": ").append(each.row().render(colours))
                 .append("\n\n"));
         warnings.forEach(warning -> text.append("warning: ").append(warning).append('\n'));
@@ -117,13 +116,13 @@ public record DataReport(Schema schema, Map<String, String> facts, Map<String, D
 
     private static String number(long value) { return String.format(Locale.ROOT, "%,d", value); }
 
-    /** 100 % and 0 % mean all and none. */
+    /** Formats a share; 100 % and 0 % are exact. */
     private static String percent(double share) {
         if (share > 0 && share < 0.0005) { return "less than 0.1 %"; }
         return String.format(Locale.ROOT, "%.1f %%", share < 1 ? Math.min(99.9, 100 * share) : 100);
     }
 
-    /** Collects what a report says. */
+    /** Collects the parts of a report. */
     private static final class Findings {
         private final List<Example> rows;
         private final EncodedDataset encoded;
@@ -147,16 +146,16 @@ public record DataReport(Schema schema, Map<String, String> facts, Map<String, D
             fewer.put("shortened", (long) counts.shortened());
             fewer.put("too long", (long) counts.tooLong());
             fewer.put("pairs of equal answers", (long) counts.equal());
-            fewer.put("without a token to train on", (long) counts.untrained());
-            fewer.put("bad rows left out", bad);
+            fewer.put("without a trained token", (long) counts.untrained());
+            fewer.put("bad rows skipped", bad);
             fewer.forEach((name, count) -> samples.append(count == 0 ? "" : ", " + name + " " + number(count)));
             facts.put("samples", samples.toString());
             warnings.addAll(dataset.schema().warnings());
             dataset.schema().unusedColumns().ifPresent(warnings::add);
-            warn(counts.equal() > 0, number(counts.equal()) + " pairs have two equal answers and are left out");
+            warn(counts.equal() > 0, number(counts.equal()) + " pairs have two equal answers and are skipped");
             warn(counts.tooLong() > 0, number(counts.tooLong())
-                    + " samples do not fit max_length and are left out; raise it or shorten them");
-            warn(bad > 0, number(bad) + " bad rows were left out; the first: "
+                    + " samples do not fit max_length and are skipped; raise it or shorten them");
+            warn(bad > 0, number(bad) + " bad rows were skipped; the first: "
                     + String.join("", dataset.skipped().examples().stream().limit(1).toList()));
         }
 
@@ -182,37 +181,39 @@ public record DataReport(Schema schema, Map<String, String> facts, Map<String, D
             int doubled = count(row -> bos.isPresent() && row.packed().tokens() > 1
                     && row.packed().ids()[0] == bos.getAsInt() && row.packed().ids()[1] == bos.getAsInt());
             facts.put("tokens", number(encoded.tokens()) + ", of which " + number(encoded.trainedTokens())
-                    + " are trained on (" + percent((double) encoded.trainedTokens() / Math.max(1, encoded.tokens()))
+                    + " are trained (" + percent((double) encoded.trainedTokens() / Math.max(1, encoded.tokens()))
                     + ")");
             facts.put("turn ends", percent(ending)
-                    + " of the rows end with an end token that is trained on, from which the model learns to stop");
+                    + " of the rows end with a trained end token, from which the model learns to stop");
             length("whole samples", Arrays.stream(counts.lengths()));
             boolean specials = bos.isPresent() || tokenizer.vocabulary().eos().isPresent();
             warn(ending == 0,
-                    "no row ends with an end token that is trained on: a model trained on this never learns to"
-                            + " stop; " + (!specials
-                                    ? "name an eos_token in tokenizer_config.json"
-                                    : counts.shortened() == counts.samples()
-                                            ? "every sample is truncated, raise max_length"
-                                            : "use a chat template that writes an end token after each reply"));
+                    "no row ends with a trained end token, so the model will not learn to stop: " + (!specials
+                            ? "name an eos_token in tokenizer_config.json"
+                            : counts.shortened() == counts.samples()
+                                    ? "every sample is truncated; raise max_length"
+                                    : "use a chat template that writes an end token after each reply"));
             warn(ending > 0 && ending < FEW_ENDINGS, "only " + percent(ending)
-                    + " of the rows end their turn inside the window: the model learns to run on; raise max_length or"
-                    + " shorten the data");
+                    + " of the rows have their end token within max_length: the model may not learn to stop; raise"
+                    + " max_length or shorten the data");
             warn(counts.shortened() > MANY * counts.samples(), percent((double) counts.shortened() / counts.samples())
-                    + " of the samples are longer than max_length " + options.maxLength() + " and lose their "
+                    + " of the samples are longer than max_length " + options.maxLength()
+                    + " and are truncated at their "
                     + (options.truncation() == Truncation.KEEP_START ? "end" : "start")
                     + "; raise max_length or shorten them");
-            warn(counts.untrained() > 0, number(counts.untrained()) + " samples have no token to train on (loss mode "
-                    + options.loss() + ") inside the window and are not trained on");
+            warn(counts.untrained() > 0, number(counts.untrained()) + " samples have no trained token (loss mode "
+                    + options.loss() + ") within max_length and are skipped");
             warn(doubled > 0, number(doubled)
-                    + " rows begin with two begin tokens: the texts hold one already; take it out of the data");
+                    + " rows begin with two begin tokens, because the texts already have one; remove it from the"
+                    + " data");
         }
 
         private void prompts() {
             length("prompt", rows.stream().mapToInt(Example::promptLength));
             warn(counts.shortened() > MANY * counts.samples(), number(counts.shortened()) + " of "
                     + number(counts.samples())
-                    + " prompts lose their start, so that answers fit max_length whole; raise it to keep them");
+                    + " prompts are truncated at their start, so that the answers fit max_length; raise it to keep"
+                    + " them complete");
         }
 
         private void pairs() {
@@ -222,7 +223,7 @@ public record DataReport(Schema schema, Map<String, String> facts, Map<String, D
             share("with margin", count(row -> !row.numbers(Label.MARGIN).isEmpty()), rows.size());
             int negative = count(row -> row.numbers(Label.MARGIN).stream().anyMatch(margin -> margin < 0));
             warn(negative > 0,
-                    number(negative) + " pairs have a negative margin, which says that the rejected answer is"
+                    number(negative) + " pairs have a negative margin, which means that the rejected answer is"
                             + " better; swap or remove them");
             endings(rows);
         }
@@ -240,8 +241,8 @@ public record DataReport(Schema schema, Map<String, String> facts, Map<String, D
             int most = Math.max(longer, shorter);
             warn(most > LOPSIDED_LENGTH * rows.size(), "the " + (longer > shorter ? "longer" : "shorter")
                     + " answer is the better one in " + percent((double) most / rows.size())
-                    + " of the rows: length alone may be learned; compare with a model that only counts tokens, balance"
-                    + " the data, or choose a loss that divides by the length");
+                    + " of the rows: the model may learn only the length. Compare it with a model that reads only"
+                    + " the length, balance the data, or choose a loss that divides by the length");
         }
 
         private void judged() {
@@ -269,8 +270,8 @@ public record DataReport(Schema schema, Map<String, String> facts, Map<String, D
             Map<Double, Integer> seen = new TreeMap<>();
             rows.forEach(row -> seen.merge(row.numbers(Label.SCORE).getFirst(), 1, Integer::sum));
             if (seen.size() <= CLASSES) { seen.forEach((value, count) -> share("score " + value, count, rows.size())); }
-            warn(seen.size() == 1, "every row has the score " + seen.keySet().iterator().next()
-                    + ": nothing can be learned from it but this number");
+            warn(seen.size() == 1, "all rows have the score " + seen.keySet().iterator().next()
+                    + ", so there is no difference to learn");
         }
 
         private void safety() {
@@ -296,18 +297,19 @@ public record DataReport(Schema schema, Map<String, String> facts, Map<String, D
 
         private void balance(int positive, int negative) {
             warn(Math.max(positive, negative) > LOPSIDED_LABELS * Math.min(positive, negative),
-                    "the labels are lopsided, " + number(positive) + " against " + number(negative)
-                            + ": weigh them so that both sides count about the same, or add rows of the rarer kind");
+                    "the labels are unbalanced, " + number(positive) + " against " + number(negative)
+                            + ": set weights so that both classes have about the same influence, or add rows of"
+                            + " the smaller class");
         }
 
-        /** A policy that never sees an end token in what it should prefer does not learn to stop. */
+        /** Warns if no preferred answer has an end token, because the policy would not learn to stop. */
         private void endings(List<Example> better) {
             warn(better.stream().noneMatch(row -> endsTurn(row.sequence(0))),
-                    "no answer ends with an end token: a policy trained on this never learns to stop; name an eos_token in"
-                            + " tokenizer_config.json or use a chat template that writes one");
+                    "no answer ends with an end token, so the policy will not learn to stop; name an eos_token in"
+                            + " tokenizer_config.json, or use a chat template that writes one");
         }
 
-        /** Whether a row teaches a model to stop: its last token with loss, blanks aside, is an end token. */
+        /** Whether the last trained token of a row, except blanks, is an end token. */
         private boolean endsTurn(Encoded row) {
             int last = row.lastTrained();
             while (last > 0 && row.weight()[last] > 0 && !tokenizer.vocabulary().isSpecial(row.ids()[last])
@@ -317,10 +319,7 @@ public record DataReport(Schema schema, Map<String, String> facts, Map<String, D
             return last >= 0 && row.weight()[last] > 0 && isEnd(row.ids()[last]);
         }
 
-        /**
-         * The end token, or another special token such as an end of turn: all but those that begin a text or stand for
-         * the unknown.
-         */
+        /** An end token or another special token such as an end of turn, but not a begin token or the unknown token. */
         private boolean isEnd(int id) {
             return is(tokenizer.vocabulary().eos(), id) || tokenizer.vocabulary().isSpecial(id)
                     && !is(tokenizer.vocabulary().bos(), id) && !is(tokenizer.vocabulary().unk(), id);

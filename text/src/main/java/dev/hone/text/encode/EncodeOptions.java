@@ -3,15 +3,15 @@ package dev.hone.text.encode;
 import dev.hone.text.DataException;
 
 /**
- * How samples become rows of tokens.
+ * Options for converting samples to tokens.
  *
- * @param loss which tokens of a demonstration are trained on
- * @param maxLength the longest row, in tokens. Demonstrations are truncated. Of answers with labels the prompt loses
- *         tokens from its start, the same for all answers to it; an answer never loses any
- * @param truncation which part of a longer demonstration is kept
- * @param skipLongRows whether answers that still do not fit (the prompt alone fills the window, or an answer does) are
- *         left out and counted, instead of ending the read
- * @param stepSeparator what is written after each step of a solution; its last token carries the step's label
+ * @param loss trained tokens of a demonstration
+ * @param maxLength maximum length of a row in tokens. Demonstrations are truncated. For labelled answers, the prompt is
+ *         truncated at its start, equally for all answers; answers are never truncated
+ * @param truncation which part of a long demonstration to keep
+ * @param skipLongRows whether to skip and count answers that do not fit even with a truncated prompt, instead of
+ *         throwing an exception
+ * @param stepSeparator text after each step of a solution; its last token carries the label
  */
 public record EncodeOptions(LossMode loss, int maxLength, Truncation truncation, boolean skipLongRows,
         String stepSeparator) {
@@ -22,12 +22,12 @@ public record EncodeOptions(LossMode loss, int maxLength, Truncation truncation,
         }
     }
 
-    /** Keeps the start of longer demonstrations. */
+    /** Truncates long demonstrations at the end. */
     public static EncodeOptions of(LossMode loss, int maxLength) {
         return new EncodeOptions(loss, maxLength, Truncation.KEEP_START, false, "\n");
     }
 
-    /** For answers, which are trained on whole; what does not fit is an error, and steps are parted by line breaks. */
+    /** For labelled answers: rows that do not fit are an error, and steps are separated by line breaks. */
     public static EncodeOptions of(int maxLength) { return of(LossMode.COMPLETION_ONLY, maxLength); }
 
     public EncodeOptions withTruncation(Truncation chosen) {

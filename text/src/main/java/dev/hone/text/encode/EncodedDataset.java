@@ -4,12 +4,12 @@ import module java.base;
 import dev.hone.text.data.file.Origin;
 
 /**
- * A dataset as tokens.
+ * The tokens of a dataset.
  *
- * @param examples in the order of the samples; each has a token that is trained on, prompts aside
- * @param places which of the samples each was made of
- * @param origins where each comes from
- * @param counts what became of the samples
+ * @param examples in the order of the samples, each with at least one trained token
+ * @param places indices of the samples that each example comes from
+ * @param origins place of each example in the files
+ * @param counts numbers of encoded and skipped samples
  */
 public record EncodedDataset(List<Example> examples, int[] places, List<Origin> origins, Counts counts) {
     public EncodedDataset {
@@ -18,13 +18,13 @@ public record EncodedDataset(List<Example> examples, int[] places, List<Origin> 
     }
 
     /**
-     * @param samples samples encoded
-     * @param shortened demonstrations that were truncated, or prompts that lost tokens from their start
-     * @param tooLong samples left out because they do not fit the window
-     * @param equal pairs left out because both answers are the same
-     * @param untrained demonstrations left out because no token that is trained on is in the window
-     * @param lengths [samples] tokens of demonstrations before truncation; none of other kinds, which are not truncated
-     * @param problems messages of the first samples left out
+     * @param samples encoded samples
+     * @param shortened truncated demonstrations or prompts
+     * @param tooLong samples that do not fit
+     * @param equal pairs with two equal answers, which are skipped
+     * @param untrained demonstrations without a trained token within the maximum length, which are skipped
+     * @param lengths [samples] lengths of demonstrations before truncation; empty for labelled data
+     * @param problems messages of the first skipped samples
      */
     public record Counts(int samples, int shortened, int tooLong, int equal, int untrained, int[] lengths,
             List<String> problems) {

@@ -19,14 +19,14 @@ import dev.hone.text.tokenizer.Tokenizer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns samples into rows of tokens with a weight for each. Weights come from positions in the text (generation marks,
- * or where a reply was rendered), never from searching for marker text and never from comparing ids with the padding
- * token; the end token of a reply is always trained on. Safe for use by many threads.
+ * Converts samples to tokens with weights. The weights follow from positions in the text (generation marks, or the
+ * place of a rendered reply), not from searching for markers or padding tokens. The end token of a reply is always
+ * trained. Instances are thread-safe.
  *
- * <p>A demonstration is written whole and trained on as the options say. Answers of which the data says how good they
- * are become a row each: the prompt with the answer and its end token, weight 1 on the answer. The prompt's tokens are
- * the same before every answer to it: the prompt is tokenised by itself, an answer as what follows it, and where a
- * token would straddle the boundary the answer is tokenised by itself too.
+ * <p>Demonstrations are encoded as a whole, and the options select the trained tokens. Labelled answers become one row
+ * each: the prompt, the answer and its end token, with weight 1 for the answer. The prompt has the same tokens before
+ * each of its answers: it is tokenized separately, and answers as its continuation. If a token would cross the
+ * boundary, the answer is tokenized separately too.
  */
 public final class ExampleEncoder {
     private static final int EXAMPLES = 5;
@@ -38,7 +38,7 @@ public final class ExampleEncoder {
     private final PartsEncoder parts;
     private final UnaryOperator<Sample> plainTurns;
 
-    /** @param renderer that writes turns; without one an answer follows its prompt as plain text */
+    /** @param renderer for dialogues; without one, prompt and answer are joined as plain text */
     public ExampleEncoder(Tokenizer tokenizer, Optional<ConversationRenderer> renderer, EncodeOptions options) {
         this.tokenizer = tokenizer;
         this.renderer = renderer.orElse(null);
@@ -49,17 +49,17 @@ public final class ExampleEncoder {
                 .orElse(UnaryOperator.identity());
     }
 
-    /** Writes turns with a chat template where there is one. */
+    /** Uses a chat template if there is one. */
     public static ExampleEncoder of(Tokenizer tokenizer, Optional<ChatTemplate> template, EncodeOptions options) {
         return new ExampleEncoder(tokenizer, template.map(ConversationRenderer::ofTexts), options);
     }
 
     /**
-     * Encodes all samples, on all processors, as what they are asked for: demonstrations are truncated to the window; of
-     * answers with labels the prompt loses tokens from its start, and pairs of equal answers are left out.
+     * Encodes all samples in parallel. Demonstrations are truncated. For labelled answers, prompts are truncated at
+     * their start, and pairs with equal answers are skipped.
      *
-     * @throws DataException if a sample lacks what the kind asks for or cannot be encoded (the first such, with its file
-     *         and line), or nothing is left to learn from
+     * @throws DataException if a sample lacks required labels or cannot be encoded (the first one, with its file and
+     *         line), or if no sample remains
      */
     public EncodedDataset encode(Dataset dataset, DataKind kind) {
         if (kind == DataKind.DEMONSTRATIONS) { return demonstrations(dataset); }
@@ -76,11 +76,11 @@ public final class ExampleEncoder {
         int[] places = IntStream.range(0, cut.size()).filter(i -> cut.get(i).trainedTokens() > 0).toArray();
         int truncated = (int) wholes.stream().filter(whole -> whole.length() > options.maxLength()).count();
         if (places.length == 0) {
-            throw new DataException("none of the " + dataset.size() + " samples has a token to train on with loss mode "
+            throw new DataException("none of the " + dataset.size() + " samples has a trained token with loss mode "
                     + options.loss() + " and max_length " + options.maxLength() + " (" + truncated
-                    + " were truncated): training would learn nothing; expected replies of the assistant inside the window, "
-                    + "so look at the first sample (" + dataset.samples().getFirst().origin()
-                    + "), raise max_length or choose another loss");
+                    + " were truncated). Check the first sample (" + dataset.samples().getFirst().origin()
+                    + "): it should have a reply of the assistant within max_length. Otherwise raise max_length or"
+                    + " choose another loss");
         }
         return new EncodedDataset(
                 IntStream.of(places).mapToObj(i -> new Example(Packer.batch(List.of(cut.get(i))))).toList(), places,
@@ -94,13 +94,13 @@ public final class ExampleEncoder {
     }
 
     /**
-     * Encodes one demonstration, truncated to the window. The row may have no token with loss.
+     * Encodes and truncates a demonstration. It may have no trained token.
      *
      * @throws DataException if the sample does not fit the loss mode or the template
      */
     public Encoded encode(Sample sample) { return truncated(whole(sample, false)); }
 
-    /** @param among dialogues, beside which a text is trained on whole */
+    /** @param among whether there are dialogues in the dataset too, in which case plain texts are trained completely */
     private Encoded whole(Sample given, boolean among) {
         Sample sample = plainTurns.apply(given);
         if (!(sample.prompt() instanceof Passage.Dialogue prompt)) {
@@ -121,7 +121,7 @@ public final class ExampleEncoder {
         if (options.loss() != LossMode.ALL && !among) {
             throw new DataException("plain text has no "
                     + (options.loss() == LossMode.COMPLETION_ONLY ? "completion" : "assistant turns")
-                    + " to take the loss from: expected prompts with completions or dialogues, or train on all tokens");
+                    + ": expected prompts with completions, or dialogues; otherwise train on all tokens");
         }
         int[] ids = plain.withEnd(plain.prompt(text));
         return new Encoded(ids, weightFrom(1, ids.length));
@@ -155,7 +155,7 @@ public final class ExampleEncoder {
         return weight;
     }
 
-    /** What a kind of data must say of its answers. */
+    /** Checks that a sample has the labels of its kind of data. */
     private static Optional<Label> needed(DataKind kind) {
         return switch (kind) {
             case PREFERENCES, RANKED -> Optional.of(Label.PLACE);
@@ -167,7 +167,7 @@ public final class ExampleEncoder {
         };
     }
 
-    /** @param shortened whether the prompt has lost tokens */
+    /** @param shortened whether the prompt was truncated */
     private record Fitted(Example example, boolean shortened) {}
 
     private Fitted fitted(Sample given, DataKind kind) {
@@ -180,8 +180,8 @@ public final class ExampleEncoder {
         return switch (kind) {
             case PROMPTS -> prompt(sample);
             case STEPS -> steps(sample);
-            case PREFERENCES -> different(answers(sample), "chosen and rejected are");
-            case SAFETY -> different(answers(sample), "both responses are");
+            case PREFERENCES -> different(sample, answers(sample), "chosen and rejected are");
+            case SAFETY -> different(sample, answers(sample), "both responses are");
             default -> answers(sample);
         };
     }
@@ -193,24 +193,29 @@ public final class ExampleEncoder {
     private Fitted example(PartsEncoder.Parts parts, Map<Label, List<Double>> numbers) {
         PartsEncoder.Parts fitted = parts.fitted(options.maxLength(), tokenizer.vocabulary().bos());
         int length = fitted.prompt().length;
-        return new Fitted(new Example(Packer.branched(fitted.rows(), length), length, numbers), fitted.shortened());
+        return new Fitted(new Example(fitted.packed(), length, numbers), fitted.shortened());
     }
 
-    private static Fitted different(Fitted fitted, String what) {
+    private static Fitted different(Sample sample, Fitted fitted, String what) {
         Packed packed = fitted.example().packed();
         if (Arrays.equals(packed.sequence(0).ids(), packed.sequence(1).ids())) {
-            throw new LeftOutException(what + " the same text (" + packed.length(0)
-                    + " tokens with the prompt): nothing can be learned from it; leave the row out or correct it",
+            boolean calls = sample.answers().stream().flatMap(answer -> answer.messages().stream())
+                    .anyMatch(turn -> turn.extras().containsKey("tool_calls"));
+            throw new LeftOutException(what + " the same text (" + packed.length(0) + " tokens with the prompt); "
+                    + (calls && !sample.answers().getFirst().equals(sample.answers().get(1))
+                            ? "the chat template does not write their tool calls: choose another one"
+                            : "remove or correct the row"),
                     false);
         }
         return fitted;
     }
 
-    /** The tokens of the steps one after the other, each followed by the separator, whose last token has the label. */
+    /** The tokens of all steps, each followed by the separator, whose last token has the label. */
     private Fitted steps(Sample sample) {
         int[] separator = tokenizer.encode(options.stepSeparator());
         if (separator.length == 0) {
-            throw new DataException("the step separator is empty: expected some text whose last token carries a label");
+            throw new DataException("the step separator is empty: expected text, because its last token carries a"
+                    + " label");
         }
         int[] ids = new int[0];
         List<Double> ends = new ArrayList<>();
@@ -225,14 +230,14 @@ public final class ExampleEncoder {
                 fitted.shortened());
     }
 
-    /** A prompt as a policy reads it: no token is trained on. */
+    /** A prompt for a policy, without trained tokens. */
     private Fitted prompt(Sample sample) {
         int[] ids = parts.promptAlone(sample.prompt());
         if (ids.length == 0 || ids.length >= options.maxLength()) {
             throw new LeftOutException("the prompt has " + ids.length + " tokens, expected at least 1 and fewer than"
                     + " max_length " + options.maxLength()
-                    + ", so that an answer fits; raise it, shorten the text, or leave such rows"
-                    + " out with skip_bad_rows: true", true);
+                    + " to leave room for an answer; raise it, shorten the text, or skip such rows with"
+                    + " skip_bad_rows: true", true);
         }
         return new Fitted(new Example(Packer.batch(List.of(new Encoded(ids, new float[ids.length]))), ids.length,
                 Map.of()), false);
@@ -242,19 +247,19 @@ public final class ExampleEncoder {
         long desirable = rows.examples().stream().filter(row -> row.is(Label.DESIRABLE, 0)).count();
         if (desirable == 0 || desirable == rows.size()) {
             throw new DataException("all " + rows.size() + " rows (from " + rows.origins().getFirst()
-                    + " on) have the label " + (desirable > 0) + ": expected both true and false in field label, since "
-                    + "the loss weighs answers to give against answers not to give; add rows of the other kind");
+                    + " on) have the label " + (desirable > 0) + ": expected both true and false in the field"
+                    + " label, because the loss compares good and bad answers; add rows of the other kind");
         }
     }
 
     /**
-     * One sample with labels, exactly as {@link #encode(Dataset, DataKind)} encodes it.
+     * Encodes one labelled sample like {@link #encode(Dataset, DataKind)}.
      *
-     * @throws DataException if it cannot be encoded, or does not fit the window
+     * @throws DataException if it cannot be encoded or is too long
      */
     public Example encode(Sample sample, DataKind kind) { return fitted(sample, kind).example(); }
 
-    /** What came of one sample: a row or a problem. */
+    /** The result for a sample: a row or a problem. */
     private record Attempt<R>(Optional<R> row, Optional<DataException> problem) {
         boolean failed(Predicate<DataException> kind) { return problem.filter(kind).isPresent(); }
     }
@@ -274,7 +279,7 @@ public final class ExampleEncoder {
                         .map(problem -> String.valueOf(problem.getMessage())).toList());
         if (rows.isEmpty()) {
             throw new DataException("none of the " + dataset.size() + " samples can be used: " + counts.equal()
-                    + " pairs of equal answers, " + counts.tooLong() + " longer than the window (max_length "
+                    + " pairs of equal answers, " + counts.tooLong() + " longer than max_length "
                     + options.maxLength() + "); the first: "
                     + String.join("", counts.problems().stream().limit(1).toList()));
         }
@@ -282,7 +287,7 @@ public final class ExampleEncoder {
                 counts);
     }
 
-    /** What comes of each sample; the first problem that ends the read is thrown. */
+    /** Encodes each sample, and throws the first problem that must end the read. */
     private <R> List<Attempt<R>> attempts(Dataset dataset, Function<Sample, R> each, Predicate<DataException> ends) {
         List<Attempt<R>> attempts = dataset.samples().parallelStream().map(sample -> attempt(sample, each)).toList();
         attempts.stream().filter(attempt -> attempt.failed(ends)).findFirst().ifPresent(attempt -> {

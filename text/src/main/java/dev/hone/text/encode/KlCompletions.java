@@ -4,7 +4,7 @@ import module java.base;
 import dev.hone.text.DataException;
 
 /**
- * Answers put behind prompts that they do not answer, from which KTO estimates how far the policy has moved.
+ * Combines answers with the prompts of other rows, for KTO's estimate of the KL divergence.
  *
  * @see <a href="https://arxiv.org/abs/2402.01306">KTO: Model Alignment as Prospect Theoretic Optimization</a>
  */
@@ -12,21 +12,21 @@ public final class KlCompletions {
     private KlCompletions() {}
 
     /**
-     * For each row its prompt with the answer of the row before it, inside blocks of some rows; the first row of a
-     * block takes the answer of its last. TRL rotates so; the paper pairs with the row after, which gives the same
-     * estimate on average. A last block of a single row takes the answer of the row before the block.
+     * Adds to each row the answer of the previous row after its own prompt. The rows are divided into blocks; the first
+     * row of a block gets the answer of its last row, as in TRL. The paper uses the next row, which gives the same
+     * estimate on average. If the last block has a single row, it gets the answer of the row before the block.
      *
-     * @param rows judged answers in the order in which they will be read
-     * @param block rows that are read together, TRL's {@code per_device_train_batch_size}
-     * @param maxLength the longest row: a prompt loses tokens from its start where the other answer is longer
+     * @param rows labelled answers in the order of training
+     * @param block number of rows that are processed together, TRL's {@code per_device_train_batch_size}
+     * @param maxLength maximum length of a row; prompts are truncated at their start if the other answer is longer
      * @return the rows with their {@linkplain Example#mismatched mismatched} answers
-     * @throws DataException if there is only one row, or a block of one
+     * @throws DataException if there is only one row, or if blocks have one row
      */
     public static List<Example> with(List<Example> rows, int block, int maxLength) {
         if (block < 2 || rows.size() < 2) {
             throw new DataException("mismatched answers from blocks of " + Math.min(block, rows.size())
-                    + " rows: expected at least 2, since an answer is put behind the prompt of another row; "
-                    + "raise per_device_train_batch_size");
+                    + " rows: expected at least 2, because each answer is combined with the prompt of another row;"
+                    + " raise per_device_train_batch_size");
         }
         return IntStream.range(0, rows.size()).mapToObj(i -> {
             int first = i - i % block;
@@ -47,7 +47,7 @@ public final class KlCompletions {
         float[] weight = new float[ids.length];
         System.arraycopy(from.weight(), first, weight, kept, answer);
         if (kept > 0 && first == 0 && answer > 0) {
-            weight[kept] = 1; // here a prompt predicts it
+            weight[kept] = 1; // here it follows a prompt
         }
         if (weight.length > 0) { weight[0] = 0; }
         return new Example(Packer.batch(List.of(new Encoded(ids, weight))), kept, Map.of());

@@ -2,7 +2,7 @@ package dev.hone.text.encode;
 
 import dev.hone.text.DataException;
 
-/** A row that may be left out and counted: it does not fit the window, or its two answers are the same. */
+/** A row that can be skipped: it is too long, or its two answers are equal. */
 final class LeftOutException extends DataException {
     final boolean tooLong;
 

@@ -3,9 +3,9 @@ package dev.hone.text.encode;
 import module java.base;
 
 /**
- * How long the samples of a dataset are, in tokens.
+ * The lengths of a dataset's samples in tokens.
  *
- * @param bins ranges of equal width from 0 on, as far as the longest sample
+ * @param bins ranges of equal width from 0 to the longest sample
  * @param minimum the shortest
  * @param median half of the samples are no longer
  * @param percentile95 95 % of the samples are no longer
@@ -19,9 +19,9 @@ public record LengthHistogram(List<Bin> bins, int minimum, int median, int perce
     public LengthHistogram { bins = List.copyOf(bins); }
 
     /**
-     * @param from the shortest length counted
-     * @param to the longest length counted
-     * @param count how many samples
+     * @param from shortest length of the range
+     * @param to longest length of the range
+     * @param count number of samples
      */
     public record Bin(int from, int to, int count) {}
 
@@ -61,7 +61,7 @@ public record LengthHistogram(List<Bin> bins, int minimum, int median, int perce
         return text.toString();
     }
 
-    /** Nothing for none, and at least a thin stroke for one. */
+    /** A bar is empty for 0 and has at least a thin line for 1. */
     private static String bar(int count, int most) {
         int eighths = count == 0 ? 0 : Math.max(1, Math.round(8f * BAR * count / most));
         return "█".repeat(eighths / 8) + (eighths % 8 == 0 ? "" : EIGHTHS.charAt(eighths % 8));

@@ -3,22 +3,21 @@ package dev.hone.text.encode;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.Passage;
 
-/** Which tokens of a sample be trained on. The first token of a row never does: nothing predicts it. */
+/** Which tokens of a sample are trained. The first token of a row never is, because it is not predicted. */
 public enum LossMode {
     /** Every token, also those of the user. */
     ALL,
-    /** The last reply of a conversation with its end token; what {@code completion_only_loss} chooses. */
+    /** The last reply of a conversation with its end token: {@code completion_only_loss}. */
     COMPLETION_ONLY,
-    /** Every reply of the assistant with its end token; what {@code assistant_only_loss} chooses. */
+    /** All replies of the assistant with their end tokens: {@code assistant_only_loss}. */
     ASSISTANT_ONLY;
 
     /**
-     * What a dataset trains on when nothing is said: every token of plain text, the completion of prompts with
-     * completions and of instructions, and the assistant's replies of dialogues, also where files of several shapes come
-     * together.
+     * The default for a dataset: all tokens of plain text, the completions of prompts and instructions, and the
+     * assistant's replies in dialogues. Files with different shapes use the assistant's replies.
      *
-     * <p>The last differs from TRL, which trains on all turns of a dialogue unless told otherwise: a model that learns
-     * to write the user's turns too surprises most people, and nothing shows it.
+     * <p>For dialogues this differs from TRL, which trains on all messages by default. The model would then also learn
+     * to write the user's messages, which is rarely intended and easily overlooked.
      */
     public static LossMode defaultFor(Dataset dataset) {
         boolean plain = dataset.samples().stream().allMatch(sample -> sample.prompt() instanceof Passage.Plain);

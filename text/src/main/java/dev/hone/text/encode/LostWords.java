@@ -14,14 +14,14 @@ import dev.hone.text.data.file.Origin;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.template.ConversationRenderer;
 
-/** Words of the data that the chat template does not write, so that a model cannot learn them. */
+/** Finds words in the data that the chat template does not write, so that the model cannot learn them. */
 public final class LostWords {
     private static final int MOST_ROWS = 5000;
     private static final int SHOWN = 40;
     private static final Set<String> REASONING = Set.of("reasoning_content", "thinking", "reasoning");
     private static final Pattern MARK = Pattern.compile("<[^<>\\s]+>");
 
-    /** What kind of words they are. */
+    /** Types of lost words. */
     private enum Kind {
         REASONING("the reasoning of replies"), EARLIER_REASONING("the reasoning of earlier replies"), CALL(
                 "arguments of tool calls"), REPLY("words of replies"), PROMPT("words of other turns");
@@ -49,16 +49,16 @@ public final class LostWords {
         rows.forEach(losses -> losses.forEach(loss -> kinds.add(loss.kind())));
         Loss first = rows.getFirst().getFirst();
         return Optional.of(String.format(Locale.ROOT,
-                "the chat template leaves out words of %,d of %,d rows%s: %s; the first are \"%s\" (%s). The model cannot"
-                        + " learn them: %s",
+                "the chat template omits words of %,d of %,d rows%s: %s; the first are \"%s\" (%s). The model"
+                        + " cannot learn them: %s",
                 rows.size(), looked, looked < dataset.size() ? " that were compared" : "",
-                kinds.stream().map(kind -> kind.name).collect(Collectors.joining(", ")), shown(first.words()),
+                kinds.stream().map(kind -> kind.name).collect(Collectors.joining(", ")), excerpt(first.words()),
                 first.origin(), kinds.equals(Set.of(Kind.EARLIER_REASONING))
                         ? "make a row of each reply with the turns before it, or choose a chat_template that writes them"
-                        : "choose a chat_template that writes them, or take them out of the data"));
+                        : "choose a chat_template that writes them, or remove them from the data"));
     }
 
-    private static String shown(String words) {
+    private static String excerpt(String words) {
         String line = words.strip().replaceAll("\\s+", " ");
         return line.length() <= SHOWN ? line : line.substring(0, line.offsetByCodePoints(0, SHOWN / 2)) + "…";
     }
@@ -114,11 +114,11 @@ public final class LostWords {
         return switch (field.name()) {
             case "content" -> Optional.of(reply ? Kind.REPLY : Kind.PROMPT);
             case "tool_calls" -> Optional.of(Kind.CALL);
-            default -> Optional.empty(); // other fields of a turn are not for the model
+            default -> Optional.empty(); // other fields of a message are not for the model
         };
     }
 
-    /** The first part of a text that was not written and has words, without the marks around it. */
+    /** The first omitted part of a text that has words, without surrounding punctuation. */
     private static String missing(String text, BitSet written) {
         for (int from = written.nextClearBit(0); from < text.length();) {
             int next = written.nextSetBit(from);

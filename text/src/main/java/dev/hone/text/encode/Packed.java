@@ -3,17 +3,18 @@ package dev.hone.text.encode;
 import module java.base;
 
 /**
- * Rows of tokens laid end to end, the base representation of every batch: no padding, so no padding side and no mask.
+ * Concatenated sequences of tokens. All batches have this form, so there is no padding and no mask.
  *
- * <p>A sequence may be a branch: it continues the first tokens of an earlier sequence, its parent, which are then
- * stored and computed once for both. Answers to one prompt are such a family.
+ * <p>A sequence can be a branch: it continues the first tokens of an earlier sequence, its parent. These tokens are
+ * stored and computed once for both. The answers to a prompt form such a family.
  *
- * @param ids [T] token ids of all sequences; of a branch, those behind the tokens that it shares
- * @param starts [N+1] where each sequence begins in {@code ids}; the last entry is T
- * @param weight [T] the factor of each token in the loss as a target: 0 for a prompt token and for a token that nothing
- *         predicts, the first of every sequence but a branch
- * @param parents [N] the sequence that a branch continues, an earlier one that is no branch itself; -1 for all others
- * @param shared [N] how many of its parent's first tokens a branch continues; 0 for all others
+ * @param ids [T] token ids of all sequences; for a branch, those after the shared tokens
+ * @param starts [N+1] start of each sequence in {@code ids}; the last entry is T
+ * @param weight [T] weight of each token in the loss; 0 for prompt tokens and for the first token of a sequence that is
+ *         not a branch
+ * @param parents [N] the parent of each branch, which is an earlier sequence and no branch itself; -1 for other
+ *         sequences
+ * @param shared [N] number of tokens that a branch shares with its parent; 0 for other sequences
  */
 public record Packed(int[] ids, int[] starts, float[] weight, int[] parents, int[] shared) {
     private static final int NONE = -1;
@@ -31,7 +32,7 @@ public record Packed(int[] ids, int[] starts, float[] weight, int[] parents, int
         for (int n = 0; n < parents.length; n++) { requireFamily(n, starts, parents, shared); }
     }
 
-    /** Sequences of which none continues another. */
+    /** Sequences without branches. */
     public Packed(int[] ids, int[] starts, float[] weight) {
         this(ids, starts, weight, nobody(starts), new int[Math.max(0, starts.length - 1)]);
     }
@@ -49,28 +50,26 @@ public record Packed(int[] ids, int[] starts, float[] weight, int[] parents, int
         if (!known || shared[n] < 1 || shared[n] > starts[parent + 1] - starts[parent] || starts[n + 1] <= starts[n]) {
             throw new IllegalArgumentException("sequence " + n + " has " + (starts[n + 1] - starts[n])
                     + " tokens and continues the first " + shared[n] + " of sequence " + parent
-                    + ": expected at least one token of its own, behind tokens of an earlier sequence that is no branch");
+                    + ": expected at least one separate token, after tokens of an earlier sequence that is not a"
+                    + " branch");
         }
     }
 
-    /** T, the tokens that are stored; those that branches share count once. */
+    /** T, the number of stored tokens; shared tokens count once. */
     public int tokens() { return ids.length; }
 
     public int sequences() { return starts.length - 1; }
 
-    /** Whether a sequence continues another. */
+    /** Whether a sequence is a branch. */
     public boolean isBranch(int sequence) { return parents[sequence] != NONE; }
 
-    /** Whether any sequence continues another. */
+    /** Whether any sequence is a branch. */
     public boolean isBranched() { return IntStream.range(0, sequences()).anyMatch(this::isBranch); }
 
-    /** The tokens of a whole sequence, with those that it shares. */
+    /** The tokens of a complete sequence, including shared ones. */
     public int length(int sequence) { return shared[sequence] + starts[sequence + 1] - starts[sequence]; }
 
-    /**
-     * For every token, where in {@code ids} the one before it stands, which predicts it; -1 for the first of a
-     * sequence.
-     */
+    /** The index in {@code ids} of the token before each token; -1 for the first one of a sequence. */
     public int[] predecessors() {
         int[] predecessors = new int[tokens()];
         for (int n = 0; n < sequences(); n++) {
@@ -82,21 +81,21 @@ public record Packed(int[] ids, int[] starts, float[] weight, int[] parents, int
         return predecessors;
     }
 
-    /** Whether a token is trained on: it has a weight, and one before it that predicts it. */
+    /** Whether a token is trained: it has a weight and a token before it. */
     private boolean isTrained(int token, int sequence) {
         return weight[token] != 0 && (token > starts[sequence] || isBranch(sequence));
     }
 
-    /** How many tokens of a sequence are trained on. */
+    /** Number of trained tokens in a sequence. */
     public int trained(int sequence) {
         return (int) IntStream.range(starts[sequence], starts[sequence + 1]).filter(i -> isTrained(i, sequence))
                 .count();
     }
 
-    /** How many tokens are trained on. */
+    /** Number of trained tokens. */
     public int trained() { return IntStream.range(0, sequences()).map(this::trained).sum(); }
 
-    /** Numbers of all tokens that are trained on, cut into those of each sequence. */
+    /** Splits the numbers of all trained tokens by sequence. */
     public List<float[]> split(float[] values) {
         List<float[]> parts = new ArrayList<>();
         int from = 0;
@@ -104,7 +103,7 @@ public record Packed(int[] ids, int[] starts, float[] weight, int[] parents, int
         return parts;
     }
 
-    /** A sequence written out whole. */
+    /** A complete sequence. */
     public Encoded sequence(int sequence) {
         if (sequences() == 1) { return new Encoded(ids, weight); }
         int[] whole = new int[length(sequence)];
@@ -116,10 +115,7 @@ public record Packed(int[] ids, int[] starts, float[] weight, int[] parents, int
         return new Encoded(whole, factors);
     }
 
-    /**
-     * The same sequences in the same order, each written out whole; tokens that were shared are trained on in the
-     * parent alone.
-     */
+    /** The same sequences without sharing. Shared tokens are trained only in the parent. */
     public Packed separate() {
         return isBranched() ? Packer.batch(IntStream.range(0, sequences()).mapToObj(this::sequence).toList()) : this;
     }

@@ -4,11 +4,11 @@ import module java.base;
 import dev.hone.text.DataException;
 
 /**
- * Puts rows together so that windows are full. Bins and their order are those of TRL's {@code pack_dataset}; unlike
- * there the
- * rows of a bin are kept apart ({@link Packed#starts()}) with every strategy, so that no sample ever sees another.
+ * Packs rows into bins of a fixed length. Bins and their order are those of TRL's {@code pack_dataset}. Unlike there,
+ * rows stay separate sequences ({@link Packed#starts()}) with all strategies, so that attention does not cross row
+ * boundaries.
  *
- * <p>O(n log n) for n rows: a sort, then one search among the possible remaining spaces for each of them.
+ * <p>O(n log n) for n rows: a sort, then a search among the remaining spaces for each row.
  *
  * @see <a href="https://arxiv.org/abs/2404.10830">Fewer Truncations Improve Language Modeling (best-fit packing)</a>
  */
@@ -17,7 +17,7 @@ public final class Packer {
     private final Packing strategy;
 
     /**
-     * @param window the length of a bin, in tokens
+     * @param window length of a bin in tokens
      * @throws DataException if it is not positive
      */
     public Packer(int window, Packing strategy) {
@@ -29,11 +29,11 @@ public final class Packer {
     }
 
     /**
-     * A piece of a row.
+     * A part of a row.
      *
-     * @param row the place of the row
-     * @param from its first token
-     * @param to the first token after it
+     * @param row index of the row
+     * @param from index of its first token
+     * @param to index after its last token
      */
     public record Piece(int row, int from, int to) {
         public int length() { return to - from; }
@@ -42,14 +42,13 @@ public final class Packer {
     /**
      * Packs rows.
      *
-     * @return the bins in the order that TRL gives them: full ones first with best fit, in the order of the rows
-     *     when wrapped
+     * @return the bins in TRL's order: full ones first for best fit, in the order of the rows for wrapped
      */
     public List<Packed> pack(List<Encoded> rows) {
         return plan(rows.stream().mapToInt(Encoded::length).toArray()).stream().map(bin -> fill(bin, rows)).toList();
     }
 
-    /** Which pieces go into which bin, for rows of these lengths. Rows without a token go nowhere. */
+    /** Assigns rows of these lengths to bins. Empty rows are omitted. */
     public List<List<Piece>> plan(int[] lengths) {
         return switch (strategy) {
             case BFD -> bestFit(IntStream.range(0, lengths.length)
@@ -87,7 +86,7 @@ public final class Packer {
         return bins;
     }
 
-    /** A bin takes the longest remaining piece if it is the one that the piece fills best; the oldest of equals. */
+    /** Assigns each part to the bin that it fills best; to the oldest of equal ones. */
     private List<List<Piece>> bestFit(List<Piece> pieces) {
         List<List<Piece>> bins = new ArrayList<>();
         NavigableMap<Integer, Deque<List<Piece>>> binsBySpace = new TreeMap<>();
@@ -110,7 +109,7 @@ public final class Packer {
         return bins;
     }
 
-    /** Sorted by length, longest first; equals keep their order. Empty pieces are left out. */
+    /** Sorts by length, longest first, and keeps the order of equal ones. Empty parts are omitted. */
     private List<Piece> longestFirst(List<Piece> pieces) {
         return pieces.stream().filter(piece -> piece.length() > 0)
                 .sorted(Comparator.comparingInt(Piece::length).reversed()).toList();
@@ -119,12 +118,12 @@ public final class Packer {
     private static Packed fill(List<Piece> bin, List<Encoded> rows) {
         Packed packed = lay(bin, rows);
         for (int i = 0; i < bin.size(); i++) {
-            packed.weight()[packed.starts()[i]] = 0; // nothing predicts the first token of a piece
+            packed.weight()[packed.starts()[i]] = 0; // the first token of a part is not predicted
         }
         return packed;
     }
 
-    /** Pieces end to end with the weights of their rows. */
+    /** Concatenates parts with their weights. */
     private static Packed lay(List<Piece> bin, List<Encoded> rows) {
         int tokens = bin.stream().mapToInt(Piece::length).sum();
         int[] ids = new int[tokens];
@@ -140,20 +139,20 @@ public final class Packer {
         return new Packed(ids, starts, weight);
     }
 
-    /** Rows laid end to end as one batch, each a sequence of its own. */
+    /** Concatenates rows as separate sequences. */
     public static Packed batch(List<Encoded> rows) {
         return fill(IntStream.range(0, rows.size()).filter(row -> rows.get(row).length() > 0)
                 .mapToObj(row -> new Piece(row, 0, rows.get(row).length())).toList(), rows);
     }
 
     /**
-     * Rows that begin with the same tokens as one family: the first is whole, the others continue its first tokens. A
-     * token that is trained on is never shared, nor is the last of a row; a row with nothing to share stands alone.
-     * Rows without a token go nowhere.
+     * Packs rows with the same first tokens as a family: the first row is complete, the others are branches. Trained
+     * tokens and the last token of a row are never shared. A row without common tokens is a separate sequence. Empty
+     * rows are omitted.
      *
-     * @param rows the answers to one prompt, each behind it
-     * @param promptLength how many tokens all of them begin with
-     * @throws IllegalArgumentException where they differ within these
+     * @param rows answers to a prompt, each with the prompt
+     * @param promptLength number of common tokens
+     * @throws IllegalArgumentException if these tokens differ
      */
     public static Packed branched(List<Encoded> rows, int promptLength) {
         List<Encoded> filled = rows.stream().filter(row -> row.length() > 0).toList();
@@ -169,6 +168,34 @@ public final class Packer {
         return new Packed(packed.ids(), packed.starts(), packed.weight(), parents, shared);
     }
 
+    /**
+     * A prompt and the answers to it as one family, as {@link #branched} gives it for the prompt with each answer.
+     *
+     * @param weights of the tokens of each answer; the prompt has none
+     */
+    static Packed family(int[] prompt, List<int[]> answers, List<float[]> weights) {
+        int[] filled = IntStream.range(0, answers.size()).filter(n -> prompt.length + answers.get(n).length > 0)
+                .toArray();
+        int[] shared = new int[filled.length];
+        int[] starts = new int[filled.length + 1];
+        for (int n = 0; n < filled.length; n++) {
+            int length = prompt.length + answers.get(filled[n]).length;
+            shared[n] = n == 0 ? 0 : Math.min(prompt.length, length - 1); // the last token is never shared
+            starts[n + 1] = starts[n] + length - shared[n];
+        }
+        int[] ids = new int[starts[filled.length]];
+        float[] weight = new float[ids.length];
+        for (int n = 0; n < filled.length; n++) {
+            int[] answer = answers.get(filled[n]);
+            System.arraycopy(prompt, shared[n], ids, starts[n], prompt.length - shared[n]);
+            System.arraycopy(answer, 0, ids, starts[n + 1] - answer.length, answer.length);
+            System.arraycopy(weights.get(filled[n]), 0, weight, starts[n + 1] - answer.length, answer.length);
+            if (shared[n] == 0) { weight[starts[n]] = 0; } // nothing predicts the first token
+        }
+        return new Packed(ids, starts, weight, IntStream.of(shared).map(tokens -> tokens > 0 ? 0 : -1).toArray(),
+                shared);
+    }
+
     private static int shareable(Encoded row) {
         int last = row.length() - 1;
         return IntStream.range(0, last).filter(i -> row.weight()[i] != 0).findFirst().orElse(last);
@@ -182,7 +209,7 @@ public final class Packer {
         }
     }
 
-    /** Bins laid end to end as one batch. */
+    /** Concatenates bins. */
     public static Packed join(List<Packed> bins) {
         int[] ids = new int[bins.stream().mapToInt(Packed::tokens).sum()];
         float[] weight = new float[ids.length];

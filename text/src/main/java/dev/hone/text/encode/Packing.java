@@ -1,11 +1,11 @@
 package dev.hone.text.encode;
 
-/** How rows share a window. */
+/** Strategies for packing rows into sequences of a fixed length. */
 public enum Packing {
-    /** Best fit, longest first; a row longer than the window loses its end. */
+    /** Best fit, longest rows first; rows that are too long are truncated. */
     BFD,
-    /** Best fit, longest first; a row longer than the window is split, and no token is lost. */
+    /** Best fit, longest rows first; rows that are too long are split, so that no token is lost. */
     BFD_SPLIT,
-    /** All rows one after the other, cut every window: no space is lost, but rows are cut wherever a window ends. */
+    /** All rows in sequence, cut at the fixed length: no space is lost, but rows are cut at any place. */
     WRAPPED
 }

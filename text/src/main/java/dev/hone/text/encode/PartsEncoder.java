@@ -14,9 +14,9 @@ import dev.hone.text.tokenizer.TokenSpans;
 import dev.hone.text.tokenizer.Tokenizer;
 import org.jspecify.annotations.Nullable;
 
-/** Writes a prompt and the answers to it as tokens: with a chat template where both are turns, else as text. */
+/** Converts a prompt and its answers to tokens, with a chat template if they are dialogues. */
 record PartsEncoder(Tokenizer tokenizer, @Nullable ConversationRenderer renderer, PlainTokens plain) {
-    /** The tokens of a prompt and of answers to it; the prompt's are the same before every answer. */
+    /** The tokens of a prompt and its answers; the prompt has the same tokens before each answer. */
     Parts encode(Passage prompt, List<Passage> answers) {
         if (renderer != null && prompt instanceof Passage.Dialogue dialogue
                 && answers.stream().allMatch(Passage.Dialogue.class::isInstance)) {
@@ -29,7 +29,7 @@ record PartsEncoder(Tokenizer tokenizer, @Nullable ConversationRenderer renderer
                 plain.answer(plain.completion(text, ids, singleTurn(answer, Role.ASSISTANT))))).toList(), false);
     }
 
-    /** A text, or the only turn of a dialogue: more than one, and tools, need a template. */
+    /** A text, or the only message of a dialogue. Several messages and tools need a template. */
     private static String singleTurn(Passage passage, Role role) {
         List<Message> turns = passage.messages();
         List<?> tools = passage instanceof Passage.Dialogue dialogue ? dialogue.tools() : List.of();
@@ -37,7 +37,7 @@ record PartsEncoder(Tokenizer tokenizer, @Nullable ConversationRenderer renderer
             throw new DataException((role == Role.USER ? "a prompt of " : "an answer of ") + turns.size() + " turns ("
                     + turns.stream().map(turn -> turn.role().text()).limit(8).collect(Collectors.joining(", ")) + ")"
                     + (tools.isEmpty() ? "" : " with " + tools.size() + " tools")
-                    + " needs a chat template that writes it, and there is none: expected one text, or a template such as "
+                    + " needs a chat template: expected a single text, or a template such as "
                     + String.join(", ", ChatTemplate.names()) + " in chat_template");
         }
         return passage.text();
@@ -49,7 +49,7 @@ record PartsEncoder(Tokenizer tokenizer, @Nullable ConversationRenderer renderer
         return new Parts(ids, IntStream.range(0, answers.size()).mapToObj(i -> answer(texts, i, ids)).toList(), false);
     }
 
-    /** An answer's own tokens: what follows the prompt's in the whole text where that begins with them. */
+    /** The tokens of an answer: the rest of the complete text if its tokens begin with those of the prompt. */
     private Parts.Answer answer(Rendered texts, int index, int[] promptIds) {
         String whole = texts.wholes().get(index).text();
         int from = texts.prompt().length();
@@ -66,12 +66,12 @@ record PartsEncoder(Tokenizer tokenizer, @Nullable ConversationRenderer renderer
         TokenSpans own = tokenizer.encodeWithSpans(rest);
         float[] weight = new SpanWeights(rest, own, tokenizer.vocabulary()).of(replies, texts.marked());
         if (weight.length > 0 && !replies.isEmpty() && replies.getFirst().start() < own.ends()[0]) {
-            weight[0] = 1; // the prompt's last token predicts it
+            weight[0] = 1; // it follows the prompt's last token
         }
         return new Parts.Answer(own.ids(), weight);
     }
 
-    /** Plain text with the tokenizer's begin token before it. */
+    /** Plain text with the tokenizer's begin token. */
     int[] promptAlone(Passage prompt) {
         return renderer != null && prompt instanceof Passage.Dialogue dialogue
                 ? tokenizer.encode(renderer.withTools(dialogue.tools()).render(dialogue.messages(), true).text())
@@ -79,18 +79,18 @@ record PartsEncoder(Tokenizer tokenizer, @Nullable ConversationRenderer renderer
     }
 
     /**
-     * A prompt and the answers to it as tokens, apart, so that the prompt's tokens are the same before every answer.
+     * The separate tokens of a prompt and its answers.
      *
      * @param prompt tokens of the prompt
      * @param answers the answers
-     * @param shortened whether the prompt has lost tokens
+     * @param shortened whether the prompt was truncated
      */
     record Parts(int[] prompt, List<Answer> answers, boolean shortened) {
         Parts { answers = List.copyOf(answers); }
 
         /**
-         * @param ids [T] the tokens behind the prompt
-         * @param weight [T] the factor of each in the loss
+         * @param ids [T] tokens after the prompt
+         * @param weight [T] weight of each token in the loss
          */
         public record Answer(int[] ids, float[] weight) {
             static Answer whole(int[] ids) {
@@ -103,22 +103,22 @@ record PartsEncoder(Tokenizer tokenizer, @Nullable ConversationRenderer renderer
         private int longest() { return answers.stream().mapToInt(answer -> answer.ids().length).max().orElse(0); }
 
         /**
-         * These parts in a window: the prompt loses tokens from its start, its begin token aside, until the longest
-         * answer fits.
+         * Fits the parts into the maximum length: the prompt is truncated at its start, after its begin token, until
+         * the longest answer fits.
          *
-         * @throws LeftOutException if the prompt fills the window by itself, or an answer leaves no token of it
+         * @throws LeftOutException if the prompt alone is too long, or if an answer leaves no room for it
          */
         Parts fitted(int window, OptionalInt bos) {
             if (prompt.length >= window) {
-                throw new LeftOutException("the prompt has " + prompt.length + " tokens and the window (max_length) "
-                        + window + ", so that none is left for the answer" + wayOut(), true);
+                throw new LeftOutException("the prompt has " + prompt.length + " tokens and max_length is "
+                        + window + ", which leaves no room for the answer" + wayOut(), true);
             }
             int space = window - longest();
             if (prompt.length <= space) { return this; }
             if (space < 1) {
                 throw new LeftOutException(
-                        "the answer has " + longest() + " tokens and the window (max_length) " + window
-                                + ": an answer is never cut, and no token would be left of its prompt" + wayOut(),
+                        "the answer has " + longest() + " tokens and max_length is " + window
+                                + ", which leaves no room for the prompt; answers are never truncated" + wayOut(),
                         true);
             }
             int[] kept = Arrays.copyOfRange(prompt, prompt.length - space, prompt.length);
@@ -127,35 +127,33 @@ record PartsEncoder(Tokenizer tokenizer, @Nullable ConversationRenderer renderer
         }
 
         private static String wayOut() {
-            return "; raise max_length if the model reads longer rows, shorten the text, or leave such rows out with"
+            return "; raise max_length if the model supports longer rows, shorten the text, or skip such rows with"
                     + " skip_long_rows: true";
         }
 
-        /** The prompt with each answer. */
-        List<Encoded> rows() { return answers.stream().map(this::row).toList(); }
+        /** The prompt with each answer; the answers share it. */
+        Packed packed() {
+            for (Answer answer : answers) { requireTrained(answer); }
+            return Packer.family(prompt, answers.stream().map(Answer::ids).toList(),
+                    answers.stream().map(Answer::weight).toList());
+        }
 
-        private Encoded row(Answer answer) {
-            float[] weight = new float[prompt.length + answer.ids().length];
-            System.arraycopy(answer.weight(), 0, weight, prompt.length, answer.weight().length);
-            if (weight.length > 0) {
-                weight[0] = 0; // nothing predicts the first token
+        private void requireTrained(Answer answer) {
+            for (int i = prompt.length == 0 ? 1 : 0; i < answer.ids().length; i++) {
+                if (answer.weight()[i] > 0) { return; }
             }
-            Encoded row = new Encoded(PlainTokens.concat(prompt, answer.ids()), weight);
-            if (row.trainedTokens() == 0) {
-                throw new DataException("the answer has no token to train on (" + prompt.length + " tokens of prompt, "
-                        + answer.ids().length + " of the answer): expected an answer of some words behind a prompt");
-            }
-            return row;
+            throw new DataException("the answer has no trained token (" + prompt.length + " tokens of prompt, "
+                    + answer.ids().length + " of the answer): expected an answer with text");
         }
     }
 
     /**
-     * A prompt and the answers to it as a chat template writes them. The prompt ends where the first word of an answer
-     * begins, so that its text is the same for all of them.
+     * A prompt and its answers rendered by a chat template. The prompt ends where the answer's first word begins, so
+     * that its text is the same for all answers.
      *
-     * @param prompt the text that every whole begins with
-     * @param wholes the text of the prompt with each answer
-     * @param replies what the assistant wrote in each answer, as ranges of the whole text
+     * @param prompt common beginning of all texts
+     * @param wholes text of the prompt with each answer
+     * @param replies ranges of the assistant's text in each answer
      * @param marked whether the template marks them
      */
     record Rendered(String prompt, List<RenderedText> wholes, List<List<Span>> replies, boolean marked) {
@@ -166,7 +164,7 @@ record PartsEncoder(Tokenizer tokenizer, @Nullable ConversationRenderer renderer
             List<ReplySpans> spans = IntStream.range(0, answers.size())
                     .mapToObj(i -> new ReplySpans(renderer, conversations.get(i), wholes.get(i))).toList();
             boolean replies = answers.stream().allMatch(answer -> answer.getFirst().role() == Role.ASSISTANT);
-            List<Supplier<String>> candidates = new ArrayList<>(); // each costs a rendering
+            List<Supplier<String>> candidates = new ArrayList<>(); // each requires a rendering
             if (!prompt.isEmpty()) { candidates.add(() -> renderer.render(prompt, replies).text()); }
             if (replies) {
                 candidates.add(() -> ReplySpans.opening(spans, prompt.size()));
@@ -174,9 +172,9 @@ record PartsEncoder(Tokenizer tokenizer, @Nullable ConversationRenderer renderer
             String start = candidates.stream().map(Supplier::get)
                     .filter(text -> wholes.stream().allMatch(whole -> whole.text().startsWith(text))).findFirst()
                     .orElseThrow(() -> new DataException(
-                            "the chat template writes the prompt differently for different answers, "
-                                    + "so that prompt and answer cannot be told apart; expected a template whose text only grows, "
-                                    + "or choose another one with chat_template"));
+                            "the chat template writes the prompt differently for different answers, so the prompt"
+                                    + " cannot be separated; choose another template with chat_template, in which later messages do not"
+                                    + " change earlier text"));
             return new Rendered(start, wholes, spans.stream().map(
                     all -> all.from(prompt.size(), start.length()).stream().filter(span -> span.length() > 0).toList())
                     .toList(), renderer.marksGeneration());

@@ -3,7 +3,7 @@ package dev.hone.text.encode;
 import module java.base;
 import dev.hone.text.tokenizer.Tokenizer;
 
-/** The tokens of texts that no chat template writes: a begin token, a prompt, what follows it, an end token. */
+/** Tokenizes texts without a chat template: begin token, prompt, completion, end token. */
 public final class PlainTokens {
     private final Tokenizer tokenizer;
     private final int[] leading;
@@ -23,15 +23,15 @@ public final class PlainTokens {
         this.eos = tokenizer.vocabulary().eos();
     }
 
-    /** A text from its beginning on, with the special tokens that stand before it. */
+    /** A text with the special tokens before it. */
     int[] prompt(String text) { return concat(leading, tokenizer.encode(text)); }
 
     /**
-     * The tokens of a completion as they follow the prompt's own tokens, which is what the model sees when it is used.
-     * Where the whole text happens to begin with the prompt's tokens the rest is taken from it, since some tokenizers
-     * put a blank before a text of its own; where a token would straddle the boundary the completion is encoded alone.
+     * The tokens of a completion after the prompt's tokens, as the model sees them at inference. If the tokens of the
+     * complete text begin with those of the prompt, the rest is used, because some tokenizers add a blank before a
+     * separate text. If a token would cross the boundary, the completion is tokenized separately.
      *
-     * @param promptIds what {@link #prompt} made of the prompt
+     * @param promptIds result of {@link #prompt}
      */
     int[] completion(String prompt, int[] promptIds, String completion) {
         int[] joined = concat(leading, tokenizer.encode(prompt + completion));
@@ -41,12 +41,12 @@ public final class PlainTokens {
     }
 
     /**
-     * An answer with what ends it: the tokens that the tokenizer itself puts behind every text, whatever that ends with
-     * ({@code [SEP]} of BERT), else one end token.
+     * An answer with its end: the tokens that the tokenizer adds after every text ({@code [SEP]} for BERT), otherwise
+     * one end token.
      */
     int[] answer(int[] ids) { return trailing.length > 0 ? concat(ids, trailing) : withEnd(ids); }
 
-    /** With one end token. */
+    /** Adds one end token. */
     int[] withEnd(int[] ids) {
         return eos.isEmpty() || ids.length > 0 && ids[ids.length - 1] == eos.getAsInt()
                 ? ids

@@ -12,14 +12,14 @@ import dev.hone.text.template.ConversationRenderer;
 import dev.hone.text.tokenizer.Tokenizer;
 
 /**
- * Writes what a model is to continue, exactly as an {@link ExampleEncoder} writes it in training: with a chat template the
- * conversation and the opening of a reply, without one the plain text behind the tokenizer's begin token.
+ * Encodes prompts for generation exactly like an {@link ExampleEncoder} in training: with a chat template, the
+ * conversation and the beginning of a reply; without one, the begin token and the text.
  */
 public final class PromptEncoder {
     private final PartsEncoder parts;
     private final UnaryOperator<Message> asking;
 
-    /** @param template that the model was taught with; empty where texts are continued as they are */
+    /** @param template of the training; empty for plain text */
     public PromptEncoder(Tokenizer tokenizer, Optional<ChatTemplate> template) {
         this(new PartsEncoder(tokenizer, template.map(ConversationRenderer::ofTexts).orElse(null),
                 new PlainTokens(tokenizer)), UnaryOperator.identity());
@@ -31,35 +31,35 @@ public final class PromptEncoder {
     }
 
     /**
-     * One that asks for replies with these properties, as a model learned them from {@link ReplyProperties}.
+     * Requests replies with these properties; see {@link ReplyProperties}.
      *
-     * @param template that it was made with
-     * @throws DataException where there is none
+     * @param template of the training
+     * @throws DataException if there is none
      */
     public PromptEncoder asking(Map<String, String> properties, Optional<ChatTemplate> template) {
         if (properties.isEmpty()) { return this; }
         boolean apart = ReplyProperties.apart(template.orElseThrow(() -> new DataException("found properties "
-                + properties + ", and no chat template, expected one that writes them as in training: choose it with"
+                + properties + " without a chat template, expected the template of the training: name it with"
                 + " chat_template")));
         return new PromptEncoder(parts, turn -> turn.role() == Role.USER
                 ? ReplyProperties.asked(turn, properties, apart)
                 : turn);
     }
 
-    /** Whether conversations have a form; if not, each prompt stands alone. */
+    /** Whether there is a chat template; if not, each prompt is a separate text. */
     public boolean isChat() { return parts.renderer() != null; }
 
-    /** A plain text: the user's turn where there is a template. */
+    /** A text, which becomes a user message if there is a template. */
     public int[] encode(String prompt) { return encode(List.of(Message.user(prompt))); }
 
-    /** Turns to answer, without tools. */
+    /** A conversation without tools. */
     public int[] encode(List<Message> messages) { return encode(new Passage.Dialogue(messages)); }
 
     /**
-     * Turns to answer, with the tools that may be called.
+     * A conversation with tools.
      *
-     * @throws TemplateException if the template refuses them
-     * @throws DataException for several turns, or tools, without a template
+     * @throws TemplateException if the template rejects them
+     * @throws DataException for several messages, or tools, without a template
      */
     public int[] encode(Passage.Dialogue conversation) {
         return parts.promptAlone(

@@ -10,7 +10,10 @@ import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.template.ConversationRenderer;
 import dev.hone.text.template.WrittenTurns;
 
-/** Samples whose texts went through a chat template before: they get their turns back, so that it is not applied twice. */
+/**
+ * Detects texts that already went through a chat template and restores their messages, so that the template is not
+ * applied twice.
+ */
 public final class RewrittenSamples {
     private static final Pattern OPENING = Pattern.compile("(?:<[^<>\\s]+>\\s*)+");
 
@@ -27,13 +30,13 @@ public final class RewrittenSamples {
         return found.isEmpty()
                 ? Optional.empty()
                 : Optional.of(String.format(Locale.ROOT,
-                        "%,d of %,d rows already went through a chat template, the first %s: its marks were taken out, so"
-                                + " that the template is not applied twice; give chat_template: none to train on these"
+                        "%,d of %,d rows already went through a chat template, the first %s: its markers were"
+                                + " removed, so that the template is not applied twice; set chat_template: none to train on these"
                                 + " texts as they are",
                         found.size(), dataset.size(), found.getFirst().origin()));
     }
 
-    /** The same sample with the turns that its texts hold; itself if they are common texts. */
+    /** The sample with the messages that its texts contain; the same sample for ordinary texts. */
     Sample plain(Sample sample) {
         if (!(sample.prompt() instanceof Passage.Dialogue prompt)) { return compared(sample); }
         List<Message> before = withoutOpened(turns(prompt.messages()));
@@ -50,7 +53,7 @@ public final class RewrittenSamples {
                 sample.numbers(), sample.fields(), sample.origin());
     }
 
-    /** Compared answers that are texts with their prompts in them; a single text is trained on as it is. */
+    /** For compared answers that are texts with their prompts; a single text does not change. */
     private Sample compared(Sample sample) {
         if (sample.numbers().isEmpty()) { return sample; }
         List<List<Message>> texts = sample.answers().stream()
@@ -70,7 +73,7 @@ public final class RewrittenSamples {
         return opened ? turns.subList(0, turns.size() - 1) : turns;
     }
 
-    /** The turns before the last one, if all answers begin with a question and have the same ones. */
+    /** The messages before the last one, if they are the same for all answers and begin with a question. */
     private static List<Message> shared(List<List<Message>> answers) {
         if (answers.isEmpty() || answers.getFirst().size() < 2
                 || answers.getFirst().getFirst().role() == Role.ASSISTANT) {
@@ -85,7 +88,7 @@ public final class RewrittenSamples {
         return messages.stream().flatMap(message -> turns(message, messages.size() == 1)).toList();
     }
 
-    /** @param alone whether the message may hold several turns */
+    /** @param alone whether the message can contain several turns */
     private Stream<Message> turns(Message message, boolean alone) {
         Optional<List<Message>> read = written.read(message.content());
         boolean same = read.isPresent() && read.get().size() == 1 && read.get().getFirst().role() == message.role();

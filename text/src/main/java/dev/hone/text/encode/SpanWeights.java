@@ -6,15 +6,15 @@ import dev.hone.text.tokenizer.TokenSpans;
 import dev.hone.text.tokenizer.Vocabulary;
 
 /**
- * Carries spans of a text over to its tokens. A token is trained on when any of its characters lies in a span, so that
- * a token that straddles the boundary between prompt and reply is learned rather than lost.
+ * Converts ranges of a text to weights of its tokens. A token is trained if any of its characters is in a range, so
+ * that tokens across the boundary between prompt and reply are included.
  */
 record SpanWeights(String text, TokenSpans tokens, Vocabulary vocabulary) {
     /**
-     * @param spans what the assistant wrote, in order
-     * @param marked whether the template marked the spans. Marks are taken as they are, and the end token right after
-     *         one belongs to it where the template left it outside; spans found by rendering reach to the next turn,
-     *         and the blanks after the end token do not count
+     * @param spans ranges of the assistant's text, in order
+     * @param marked whether the template has marked the ranges. Marked ranges do not change, except that an end token
+     *         right after one is included. Ranges that were found by rendering extend to the next message, and blanks
+     *         after the end token are excluded
      */
     float[] of(List<Span> spans, boolean marked) {
         float[] weight = new float[tokens.size()];
@@ -39,7 +39,7 @@ record SpanWeights(String text, TokenSpans tokens, Vocabulary vocabulary) {
         return weight;
     }
 
-    /** The last token of a range that is not blank; the first one where all are. */
+    /** The last token of a range that is not blank; the first one if all are. */
     private int lastWritten(int from, int to) {
         int last = to - 1;
         while (last > from && text.substring(tokens.starts()[last], tokens.ends()[last]).isBlank()) { last--; }

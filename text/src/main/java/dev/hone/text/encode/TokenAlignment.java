@@ -6,25 +6,28 @@ import dev.hone.text.tokenizer.TokenSpans;
 import dev.hone.text.tokenizer.Tokenizer;
 
 /**
- * Where two tokenizers cut one text at the same places.
+ * The positions at which two tokenizers both split a text.
  *
- * @param ids the text as the other tokenizer cuts it, behind its begin token where it has one
- * @param spans stretches between places where both cut, without gaps, in the order of the text
+ * @param ids tokens of the other tokenizer, with its begin token
+ * @param spans pieces between these positions, without gaps, in the order of the text
  */
 public record TokenAlignment(int[] ids, List<Span> spans) {
     public TokenAlignment { spans = List.copyOf(spans); }
 
-    /** Tokens {@code from} to {@code to} of the one cover what {@code otherFrom} to {@code otherTo} of the other do. */
+    /**
+     * Tokens {@code from} to {@code to} of one tokenizer cover the same text as {@code otherFrom} to {@code otherTo} of
+     * the other.
+     */
     public record Span(int from, int to, int otherFrom, int otherTo) {}
 
     /**
-     * Aligns tokens with another tokenizer's of the same text, in which special tokens are written out.
+     * Aligns tokens with those of another tokenizer for the same text, in which special tokens are plain text.
      *
-     * @param ids of the one, however they were cut
+     * @param ids tokens of one tokenizer
      */
     public static TokenAlignment of(int[] ids, Tokenizer one, Tokenizer other) {
         StringBuilder text = new StringBuilder();
-        NavigableMap<Integer, Integer> cuts = new TreeMap<>(); // tokens before each place
+        NavigableMap<Integer, Integer> cuts = new TreeMap<>(); // number of tokens before each position
         StreamDecoder decoder = new StreamDecoder(one);
         for (int i = 0; i < ids.length; i++) {
             boolean special = one.vocabulary().isSpecial(ids[i]);
@@ -39,7 +42,7 @@ public record TokenAlignment(int[] ids, List<Span> spans) {
         List<Span> spans = new ArrayList<>();
         Span last = new Span(0, 0, 0, first);
         for (int j = 0; j < cut.size(); j++) {
-            boolean whole = j + 1 == cut.size() || cut.starts()[j + 1] >= cut.ends()[j]; // no character is cut in two
+            boolean whole = j + 1 == cut.size() || cut.starts()[j + 1] >= cut.ends()[j]; // characters are not split
             Integer before = whole ? cuts.get(cut.ends()[j]) : null;
             if (before != null && before > last.to()) {
                 last = new Span(last.to(), before, last.otherTo(), j + 1 + first);
@@ -52,7 +55,7 @@ public record TokenAlignment(int[] ids, List<Span> spans) {
         return new TokenAlignment(all, spans);
     }
 
-    /** The token that a tokenizer puts before every text. */
+    /** The token that a tokenizer adds before every text. */
     private static OptionalInt begin(Tokenizer tokenizer) {
         int[] around = tokenizer.encodeWithSpecialTokens("a");
         OptionalInt begin = tokenizer.vocabulary().bos();

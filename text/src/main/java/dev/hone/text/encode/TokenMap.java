@@ -4,17 +4,17 @@ import module java.base;
 import dev.hone.text.tokenizer.Tokenizer;
 
 /**
- * Which tokens of another vocabulary each token of one stands for, by their texts (X-Token, arXiv 2605.21699, algorithm 2). A
- * token that both have stands for that one alone. Else it stands for the tokens into which the other tokenizer cuts its text, the
- * first most of all, and for those of the other whose own text begins with it. Special tokens, and those that are a part of a
- * character, stand for none.
+ * Maps the tokens of one vocabulary to those of another by their text (X-Token, arXiv 2605.21699, algorithm 2). A token
+ * in both vocabularies maps only to itself. Other tokens map to the pieces into which the other tokenizer splits their
+ * text, with decreasing weights, and to tokens of the other vocabulary that begin with this text. Special tokens and
+ * parts of characters have no mapping.
  *
- * @param from [E] tokens of the one, ascending
+ * @param from [E] tokens of one vocabulary, ascending
  * @param to [E] tokens of the other
- * @param weight [E] how much; those of one token add up to 1
+ * @param weight [E] weights; those of a token add up to 1
  */
 public record TokenMap(int[] from, int[] to, float[] weight) {
-    /** So many pieces of a text count, each a tenth of the one before. */
+    /** Maximum number of pieces; each has a tenth of the previous one's weight. */
     private static final int PIECES = 4;
     private static final double DECAY = 0.1;
     private static final char INCOMPLETE = '\uFFFD';
@@ -22,8 +22,8 @@ public record TokenMap(int[] from, int[] to, float[] weight) {
     /**
      * Compares the vocabularies of two tokenizers.
      *
-     * @param ones how many tokens of the one there are at most, such as rows of its model's embedding
-     * @param others the same of the other
+     * @param ones maximum number of tokens of one vocabulary, such as the rows of its model's embedding
+     * @param others the same for the other vocabulary
      */
     public static TokenMap of(Tokenizer one, int ones, Tokenizer other, int others) {
         Words own = new Words(one, ones);
@@ -65,9 +65,11 @@ public record TokenMap(int[] from, int[] to, float[] weight) {
         for (int i = 0; i < count; i++) { share.accept(pieces[i], Math.pow(DECAY, i) / sum); }
     }
 
-    /** The pairs whose tokens stand for each other alone, or nearly: [0] of the one, [1] of the other, each once. */
+    /**
+     * Pairs of tokens that map almost only to each other: [0] of one vocabulary, [1] of the other, without duplicates.
+     */
     public int[][] pairs(double least) {
-        Map<Integer, Integer> best = new TreeMap<>(); // by the other's token, the entry
+        Map<Integer, Integer> best = new TreeMap<>(); // index of the entry, by the other's token
         for (int i = 0; i < from.length; i++) {
             if (weight[i] >= least) { best.merge(to[i], i, (old, fresh) -> weight[fresh] > weight[old] ? fresh : old); }
         }
@@ -76,7 +78,7 @@ public record TokenMap(int[] from, int[] to, float[] weight) {
                 IntStream.of(chosen).map(i -> to[i]).toArray()};
     }
 
-    /** What the tokens of a tokenizer say, in the middle of a text. */
+    /** The text of each token in the middle of a text. */
     private record Words(Tokenizer tokenizer, int count, int[] before, int length) {
         Words(Tokenizer tokenizer, int most) {
             int[] before = tokenizer.encode("a");

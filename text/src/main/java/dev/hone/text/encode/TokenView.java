@@ -3,11 +3,7 @@ package dev.hone.text.encode;
 import module java.base;
 import dev.hone.text.tokenizer.Tokenizer;
 
-/**
- * A row token by token, for people.
- *
- * @param tokens the tokens in order
- */
+/** Formats a row token by token for users. */
 public record TokenView(List<Shown> tokens) {
     private static final int HEAD = 160;
     private static final int TAIL = 80;
@@ -19,8 +15,8 @@ public record TokenView(List<Shown> tokens) {
     public TokenView { tokens = List.copyOf(tokens); }
 
     /**
-     * @param text the token's text; its raw form where it is only a part of a character
-     * @param trained whether it is trained on
+     * @param text text of the token; its raw form if it is only a part of a character
+     * @param trained whether the token is trained
      */
     public record Shown(String text, boolean trained) {}
 
@@ -33,7 +29,7 @@ public record TokenView(List<Shown> tokens) {
         return new TokenView(tokens);
     }
 
-    /** What a token adds after the one before it: some decoders drop the blank of a token that stands alone. */
+    /** The text that a token adds after the previous one, because some decoders remove the blank of a single token. */
     private static String text(int[] ids, int at, Tokenizer tokenizer) {
         String raw = tokenizer.vocabulary().token(ids[at]).orElse("<" + ids[at] + ">");
         if (tokenizer.vocabulary().isSpecial(ids[at])) { return raw; }
@@ -44,9 +40,9 @@ public record TokenView(List<Shown> tokens) {
     }
 
     /**
-     * The row as one line: tokens parted by {@code |}. Those with loss are bold green and the others faint where
-     * colours are wanted; else those with loss stand in {@code ⟦ ⟧}. Line breaks and other control characters are shown
-     * as signs. The middle of a long row is left out.
+     * The row in one line, with {@code |} between tokens. With colours, trained tokens are bold green and all others
+     * faint; without colours, trained tokens are in {@code ⟦ ⟧}. Control characters are shown as symbols. The middle of
+     * a long row is omitted.
      */
     public String render(boolean colours) {
         int head = tokens.size() <= HEAD + TAIL ? tokens.size() : HEAD;
@@ -74,7 +70,7 @@ public record TokenView(List<Shown> tokens) {
         return text.toString();
     }
 
-    /** Data must not steer the terminal: an escape character in a row is shown, not sent. */
+    /** Replaces escape characters, so that data cannot control the terminal. */
     private static String visible(String text) {
         return CONTROL.matcher(text).replaceAll(control -> {
             char c = control.group().charAt(0);

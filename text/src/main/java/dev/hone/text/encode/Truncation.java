@@ -1,6 +1,6 @@
 package dev.hone.text.encode;
 
-/** Which part of a row is kept when it is longer than the window. */
+/** Which part of a long row to keep. */
 public enum Truncation {
     /** The first tokens; the end of the last reply is lost. */
     KEEP_START,

@@ -10,26 +10,26 @@ import dev.hone.text.data.Sample;
 import dev.hone.text.template.ChatTemplate;
 
 /**
- * Replies that only call a tool, where the chat template does not write calls: what is left of them is an end token,
- * and a model that learns from them learns to say nothing.
+ * Detects replies that consist of a tool call if the chat template does not write calls. Only their end token would
+ * remain, and the model would learn to write empty replies.
  */
 public final class UnwrittenCalls {
     private UnwrittenCalls() {}
 
     /**
-     * A warning with their number; empty where there are none.
+     * A warning with the number of such replies; empty if there are none.
      *
-     * @param template that writes the samples; empty where texts are joined as they are
-     * @throws DataException where every sample has one, so that nothing else would be learned
+     * @param template of the samples; empty for plain text
+     * @throws DataException if all samples have such replies
      */
     public static Optional<String> warning(Dataset dataset, Optional<ChatTemplate> template) {
         int[] silent = IntStream.range(0, dataset.size()).parallel().filter(i -> turns(dataset.samples().get(i))
                 .anyMatch(turn -> onlyCalls(turn) && !writes(template, turn))).toArray();
         if (silent.length == 0) { return Optional.empty(); }
         String found = String.format(Locale.ROOT,
-                "%,d of %,d rows have a reply that only calls a tool, the first %s, and"
-                        + " the chat template does not write calls: the model would learn to say nothing there; choose a"
-                        + " chat_template that writes tool_calls, or take the rows out",
+                "%,d of %,d rows have a reply that consists of a tool call, the first %s, but the chat template"
+                        + " does not write calls, so the model would learn empty replies; choose a chat_template that"
+                        + " writes tool_calls, or remove the rows",
                 silent.length, dataset.size(), dataset.samples().get(silent[0]).origin());
         if (silent.length == dataset.size()) { throw new DataException(found); }
         return Optional.of(found);
@@ -44,7 +44,7 @@ public final class UnwrittenCalls {
         try {
             return !text(template.get(), turn).equals(text(template.get(), new Message(turn.role(), turn.content())));
         } catch (TemplateException refused) {
-            return true; // whoever encodes the row says why
+            return true; // the encoder reports the problem
         }
     }
 
@@ -52,7 +52,7 @@ public final class UnwrittenCalls {
         return template.render(List.of(Message.user("Question"), reply), ChatTemplate.Options.WHOLE).text();
     }
 
-    /** What the rows teach: of demonstrations every reply, else the answers alone. */
+    /** The trained messages: every reply of demonstrations, otherwise the answers. */
     private static Stream<Message> turns(Sample sample) {
         return sample.numbers().isEmpty()
                 ? sample.messages().stream()

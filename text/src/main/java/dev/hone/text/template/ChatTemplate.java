@@ -10,18 +10,18 @@ import dev.hone.text.template.jinja.JinjaValue;
 import dev.hone.text.tokenizer.Vocabulary;
 
 /**
- * A chat template: turns a conversation into the text that a model reads, and tells which ranges of it the model wrote
- * itself. Templates are written in Jinja and rendered exactly as the Python library transformers does (<a
+ * A chat template, which converts a conversation to the text for a model and marks the ranges of the replies. Templates
+ * are written in Jinja and rendered exactly as in the Python library transformers (<a
  * href="https://huggingface.co/docs/transformers/chat_templating">chat templating</a>, <a
- * href="https://jinja.palletsprojects.com/en/stable/templates/">Jinja templates</a>); what this interpreter does not
- * have is refused when the template is parsed.
+ * href="https://jinja.palletsprojects.com/en/stable/templates/">Jinja templates</a>). Unsupported features are rejected
+ * when the template is parsed.
  *
- * <p>Immutable: threads may share one. A template is not trusted: rendering ends after a bounded number of operations
- * and amount of text.
+ * <p>Immutable and thread-safe. Templates are not trusted: the number of operations and the amount of text are limited.
  */
 public final class ChatTemplate {
-    private static final List<String> NAMES = List.of("alpaca", "bob-alice", "chatml", "hh", "human-assistant",
-            "open-assistant", "plain", "question-answer", "rwkv", "rwkv-instruct", "safe-rlhf", "sentence-with",
+    private static final List<String> NAMES = List.of("alpaca", "bob-alice", "chatml", "chatml-tools", "hh",
+            "human-assistant", "open-assistant", "plain", "question-answer", "rwkv", "rwkv-instruct", "safe-rlhf",
+            "sentence-with",
             "summarize", "t5", "tldr", "translate-english-german");
 
     private static final ScopedValue<Clock> CLOCK = ScopedValue.newInstance();
@@ -43,18 +43,19 @@ public final class ChatTemplate {
     }
 
     /**
-     * What to render beside the messages.
+     * Options for rendering messages.
      *
-     * @param addGenerationPrompt ends with the beginning of a reply
-     * @param continueFinalMessage cuts the text behind the last message's content, so that a model continues it
-     * @param tools JSON descriptions of the functions that the model may call; empty: none
-     * @param variables further variables of the template, JSON-like; they win over all others
+     * @param addGenerationPrompt whether to add the beginning of a reply
+     * @param continueFinalMessage whether to cut the text after the last message's content, so that a model can
+     *         continue it
+     * @param tools JSON descriptions of the functions that the model can call
+     * @param variables additional variables of the template, as JSON values; they override all others
      */
     public record Options(boolean addGenerationPrompt, boolean continueFinalMessage, List<?> tools,
             Map<String, Object> variables) {
-        /** The conversation as it is. */
+        /** Only the conversation. */
         public static final Options WHOLE = new Options(false, false, List.of(), Map.of());
-        /** The conversation and the beginning of a reply. */
+        /** The conversation with the beginning of a reply. */
         public static final Options PROMPT = new Options(true, false, List.of(), Map.of());
 
         public Options {
@@ -62,25 +63,25 @@ public final class ChatTemplate {
             variables = Collections.unmodifiableMap(new LinkedHashMap<>(variables));
             if (addGenerationPrompt && continueFinalMessage) {
                 throw new TemplateException(
-                        "addGenerationPrompt and continueFinalMessage exclude each other: one begins a "
-                                + "new reply, the other goes on with the last one");
+                        "addGenerationPrompt and continueFinalMessage exclude each other: one begins a new reply,"
+                                + " the other continues the last one");
             }
         }
     }
 
-    /** @throws TemplateException with the line, when the template is wrong or uses what is not supported */
+    /** @throws TemplateException with the line, if the template is invalid or uses unsupported features */
     public static ChatTemplate parse(String source) {
         JinjaTemplate parsed = guarded(() -> JinjaTemplate.parse(source));
         return new ChatTemplate(source, parsed, Map.of(), CLOCK.orElse(Clock.systemDefaultZone()), Optional.empty());
     }
 
     /**
-     * The template of a model folder: {@code chat_template.jinja}, {@code chat_template.json} or the entry in
-     * {@code tokenizer_config.json}, with the special tokens that the folder names; that of an encoder-decoder without one is
-     * {@code t5}. If the folder has a template called {@code tool_use} too, that one renders conversations with tools.
-     * Empty if there is none.
+     * The template of a model folder, with its special tokens: {@code chat_template.jinja}, {@code chat_template.json}
+     * or the entry in {@code tokenizer_config.json}. The default for encoder-decoder models is {@code t5}. If the
+     * folder has a template called {@code tool_use}, it is used for conversations with tools. Empty if there is no
+     * template.
      *
-     * @throws TemplateException when a file is broken or the template cannot be parsed
+     * @throws TemplateException if a file is damaged or the template cannot be parsed
      */
     public static Optional<ChatTemplate> ofModelFolder(Path folder) {
         ChatTemplateFolder files = new ChatTemplateFolder(folder);
@@ -96,10 +97,10 @@ public final class ChatTemplate {
     }
 
     /**
-     * A template of our own, with generation marks around each reply and its end token; docs/data.md shows them. All but
-     * chatml need the special token {@code eos_token}.
+     * A built-in template, with generation marks around each reply and its end token; see docs/data.md. All except
+     * {@code chatml} and {@code chatml-tools} need the special token {@code eos_token}.
      *
-     * @throws TemplateException for another name
+     * @throws TemplateException for an unknown name
      */
     public static ChatTemplate named(String name) {
         if (!NAMES.contains(name)) {
@@ -117,13 +118,13 @@ public final class ChatTemplate {
     }
 
     /**
-     * The template that a setting names: empty = the model's own, {@code none}, a built-in name, a file, or
-     * the template itself.
+     * The template of a setting: empty = the model's template, {@code none}, a built-in name, a file, or the text of a
+     * template.
      *
-     * @param model the model's folder
-     * @param vocabulary the model's, whose special tokens the template writes
-     * @return empty where texts are joined as they are
-     * @throws DataException where a file cannot be read
+     * @param model folder of the model
+     * @param vocabulary of the model, for the template's special tokens
+     * @return empty if texts are joined without a template
+     * @throws DataException if a file cannot be read
      */
     public static Optional<ChatTemplate> of(Path model, Vocabulary vocabulary, String name) {
         if (name.isEmpty()) { return ofModelFolder(model); }
@@ -141,7 +142,7 @@ public final class ChatTemplate {
         try {
             Path path = Path.of(file);
             if (Files.exists(path) && !Files.isRegularFile(path)) { // a device may never end
-                throw new IOException("it is no file");
+                throw new IOException("it is not a file");
             }
             String source = Files.readString(path);
             try {
@@ -155,46 +156,44 @@ public final class ChatTemplate {
         }
     }
 
-    /** The names that {@link #named} knows. */
+    /** The names that {@link #named} accepts. */
     public static List<String> names() { return NAMES; }
 
-    /**
-     * The same template with special tokens as variables, by names such as {@code eos_token}, in place of those it has.
-     */
+    /** Replaces the special tokens, which are variables such as {@code eos_token}. */
     public ChatTemplate withSpecialTokens(Map<String, ?> tokens) {
         return new ChatTemplate(source, parsed, Collections.unmodifiableMap(new LinkedHashMap<>(tokens)), clock,
                 withTools.map(other -> other.withSpecialTokens(tokens)));
     }
 
-    /** Does some work in which all templates that are parsed have this clock for {@code strftime_now}. */
+    /** Runs an action in which all parsed templates use this clock for {@code strftime_now}. */
     public static <T> T at(Clock clock, Supplier<T> work) {
         return ScopedValue.where(CLOCK, clock).call(work::get);
     }
 
-    /** The same template with another clock for {@code strftime_now}. */
+    /** Replaces the clock for {@code strftime_now}. */
     public ChatTemplate withClock(Clock other) {
         return new ChatTemplate(source, parsed, specialTokens, other, withTools.map(one -> one.withClock(other)));
     }
 
-    /** The template that renders a conversation with these tools: a model may have one of its own for them. */
+    /** The template for conversations with these tools, because a model can have a separate one. */
     public ChatTemplate forTools(List<?> tools) { return tools.isEmpty() ? this : withTools.orElse(this); }
 
-    /** Whether the template that renders conversations with tools reads them. */
+    /** Whether the template for conversations with tools uses them. */
     public boolean writesTools() { return withTools.orElse(this).source.contains("tools"); }
 
     public String source() { return source; }
 
     public Map<String, Object> specialTokens() { return specialTokens; }
 
-    /** Whether the template marks what the model writes with {@code {% generation %}}. */
+    /** Whether the template marks replies with {@code {% generation %}}. */
     public boolean marksGeneration() { return parsed.generates(); }
 
-    /** @throws TemplateException with the line; it holds the template's own words where that refuses the messages */
+    /** @throws TemplateException with the line, and the template's own message if it rejects the conversation */
     public RenderedText render(List<Message> messages, Options options) {
         return renderMaps(messages.stream().map(ChatTemplate::map).toList(), options);
     }
 
-    /** The messages with their texts in parts if the template writes nothing else. */
+    /** Splits the texts of messages into parts if the template supports only parts. */
     List<Message> inParts(List<Message> messages) { return messages.stream().map(form::inParts).toList(); }
 
     private static Map<String, Object> map(Message message) {
@@ -202,7 +201,7 @@ public final class ChatTemplate {
         map.put("role", message.role().text());
         map.put("content", message.content());
         map.putAll(message.extras());
-        // the data may have the same text in parts, which some templates need
+        // the data may already have parts, which some templates need
         if (!(map.get("content") instanceof List<?> parts)
                 || !MessageForm.text(parts).filter(message.content()::equals).isPresent()) {
             map.put("content", message.content());
@@ -211,8 +210,9 @@ public final class ChatTemplate {
     }
 
     /**
-     * As {@link #render}, of messages that are JSON objects. As in transformers, keys whose value is null are left out, and
-     * reasoning has every name that templates use. Content in parts becomes one text if the template writes texts alone.
+     * Like {@link #render}, for messages as JSON objects. As in transformers, keys with null values are omitted, and
+     * reasoning has all names that templates use. Content in parts becomes one text if the template supports only
+     * texts.
      */
     public RenderedText renderMaps(List<? extends Map<String, ?>> messages, Options options) {
         ChatTemplate chosen = forTools(options.tools());
@@ -234,14 +234,14 @@ public final class ChatTemplate {
         return continuation.cut(renderVariables(variables));
     }
 
-    /** As {@link #render}, with exactly these variables (JSON-like values; null is None) and the special tokens. */
+    /** Like {@link #render}, with exactly these variables (JSON values; null is None) and the special tokens. */
     public RenderedText renderVariables(Map<String, ?> variables) {
         Map<String, Object> all = new LinkedHashMap<>(specialTokens);
         all.putAll(variables);
         return guarded(() -> parsed.render(all, clock));
     }
 
-    /** The limits on depth keep well inside a usual stack; on a small one the stack itself is the limit. */
+    /** The depth limits fit an ordinary stack; for a small stack, its overflow is the limit. */
     private static <T> T guarded(Supplier<T> work) {
         try {
             return work.get();

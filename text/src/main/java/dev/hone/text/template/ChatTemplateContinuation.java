@@ -7,11 +7,11 @@ import dev.hone.text.TemplateException;
 import dev.hone.text.template.jinja.JinjaText;
 
 /**
- * Continuing the last message, as {@code continue_final_message} of transformers 5: a tag is put behind the last
- * content, and the text is cut where the tag comes out.
+ * Continues the last message, like {@code continue_final_message} in transformers 5: a tag is added after the last
+ * content, and the rendered text is cut at the tag.
  *
  * @param messages with the tag
- * @param content the text before it
+ * @param content text before the tag
  */
 record ChatTemplateContinuation(List<Map<String, ?>> messages, String content) {
     private static final String TAG = "CONTINUE_FINAL_MESSAGE_TAG ";
@@ -27,7 +27,7 @@ record ChatTemplateContinuation(List<Map<String, ?>> messages, String content) {
         return new ChatTemplateContinuation(marked, content);
     }
 
-    /** Puts the tag behind the text of a message; gives that text. */
+    /** Adds the tag to a message and returns its text. */
     private static String mark(Map<String, Object> message) {
         Object content = message.get("content");
         if (content instanceof String text) {
@@ -54,8 +54,8 @@ record ChatTemplateContinuation(List<Map<String, ?>> messages, String content) {
         String text = rendered.text();
         int at = text.lastIndexOf(TAG.strip());
         if (at < 0 || !text.contains(JinjaText.strip(content))) {
-            throw new TemplateException("the chat template does not print the last message as it is, so it cannot be "
-                    + "continued: render without continueFinalMessage, or change the template");
+            throw new TemplateException("the chat template changes the text of the last message, so it cannot be"
+                    + " continued: render without continueFinalMessage, or change the template");
         }
         String kept = text.substring(0, at);
         if (!text.startsWith(TAG, at)) { kept = JinjaText.strip(kept, JinjaText::isSpace, false, true).toString(); }

@@ -7,11 +7,11 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The chat template and the special tokens in a model folder of Hugging Face's layout. The template is the file
- * {@code chat_template.jinja}, else the key {@code chat_template} of {@code chat_template.json} or of
- * {@code tokenizer_config.json}: a text, or a list of {@code {"name": …, "template": …}} of which "default" is taken.
- * Conversations with tools have the template "tool_use" of that list or of the folder {@code additional_chat_templates}, if
- * there is one.
+ * The chat template and special tokens in a Hugging Face model folder. The template is the file {@code
+ * chat_template.jinja}, or the key {@code chat_template} of {@code chat_template.json} or {@code
+ * tokenizer_config.json}. The key has a text, or a list of {@code {"name": …, "template": …}} with an entry "default".
+ * For conversations with tools, the entry "tool_use" of this list or of the folder {@code additional_chat_templates} is
+ * used, if there is one.
  */
 record ChatTemplateFolder(Path folder) {
     private static final JsonMapper JSON = new JsonMapper();
@@ -21,9 +21,9 @@ record ChatTemplateFolder(Path folder) {
     private static final String JINJA = ".jinja";
     private static final String DEFAULT = "default";
     private static final String TOOLS = "tool_use";
-    /** Keys that sentence-transformers writes for a model that scores an answer with its question. */
+    /** Keys that sentence-transformers writes for cross-encoders. */
     private static final List<String> PAIRED = List.of("sentence_transformers", "sbert_ce_default_activation_function");
-    /** Two texts as the tokenizers of encoders put them together; those with "</s>" write it twice between the texts. */
+    /** Two texts as encoders' tokenizers join them; those with {@code </s>} write it twice between the texts. */
     private static final String PAIR = """
             {{- cls_token -}}
             {%- for message in messages -%}
@@ -39,13 +39,13 @@ record ChatTemplateFolder(Path folder) {
             {%- endif -%}
             """;
 
-    /** The template for conversations. */
+    /** The template for conversations without tools. */
     Optional<String> source() {
         return file("chat_template.jinja").or(() -> source("chat_template.json", DEFAULT))
                 .or(() -> source(CONFIG, DEFAULT)).or(() -> file(OTHERS + DEFAULT + JINJA)).or(this::usual);
     }
 
-    /** That of a kind of models: those that read a prompt with an encoder, and cross-encoders. */
+    /** The default template for encoder-decoder models and cross-encoders. */
     private Optional<String> usual() {
         JsonNode config = object("config.json");
         if (config.path("is_encoder_decoder").asBoolean(false)) {
@@ -56,10 +56,10 @@ record ChatTemplateFolder(Path folder) {
                 : Optional.empty();
     }
 
-    /** The template for conversations with tools, if the model has one of its own for them. */
+    /** The template for conversations with tools, if there is a separate one. */
     Optional<String> toolSource() {
         Optional<String> own = file(OTHERS + TOOLS + JINJA);
-        // a file for all conversations stands in place of everything in the JSON files
+        // this file replaces all entries in the JSON files
         return own.isPresent() || file("chat_template.jinja").isPresent()
                 ? own
                 : source("chat_template.json", TOOLS).or(() -> source(CONFIG, TOOLS));
@@ -87,10 +87,7 @@ record ChatTemplateFolder(Path folder) {
                 + " is neither a text nor a list that holds {\"name\": \"default\", \"template\": …}");
     }
 
-    /**
-     * The special tokens by the names that templates use: bos_token, eos_token, pad_token …; those that are null are
-     * left out.
-     */
+    /** The special tokens by their names in templates: bos_token, eos_token, pad_token …; null values are omitted. */
     Map<String, Object> specialTokens() {
         Map<String, Object> tokens = new LinkedHashMap<>();
         JsonNode config = object(CONFIG);
@@ -101,7 +98,7 @@ record ChatTemplateFolder(Path folder) {
         return tokens;
     }
 
-    /** Whether the tokenizer's files define a special token, or define that it is missing. */
+    /** Whether the tokenizer's files define a special token, even as null. */
     boolean names(String token) { return object(CONFIG).has(token) || object(TOKENS).has(token); }
 
     private static void collect(JsonNode object, Map<String, Object> tokens) {

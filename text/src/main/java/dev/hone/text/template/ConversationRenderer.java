@@ -5,48 +5,48 @@ import dev.hone.text.Message;
 import dev.hone.text.RenderedText;
 import dev.hone.text.TemplateException;
 
-/** Writes a conversation as the one text that a model reads: a chat template. */
+/** Converts a conversation to a single text with a chat template. */
 public interface ConversationRenderer {
     /**
-     * The text of some messages, ready for a tokenizer that adds no special tokens.
+     * Renders messages for a tokenizer that adds no special tokens.
      *
-     * @param addGenerationPrompt whether the text ends by opening the assistant's next turn
-     * @throws TemplateException if the template refuses the conversation
+     * @param addGenerationPrompt whether to add the beginning of a reply
+     * @throws TemplateException if the template rejects the conversation
      */
     RenderedText render(List<Message> messages, boolean addGenerationPrompt);
 
-    /** Whether {@link RenderedText#generated()} tells what the assistant wrote. */
+    /** Whether {@link RenderedText#generated()} has the ranges of the replies. */
     boolean marksGeneration();
 
     /**
-     * The same with other tools, those of one conversation; as it is for one without any.
+     * The renderer for a conversation with other tools.
      *
-     * @param tools JSON descriptions of the functions that the model may call
-     * @throws TemplateException where there is no place for tools
+     * @param tools JSON descriptions of the functions that the model can call
+     * @throws TemplateException if the renderer does not support tools
      */
     default ConversationRenderer withTools(List<?> tools) {
         if (tools.isEmpty()) { return this; }
         throw new TemplateException("found " + tools.size() + " tools, expected none: only chat templates write them");
     }
 
-    /** The text around the words of a plain reply. */
+    /** The text around a plain reply. */
     default ReplyFrame replyFrame() { return ReplyFrame.of(this); }
 
     /**
-     * Renders texts with a chat template, also with one for pictures that writes content in parts alone. {@link #of} gives
-     * messages to the template as they are.
+     * Renders texts with a chat template, even if the template supports only content in parts, like those for images.
+     * {@link #of} does not convert messages.
      */
     static ConversationRenderer ofTexts(ChatTemplate template) {
         return new TemplateRenderer(template, List.of(), Map.of(), true);
     }
 
-    /** Renders with a chat template alone. */
+    /** Renders with a chat template. */
     static ConversationRenderer of(ChatTemplate template) { return of(template, List.of(), Map.of()); }
 
     /**
-     * Renders with a chat template, and with the same tools and variables for every conversation.
+     * Renders all conversations with the same tools and variables.
      *
-     * @param variables further variables of the template, such as {@code enable_thinking}
+     * @param variables additional variables of the template, such as {@code enable_thinking}
      */
     static ConversationRenderer of(ChatTemplate template, List<?> tools, Map<String, Object> variables) {
         return new TemplateRenderer(template, tools, variables, false);

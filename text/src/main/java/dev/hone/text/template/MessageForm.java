@@ -5,11 +5,11 @@ import dev.hone.text.Message;
 import dev.hone.text.TemplateException;
 import org.jspecify.annotations.Nullable;
 
-/** Messages as a template reads them, whatever form the data has. */
+/** Converts messages to the form that a template needs. */
 final class MessageForm {
     private static final String CONTENT = "content";
     private static final String PROBE = "Words";
-    /** Names of the reasoning behind a reply. Templates read the first or the second. */
+    /** Names of the reasoning before a reply. Templates use the first or the second one. */
     private static final List<String> REASONING = List.of("reasoning_content", "thinking", "reasoning");
 
     private final ChatTemplate template;
@@ -40,7 +40,7 @@ final class MessageForm {
         return message;
     }
 
-    /** The text of all parts; empty if one of them is something else, such as a picture. */
+    /** The text of all parts; empty if a part is not text, such as an image. */
     static Optional<String> text(List<?> parts) {
         StringBuilder text = new StringBuilder();
         for (Object part : parts) {
@@ -57,7 +57,7 @@ final class MessageForm {
                 any -> writes(role, List.of(Map.of("type", "text", "text", PROBE))));
     }
 
-    /** A message with its text in parts if the template writes nothing else, as those for pictures do. */
+    /** Splits the text of a message into parts if the template supports only parts, like those for images. */
     Message inParts(Message message) {
         String role = message.role().text();
         if (message.content().isEmpty() || readsText.computeIfAbsent(role, any -> writes(role, PROBE))
@@ -69,7 +69,7 @@ final class MessageForm {
         return new Message(message.role(), message.content(), extras);
     }
 
-    /** Whether the template writes the words of a content. Others refuse it, or print a list with brackets and keys. */
+    /** Whether the template writes the text of a content. Others reject it, or print it as a list. */
     private boolean writes(String role, Object content) {
         List<Map<String, Object>> turns = new ArrayList<>();
         if (!role.equals("user")) { turns.add(turn("user", PROBE.toLowerCase(Locale.ROOT))); }

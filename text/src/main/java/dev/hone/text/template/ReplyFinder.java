@@ -11,12 +11,12 @@ import dev.hone.text.TextSources;
 import dev.hone.text.TextSources.Piece;
 
 /**
- * Finds the assistant's replies in a rendered conversation whose template has no generation marks.
+ * Finds the assistant's replies in a rendered conversation if the template has no generation marks.
  *
- * <p>The words of a reply are known: the renderer records which characters came from which message. What the template
- * writes around them is compared with two shorter conversations. The one that ends before the reply, with a generation
- * prompt, shows where the reply begins; the one that ends with it shows where it ends. Only the text next to the same words
- * is compared, so earlier turns may be rewritten, shortened or left out.
+ * <p>The renderer records which characters come from which message. The text that the template writes around a reply is
+ * found by comparison with two shorter conversations: one that ends before the reply with a generation prompt, which
+ * shows its start, and one that ends with the reply, which shows its end. Only the text next to the same words is
+ * compared, so templates may change, shorten or omit earlier messages.
  */
 final class ReplyFinder {
     private static final Pattern NEXT_MARK = Pattern.compile("\\s*(?:" + ReplyFrame.MARK + ")");
@@ -38,7 +38,7 @@ final class ReplyFinder {
         this.pieces = pieces(rendered);
     }
 
-    /** The words of messages without those that repeat earlier ones, such as a function's name in front of its result. */
+    /** The texts of messages, without repeated ones such as a function's name before its result. */
     private static List<Piece> pieces(RenderedText rendered) {
         List<Piece> pieces = new ArrayList<>();
         Map<Integer, BitSet> seen = new HashMap<>();
@@ -50,7 +50,7 @@ final class ReplyFinder {
         return pieces;
     }
 
-    /** The replies of some messages in order of the text; one reply may stand in several places. */
+    /** The replies of some messages in the order of the text; a reply can occur at several places. */
     List<Span> replies(IntPredicate wanted) {
         List<Span> found = new ArrayList<>();
         BitSet silent = new BitSet();
@@ -73,7 +73,7 @@ final class ReplyFinder {
         return found;
     }
 
-    /** Where the words of all messages before one end. */
+    /** The end of the words of all messages before a given one. */
     int wordsBefore(int message) {
         return pieces.stream().filter(piece -> sources.message(piece) < message).mapToInt(piece -> piece.span().end())
                 .max().orElse(0);
@@ -81,7 +81,7 @@ final class ReplyFinder {
 
     // where a reply begins
 
-    /** @param from the first of the reply's pieces that stand together, up to the one before {@code to} */
+    /** @param from first of the reply's adjacent pieces; {@code to} is the index after the last one */
     private int start(int message, int from, int to) {
         int words = pieces.get(from).span().start();
         int before = from == 0 ? -1 : sources.message(pieces.get(from - 1));
@@ -103,15 +103,15 @@ final class ReplyFinder {
                         - after.substring(after.indexOf(rest) + rest.length()).stripLeading().length();
             }
         }
-        // The reply does not continue the prompt, so only the text that all replies begin with is excluded.
+        // the reply does not continue the prompt, so only the common beginning of all replies is excluded
         int header = frame.header().isBlank() ? -1 : gap.indexOf(frame.header());
         int start = header < 0 ? common : Math.min(common, header + frame.header().length());
         return behindHeader(place.here() + withoutOpened(gap, start), words);
     }
 
     /**
-     * Whether a reply without reasoning continues the generation prompt. If the prompt then ends with an empty
-     * thinking block, that stands for the block of every reply.
+     * Whether a reply without reasoning continues the generation prompt. If the prompt then ends with an empty thinking
+     * block, it replaces the block of the reply.
      */
     private boolean continues(RenderedText prompt, int turns) {
         List<Message> plain = new ArrayList<>(messages.subList(0, turns));
@@ -119,7 +119,7 @@ final class ReplyFinder {
         return rendered(plain, false).filter(whole -> whole.text().startsWith(prompt.text())).isPresent();
     }
 
-    /** After a tool's result a prompt may add nothing, although the next reply has a header. */
+    /** After a tool's result, the generation prompt can be empty, although the next reply has a header. */
     private int behindHeader(int start, int words) {
         return !frame.header().isBlank() && text.startsWith(frame.header(), start)
                 && start + frame.header().length() <= words ? start + frame.header().length() : start;
@@ -133,7 +133,7 @@ final class ReplyFinder {
                 : common;
     }
 
-    /** A part of the conversation; empty if the template cannot write it alone. */
+    /** A part of the conversation; empty if the template cannot render it. */
     private Optional<RenderedText> rendered(List<Message> turns, boolean prompt) {
         try {
             return Optional.of(renderer.render(turns, prompt));
@@ -143,14 +143,14 @@ final class ReplyFinder {
     }
 
     /**
-     * The same place in two renderings, right behind the same words.
+     * The same place in two renderings, after the same words.
      *
-     * @param here the index in this text
-     * @param following what the template writes there in the other one, up to the next words
+     * @param here index in this text
+     * @param following text after this place in the other rendering, up to the next words
      */
     private record Place(int here, String following) {}
 
-    /** Behind the last words of a shorter conversation that this text has too, before an index. */
+    /** The place after the last words of a shorter conversation that this text also has, before an index. */
     private Place place(RenderedText shorter, int before) {
         List<Piece> others = pieces(shorter);
         for (int i = others.size() - 1; i >= 0; i--) {
@@ -162,13 +162,13 @@ final class ReplyFinder {
         return new Place(0, following(shorter, others, -1, 0));
     }
 
-    /** What the template wrote between the place behind a piece and the next one. */
+    /** The template's text between a piece and the next one. */
     private static String following(RenderedText rendered, List<Piece> all, int piece, int from) {
         return rendered.text().substring(from,
                 piece + 1 < all.size() ? all.get(piece + 1).span().start() : rendered.text().length());
     }
 
-    /** The index behind the last character of a piece of another rendering, among the pieces of this one. */
+    /** The index after the last character of another rendering's piece, in this text. */
     private static OptionalInt behind(List<Piece> pieces, Piece other) {
         int last = other.from() + other.span().length() - 1;
         return pieces.stream().filter(own -> own.field() == other.field() && own.from() <= last
@@ -178,7 +178,7 @@ final class ReplyFinder {
 
     // where a reply ends
 
-    /** @param to behind the last of the reply's pieces that stand together */
+    /** @param to index after the last of the reply's adjacent pieces */
     private int end(int message, int to) {
         Piece last = pieces.get(to - 1);
         int words = last.span().end();
@@ -196,11 +196,11 @@ final class ReplyFinder {
         boolean ended = mark.lookingAt() && text.substring(words, end).contains(mark.group().strip());
         boolean goesOn = behind && messages.get(sources.message(pieces.get(to))).role() == Role.ASSISTANT;
         Matcher next = NEXT_MARK.matcher(text).region(end, words + after.length());
-        // without an end token, the mark of the next turn stops the model
+        // without an end token, the model stops at the marker of the next message
         return !ended && !goesOn && next.lookingAt() ? next.end() : end;
     }
 
-    /** What follows the last words of a reply if the conversation ends with it. */
+    /** The text after the last words of a reply at the end of a conversation. */
     private String tail(int message, Piece last) {
         RenderedText whole = rendered(messages.subList(0, message + 1), false).orElseThrow(() -> unclear(message));
         List<Piece> all = pieces(whole);
@@ -213,7 +213,7 @@ final class ReplyFinder {
 
     // replies without words
 
-    /** A reply without words in the text: only its end token, or an empty span. */
+    /** A reply without words: only its end token, or an empty range. */
     private Optional<Span> silent(int message) {
         RenderedText prompt = rendered(messages.subList(0, message), true)
                 .or(() -> Optional.of(new RenderedText("", List.of())).filter(nothing -> message == 0))
@@ -237,9 +237,8 @@ final class ReplyFinder {
 
     private static DataException unclear(int message) {
         return new DataException("the chat template writes message " + (message + 1)
-                + " differently when later turns follow, and does not show which words are its own, so that the reply"
-                + " cannot be told from the rest; expected generation marks: put {% generation %} … {% endgeneration %}"
-                + " around what the assistant writes, its end token included, or train on the last reply alone"
-                + " (completion_only_loss)");
+                + " differently if other messages follow, so the reply cannot be separated from the rest; put {%"
+                + " generation %} … {% endgeneration %} around the assistant's text and its end token, or train"
+                + " only on the last reply (completion_only_loss)");
     }
 }

@@ -8,14 +8,14 @@ import dev.hone.text.TemplateException;
 import dev.hone.text.TextSources;
 
 /**
- * What a template writes around the words of a plain reply at the end of a conversation.
+ * The template's text around a plain reply at the end of a conversation.
  *
- * @param header what both a generation prompt and a plain reply begin with; empty if the template ignores the request for
- *         a prompt
- * @param end what follows the words: usually an end token, nothing if the next turn's mark ends a reply
+ * @param header common beginning of a generation prompt and a plain reply; empty if the template ignores the request
+ *         for a prompt
+ * @param end text after the reply: usually an end token; empty if the marker of the next message ends a reply
  */
 public record ReplyFrame(String header, String end) {
-    /** A special token as templates write it: {@code <|im_end|>}, {@code </s>}, {@code [/INST]}. */
+    /** A special token in a template: {@code <|im_end|>}, {@code </s>}, {@code [/INST]}. */
     static final String MARK = "<[^<>\\s]{1,64}>|\\[/?[A-Z_]{2,32}]";
     private static final Pattern UNIT = Pattern.compile(MARK + "|\\s|[\\p{L}\\p{N}]+|.", Pattern.DOTALL);
     private static final Pattern FIRST = Pattern.compile(MARK);
@@ -23,7 +23,7 @@ public record ReplyFrame(String header, String end) {
     private static final String QUESTION = "Question";
     private static final String ANSWER = "Answer";
 
-    /** Both parts are empty if the template refuses a question with its answer, or does not write them. */
+    /** Both parts are empty if the template rejects a question with its answer, or does not write them. */
     static ReplyFrame of(ConversationRenderer renderer) {
         List<Message> turns = List.of(Message.user(QUESTION), Message.assistant(ANSWER));
         try {
@@ -47,7 +47,7 @@ public record ReplyFrame(String header, String end) {
         }
     }
 
-    /** Where the words of a message are; a renderer that does not record it must have written them as they were. */
+    /** The place of a message's words. A renderer that does not record sources must have copied them. */
     private static Optional<Span> words(RenderedText rendered, int message, String words) {
         List<Span> pieces = rendered.sources().pieces().stream()
                 .filter(piece -> rendered.sources().message(piece) == message).map(TextSources.Piece::span).toList();
@@ -56,7 +56,7 @@ public record ReplyFrame(String header, String end) {
         return at < 0 ? Optional.empty() : Optional.of(new Span(at, at + words.length()));
     }
 
-    /** Some templates open another reply at the end of every conversation: that is no part of the reply before. */
+    /** Some templates begin another reply at the end of every conversation, which is not part of the previous one. */
     private static String withoutHeader(String before, String end) {
         List<String> own = units(end.stripTrailing());
         List<String> others = units(before.stripTrailing());
@@ -77,7 +77,7 @@ public record ReplyFrame(String header, String end) {
         return UNIT.matcher(text).results().map(MatchResult::group).toList();
     }
 
-    /** How much two texts have in common at their beginning, in whole words and special tokens. */
+    /** The length of the common beginning of two texts, in complete words and special tokens. */
     static int common(String one, String other) {
         Matcher a = UNIT.matcher(one);
         Matcher b = UNIT.matcher(other);

@@ -7,19 +7,18 @@ import dev.hone.text.Role;
 import dev.hone.text.Span;
 
 /**
- * The assistant's replies in a rendered conversation, each with its end token. Generation marks of the template say where
- * they are; without marks they are found by comparing renderings. Replies that are only context are left out
- * ({@link Message#isTrained}).
+ * Finds the assistant's replies in a rendered conversation, each with its end token: by the template's generation
+ * marks, or by comparing renderings. Replies that are only context are excluded ({@link Message#isTrained}).
  */
 public record ReplySpans(ConversationRenderer renderer, List<Message> messages, RenderedText rendered) {
     /**
-     * The replies of all assistant turns that are trained on, in order.
+     * All trained replies in order.
      *
-     * @throws dev.hone.text.DataException if the place of a reply cannot be known
+     * @throws dev.hone.text.DataException if a reply cannot be located
      */
     public List<Span> all() { return from(0, 0); }
 
-    /** The last reply, which may have several parts; none if another turn is the last, or if it is not trained on. */
+    /** The last reply, which can have several parts; empty if the last message is not a trained reply. */
     public List<Span> last() {
         int last = messages.size() - 1;
         if (!isTrained(last)) { return List.of(); }
@@ -30,17 +29,17 @@ public record ReplySpans(ConversationRenderer renderer, List<Message> messages, 
         return own.isEmpty() ? marked.subList(Math.max(0, marked.size() - 1), marked.size()) : own;
     }
 
-    /** The length of the text before a message, from a renderer that does not record its sources. */
+    /** The length of the text before a message, for renderers that do not record sources. */
     private int lengthBefore(int message) {
         String before = message == 0 ? "" : renderer.render(messages.subList(0, message), false).text();
         return rendered.text().startsWith(before) ? before.length() : rendered.text().length();
     }
 
     /**
-     * The replies among the turns from one on, as they stand behind a place of the text.
+     * The replies from a message on.
      *
-     * @param first the first turn that is looked at
-     * @param place where the text of these turns begins
+     * @param first index of the message
+     * @param place start of its text
      */
     public List<Span> from(int first, int place) {
         List<Span> spans = renderer.marksGeneration()
@@ -68,15 +67,15 @@ public record ReplySpans(ConversationRenderer renderer, List<Message> messages, 
         return left;
     }
 
-    /** The text before the words of a reply, as far as another reply would have the same. */
+    /** The text before the words of a reply, as far as it is the same for other replies. */
     public String opening(int index) {
         return rendered.text().substring(0, found(message -> message == index).stream().findFirst().map(Span::start)
                 .orElse(rendered.text().length()));
     }
 
     /**
-     * What several conversations that differ in a reply have in common before it. It may be less than the generation
-     * prompt, which for example opens a thinking block that a reply does not have.
+     * The common text before the replies of several conversations. It can be shorter than the generation prompt, which
+     * may open a thinking block that a reply does not have.
      */
     public static String opening(List<ReplySpans> conversations, int index) {
         String shared = conversations.getFirst().opening(index);

@@ -5,10 +5,10 @@ import dev.hone.text.Message;
 import dev.hone.text.RenderedText;
 
 /**
- * Renders conversations with a chat template, always with the same tools and variables.
+ * Renders conversations with a chat template and constant tools and variables.
  *
- * @param fits whether texts become parts for a template that reads only parts
- * @param frames the text around a reply, by template
+ * @param fits whether to split texts into parts for a template that supports only parts
+ * @param frames text around a reply, by template
  */
 record TemplateRenderer(ChatTemplate template, List<?> tools, Map<String, Object> variables, boolean fits,
         Map<ChatTemplate, ReplyFrame> frames) implements ConversationRenderer {

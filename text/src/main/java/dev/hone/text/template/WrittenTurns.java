@@ -6,15 +6,15 @@ import dev.hone.text.Role;
 import dev.hone.text.TemplateException;
 
 /**
- * Finds the turns in texts that a chat template wrote before they became data, so that they are not written a second time.
- * It knows the marks of the template at hand and those of common model families.
+ * Finds the messages in texts that already went through a chat template, so that they are not rendered twice. It knows
+ * the markers of the current template and of common model families.
  */
 public final class WrittenTurns {
     private static final List<String> ENDS = List.of("<|im_end|>", "<|endoftext|>", "<|eot_id|>", "<|end_of_text|>",
             "<end_of_turn>", "<eos>", "<turn|>", "</s>", "<|end|>", "<｜end▁of▁sentence｜>", "<|end_of_turn|>");
     private static final String BEGINS = "(?:<s>|<bos>|<\\|begin_of_text\\|>|<｜begin▁of▁sentence｜>|<\\|endoftext\\|>)";
     private static final Pattern BEGIN = Pattern.compile("\\A\\s*(?:" + BEGINS + "\\s*)?");
-    /** Some templates begin every exchange anew. */
+    /** Some templates repeat the beginning in every exchange. */
     private static final Pattern NEXT_BEGIN = Pattern.compile("(?<=>)\\s*" + BEGINS + "\\s*\\z");
     private static final Pattern SYSTEM = Pattern.compile("\\A\\s*<<SYS>>\\s*(.*?)\\s*<</SYS>>\\s*", Pattern.DOTALL);
     private static final Pattern PREAMBLE = Pattern
@@ -32,7 +32,7 @@ public final class WrittenTurns {
             new Marks("", "<｜User｜>", "<｜Assistant｜>"), new Marks("", "[INST]", "[/INST]"),
             new Marks("", "### Instruction:", "### Response:"), new Marks("", "USER:", "ASSISTANT:"));
 
-    /** What begins a turn of each role; empty if there is nothing, or if it is not known. */
+    /** The marker of each role; empty if there is none or it is unknown. */
     private record Marks(String system, String user, String assistant) {
         Optional<Role> at(String text, int index) {
             return begins(text, index, assistant)
@@ -54,10 +54,10 @@ public final class WrittenTurns {
             };
         }
 
-        /** Whether the marks are special tokens, which no other text has at its beginning. */
+        /** Whether the markers are special tokens, which no other text has at its beginning. */
         boolean areTokens() { return user.startsWith("<") || user.startsWith("["); }
 
-        /** Whether no usual text has them: "YOU" may begin a sentence, "USER:" hardly. */
+        /** Whether ordinary texts do not contain the markers: "YOU" may begin a sentence, "USER:" hardly. */
         boolean areClear() { return areTokens() || user.endsWith(":") && assistant.endsWith(":"); }
     }
 
@@ -69,7 +69,7 @@ public final class WrittenTurns {
         this.ends = ends;
     }
 
-    /** Knows the marks of a renderer too. */
+    /** Adds the markers of a renderer. */
     public static WrittenTurns of(ConversationRenderer renderer) {
         List<Marks> known = new ArrayList<>();
         List<String> ends = new ArrayList<>(ENDS);
@@ -80,7 +80,7 @@ public final class WrittenTurns {
         return new WrittenTurns(known, ends);
     }
 
-    /** The marks of a template: what it writes between the words of two questions and their answers. */
+    /** The markers of a template: its text between the words of two questions and their answers. */
     private static Optional<Marks> own(ConversationRenderer renderer) {
         List<String> words = List.of("Question", "Answer", "Another", "Last");
         List<Message> turns = IntStream.range(0, words.size())
@@ -97,15 +97,15 @@ public final class WrittenTurns {
             return user.isBlank() || assistant.isBlank()
                     ? Optional.empty()
                     : Optional.of(new Marks("", user.strip(), assistant.strip())).filter(Marks::areClear)
-                            .filter(marks -> !marks.user().endsWith("Human:")); // dialogue_format is about these
+                            .filter(marks -> !marks.user().endsWith("Human:")); // dialogue_format handles these
         } catch (TemplateException refused) {
             return Optional.empty();
         }
     }
 
     /**
-     * The turns of a text that a chat template wrote, without its marks; empty for any other text, also if it has such
-     * marks in it. A last turn without words only opens a reply and is left out.
+     * The messages of a text that a chat template has rendered, without markers; empty for any other text, even if it
+     * contains such markers. A last message without words is omitted, because it only begins a reply.
      */
     public Optional<List<Message>> read(String text) {
         String whole = BEGIN.matcher(text).replaceFirst("");
@@ -123,7 +123,7 @@ public final class WrittenTurns {
             while (at < text.length() && marks.at(text, at).isEmpty()) { at++; }
             String turn = NEXT_BEGIN.matcher(text.substring(start, at)).replaceFirst("");
             String words = withoutEnd(turn);
-            // a text that only speaks of marks does not end as a template would end it
+            // a text about markers does not end like a rendered one
             if (at == text.length() && role.get() != Role.ASSISTANT && words.equals(turn)) { return Optional.empty(); }
             Matcher system = SYSTEM.matcher(words);
             if (role.get() == Role.USER && system.find()) {
@@ -136,7 +136,7 @@ public final class WrittenTurns {
         return turns.isEmpty() ? Optional.empty() : Optional.of(turns);
     }
 
-    /** A text without the end tokens behind its words; as it is if there are none. */
+    /** Removes the end tokens after the words of a text. */
     public String withoutEnd(String text) {
         String left = text;
         for (Optional<String> end = end(left); end.isPresent(); end = end(left)) {
@@ -148,7 +148,7 @@ public final class WrittenTurns {
 
     private Optional<String> end(String text) {
         String words = text.stripTrailing();
-        // what strikes out words in HTML ends like a text of Llama
+        // struck-out words in HTML end like a text for Llama
         return ends.stream().filter(words::endsWith).filter(end -> !end.equals("</s>") || !text.contains("<s>"))
                 .findFirst();
     }

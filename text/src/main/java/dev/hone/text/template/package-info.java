@@ -1,4 +1,4 @@
-/** Turns of a conversation to text, and where in it each reply stands. */
+/** Renders conversations as text and finds the replies in it. */
 @NullMarked
 package dev.hone.text.template;
 

@@ -7,7 +7,7 @@ import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Adds special tokens to the tokenizer of a model's folder, and says which of them play a part. */
+/** Adds special tokens to the tokenizer of a model folder and assigns their roles. */
 public final class AddedTokens {
     private static final JsonMapper JSON = JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
 
@@ -17,10 +17,10 @@ public final class AddedTokens {
     private AddedTokens() {}
 
     /**
-     * Gives each token that the tokenizer lacks the next free id.
+     * Gives each new token the next free id.
      *
-     * @param roles tokens by their part ({@code eos_token}, {@code pad_token}, …), which are added too
-     * @return the vocabulary as it is then
+     * @param roles tokens by role ({@code eos_token}, {@code pad_token}, …), which are also added
+     * @return the new vocabulary
      */
     public static Vocabulary add(Path folder, List<String> tokens, Map<String, String> roles) {
         Vocabulary before = Vocabulary.read(folder);
@@ -29,7 +29,7 @@ public final class AddedTokens {
         List<String> fresh = Stream.concat(tokens.stream(), roles.values().stream()).distinct()
                 .filter(token -> !known.contains(token)).toList();
         if (fresh.contains("")) {
-            throw new DataException("an empty text as a special token: expected a mark such as <|end|>");
+            throw new DataException("an empty text as a special token: expected a text such as <|end|>");
         }
         boolean listed = !new VocabularyReader(folder).isTrie();
         if (listed && !Files.isRegularFile(folder.resolve(TOKENIZER))) { write(folder, Tokenizer.json(folder)); }
@@ -60,7 +60,7 @@ public final class AddedTokens {
         }
     }
 
-    /** Says the ids of the tokens with a part in a file beside the tokenizer, where it is there. */
+    /** Writes the ids of tokens with a role to a JSON file next to the tokenizer, if it exists. */
     public static void writeIds(Path file, Vocabulary vocabulary) {
         if (Files.isRegularFile(file)) { change(file, config -> putIds(config, vocabulary)); }
     }

@@ -3,12 +3,12 @@ package dev.hone.text.tokenizer;
 import module java.base;
 
 /**
- * The merge loop of byte-pair encoding over distinct words with counts. Pair counts are kept up to date where a merge
- * touches a word, and the best pair comes from a heap whose stale entries are put back with their present count, so a
- * merge costs what it changes and not the whole text (Sennrich et al. 2016, arXiv:1508.07909, with incremental counts).
+ * The merge loop of byte-pair encoding over distinct words with counts (Sennrich et al. 2016, arXiv:1508.07909). Pair
+ * counts are updated incrementally, and the best pair comes from a heap in which outdated entries are corrected when
+ * they reach the top. The cost of a merge thus depends on the words that change, not on the whole text.
  */
 final class BpeMerger {
-    /** A pair seen once is no pattern. */
+    /** Minimum count of a pair. */
     private static final long LEAST_COUNT = 2;
 
     private final List<int[]> words;
@@ -17,7 +17,7 @@ final class BpeMerger {
     private final PriorityQueue<Entry> heap = new PriorityQueue<>(
             Comparator.comparingLong(Entry::count).reversed().thenComparing(Entry::pair, Long::compareUnsigned));
 
-    /** How often a pair occurs, and the words that have held it (some may hold it no longer). */
+    /** The count of a pair, and the words that contain it or did so earlier. */
     private static final class Pair {
         long count;
         int[] words = new int[2];
@@ -34,7 +34,7 @@ final class BpeMerger {
 
     /**
      * @param words distinct words as token ids
-     * @param counts how often each word occurs
+     * @param counts number of occurrences of each word
      */
     BpeMerger(List<int[]> words, long[] counts) {
         this.words = new ArrayList<>(words);
@@ -43,10 +43,7 @@ final class BpeMerger {
         pairs.forEach((key, pair) -> heap.add(new Entry(pair.count, key)));
     }
 
-    /**
-     * The pair that occurs most often, of equals the one with the smallest ids, as {left, right}; empty when none
-     * repeats.
-     */
+    /** The most frequent pair as {left, right}, of equal ones that with the smallest ids; empty if no pair repeats. */
     int[] best() {
         while (!heap.isEmpty()) {
             Entry entry = heap.remove();
@@ -64,7 +61,7 @@ final class BpeMerger {
         if (held == null) { return; }
         List<Long> made = new ArrayList<>();
         for (int i = 0; i < held.size; i++) { mergeIn(held.words[i], left, right, merged, made); }
-        pairs.remove(pair(left, right)); // what the words' own updates left of it: the pair is gone from all of them
+        pairs.remove(pair(left, right)); // no word contains the pair any more
         made.stream().distinct().forEach(key -> heap.add(new Entry(count(key), key)));
     }
 
@@ -73,7 +70,7 @@ final class BpeMerger {
         int[] next = new int[word.length];
         int size = 0;
         int first = -1;
-        int end = 0; // of the last place, in the old word
+        int end = 0; // of the last position in the old word
         for (int i = 0; i < word.length; i++) {
             boolean here = word[i] == left && i + 1 < word.length && word[i + 1] == right;
             next[size++] = here ? merged : word[i];

@@ -4,21 +4,21 @@ import module java.base;
 import dev.hone.text.DataException;
 
 /**
- * What a trained tokenizer shall look like.
+ * Settings for training a tokenizer.
  *
- * @param vocabularySize number of entries in all: 256 bytes, the special tokens and one per merge
- * @param specialTokens tokens that are never split, in the order of their ids, which follow those of the merges
- * @param roles which special token plays which part; the names are those of the files: {@code bos_token},
- *     {@code eos_token}, {@code pad_token}, {@code unk_token}
- * @param modelMaxLength longest row in tokens, {@code model_max_length} of the files
- * @param chatTemplate Jinja source of the chat template, empty for none
+ * @param vocabularySize total number of entries: 256 bytes, the special tokens and one per merge
+ * @param specialTokens tokens that are never split, in the order of their ids, which follow the merges
+ * @param roles special tokens by role, with the names of the files: {@code bos_token}, {@code eos_token}, {@code
+ *         pad_token}, {@code unk_token}
+ * @param modelMaxLength maximum length of a row in tokens, {@code model_max_length} in the files
+ * @param chatTemplate Jinja source of the chat template; can be empty
  */
 public record BpeSettings(int vocabularySize, List<String> specialTokens, Map<String, String> roles, int modelMaxLength,
         String chatTemplate) {
-    /** Entries that every byte-level vocabulary has before the first merge. */
+    /** Entries of every byte-level vocabulary before the first merge. */
     static final int BYTES = 256;
 
-    /** The parts a special token can play, in the order in which the files name them. */
+    /** The roles of special tokens, in the order of the files. */
     static final List<String> ROLES = List.of("bos_token", "eos_token", "unk_token", "pad_token");
 
     public BpeSettings {
@@ -28,7 +28,7 @@ public record BpeSettings(int vocabularySize, List<String> specialTokens, Map<St
         if (vocabularySize < BYTES + specialTokens.size()) {
             throw new DataException("vocabulary size " + vocabularySize + " is too small: expected at least "
                     + (BYTES + specialTokens.size()) + " (256 bytes and " + specialTokens.size()
-                    + " special tokens); ask for more entries");
+                    + " special tokens); choose a larger size");
         }
         if (modelMaxLength < 1) {
             throw new DataException("model_max_length " + modelMaxLength + ": expected at least 1 token");
@@ -36,17 +36,15 @@ public record BpeSettings(int vocabularySize, List<String> specialTokens, Map<St
     }
 
     /**
-     * The special tokens of the ChatML format: {@code <|im_end|>} ends a turn and a row, {@code <|endoftext|>} pads and
-     * separates documents, nothing opens a row.
+     * The special tokens of the ChatML format: {@code <|im_end|>} ends turns and rows, {@code <|endoftext|>} pads and
+     * separates documents; there is no begin token.
      */
     public static BpeSettings chat(int vocabularySize, int modelMaxLength, String chatTemplate) {
         return new BpeSettings(vocabularySize, List.of("<|endoftext|>", "<|im_start|>", "<|im_end|>"),
                 Map.of("eos_token", "<|im_end|>", "pad_token", "<|endoftext|>"), modelMaxLength, chatTemplate);
     }
 
-    /**
-     * As RWKV's World models have it: {@code <|endoftext|>} ends a reply and a document, and no other token is special.
-     */
+    /** The special tokens of RWKV's World models: only {@code <|endoftext|>}, which ends replies and documents. */
     public static BpeSettings world(int vocabularySize, int modelMaxLength, String chatTemplate) {
         return new BpeSettings(vocabularySize, List.of("<|endoftext|>"),
                 Map.of("eos_token", "<|endoftext|>", "pad_token", "<|endoftext|>"), modelMaxLength, chatTemplate);

@@ -8,16 +8,15 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * A trained byte-level BPE tokenizer, ready to be written in the files that Hugging Face tools open. It adds no token
- * of its own accord.
+ * A trained byte-level BPE tokenizer that can be saved in Hugging Face's format. It adds no tokens to texts.
  *
- * <p>Normalisation (NFC) and split are those of Qwen2 on purpose: transformers 5 ignores both in {@code tokenizer.json}
- * when the {@code config.json} beside it says {@code qwen2}, and puts these in their place. With any others such a
- * model would be given ids that it was not trained on.
+ * <p>Normalisation (NFC) and pre-tokenization must be those of Qwen2: if {@code config.json} has the type {@code
+ * qwen2}, transformers 5 ignores the rules in {@code tokenizer.json} and uses these. With other rules the model would
+ * get ids that it was not trained on.
  *
- * @param settings what it was asked to be
- * @param tokens the text of each id, in the byte-level alphabet; the special tokens follow
- * @param merges in the order in which they are applied
+ * @param settings settings of the training
+ * @param tokens text of each id in the byte-level alphabet, without the special tokens that follow
+ * @param merges in the order of their application
  */
 public record BpeTokenizer(BpeSettings settings, List<String> tokens, List<Merge> merges) {
     private static final JsonMapper JSON = JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
@@ -33,7 +32,7 @@ public record BpeTokenizer(BpeSettings settings, List<String> tokens, List<Merge
                  "vocab": {}, "merges": []}}
             """;
 
-    /** Two neighbouring tokens that become one. */
+    /** Two adjacent tokens that are merged. */
     public record Merge(String left, String right) {}
 
     public BpeTokenizer {
@@ -41,13 +40,13 @@ public record BpeTokenizer(BpeSettings settings, List<String> tokens, List<Merge
         merges = List.copyOf(merges);
         for (String special : settings.specialTokens()) {
             if (tokens.contains(special)) {
-                throw new DataException("special token '" + special + "' was also learned from the texts: expected one"
-                        + " that they do not hold; choose marks such as <|" + special + "|>");
+                throw new DataException("special token '" + special + "' was also learned from the texts: expected"
+                        + " a token that does not occur in them, such as <|" + special + "|>");
             }
         }
     }
 
-    /** Number of entries with the special tokens. */
+    /** Number of entries including the special tokens. */
     public int size() { return tokens.size() + settings.specialTokens().size(); }
 
     public int idOf(String specialToken) {
@@ -59,15 +58,18 @@ public record BpeTokenizer(BpeSettings settings, List<String> tokens, List<Merge
         return tokens.size() + index;
     }
 
-    /** Writes tokenizer.json, tokenizer_config.json and special_tokens_map.json into a folder, which may be missing. */
+    /**
+     * Writes tokenizer.json, tokenizer_config.json and special_tokens_map.json to a folder, which is created if
+     * necessary.
+     */
     public void write(Path folder) {
         write(folder, "tokenizer.json", JSON.writeValueAsString(tokenizer()) + "\n",
                 config("PreTrainedTokenizerFast", this::idOf));
     }
 
     /**
-     * Writes the tokens alone, without the merges, as the vocabulary file that {@link Tokenizer#load} and RWKV's own tools
-     * read: the longest token that a text goes on with is taken. The first special token has id 0, others follow the last.
+     * Writes the tokens without the merges, as the vocabulary file of {@link Tokenizer#load} and RWKV's own tools,
+     * which always use the longest matching token. The first special token has id 0, others follow the last token.
      */
     public void writeTrie(Path folder) {
         Map<Integer, Integer> bytes = new HashMap<>();

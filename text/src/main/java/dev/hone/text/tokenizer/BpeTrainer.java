@@ -4,21 +4,18 @@ import module java.base;
 import dev.hone.text.DataException;
 
 /**
- * Learns a byte-level BPE vocabulary from texts. Every text can be encoded, since the 256 bytes are entries, and
- * decoding gives back the text in normal form C. The same texts in the same order give the same vocabulary.
+ * Learns a byte-level BPE vocabulary from texts. It can encode every text, because it contains all 256 bytes. Decoding
+ * returns the text in normal form C. The result depends only on the texts and their order.
  *
- * <p>Of pairs that occur equally often the one with the smaller ids is merged first, as Hugging Face's
- * {@code tokenizers} does, so both learn the same merges from the same texts.
+ * <p>Of equally frequent pairs, the one with the smaller ids is merged first. Hugging Face's {@code tokenizers} does
+ * the same and learns the same merges.
  */
 public final class BpeTrainer {
-    /**
-     * How text is cut before merging: contractions, words and single digits with the space before them, marks, line
-     * ends.
-     */
+    /** Pre-tokenization: contractions, words and single digits with the blank before them, punctuation, line ends. */
     public static final String SPLIT = "(?i:'s|'t|'re|'ve|'m|'ll|'d)|[^\\r\\n\\p{L}\\p{N}]?\\p{L}+| ?\\p{N}"
             + "| ?[^\\s\\p{L}\\p{N}]+[\\r\\n]*|\\s*[\\r\\n]+|\\s+(?!\\S)|\\s+";
 
-    // The tokenizer's own engine takes \s in its Unicode sense; Java does so only when asked.
+    // the tokenizer library uses \s in its Unicode sense; Java requires a flag for that
     private static final Pattern PIECE = Pattern.compile(SPLIT, Pattern.UNICODE_CHARACTER_CLASS);
 
     private final BpeSettings settings;
@@ -26,10 +23,10 @@ public final class BpeTrainer {
     public BpeTrainer(BpeSettings settings) { this.settings = settings; }
 
     /**
-     * Learns the vocabulary of {@code texts}, which should hold no special tokens.
+     * Learns the vocabulary of {@code texts}, which should not contain special tokens.
      *
-     * @return a tokenizer of {@code vocabularySize} entries, or of fewer when no pair of tokens repeats any more
-     * @throws DataException when the texts hold nothing to learn from
+     * @return a tokenizer with {@code vocabularySize} entries, or fewer if no pair of tokens repeats
+     * @throws DataException if the texts are empty
      */
     public BpeTokenizer train(Iterable<String> texts) {
         Map<String, Long> pieces = count(texts);
@@ -60,7 +57,7 @@ public final class BpeTrainer {
     }
 
     private static Map<String, Long> count(Iterable<String> texts) {
-        Map<String, Long> pieces = new TreeMap<>(); // sorted: the result must not hang on hashing
+        Map<String, Long> pieces = new TreeMap<>(); // sorted, so that the result does not depend on hash codes
         for (String text : texts) {
             Matcher matcher = PIECE.matcher(Normalizer.normalize(text, Normalizer.Form.NFC));
             while (matcher.find()) { pieces.merge(matcher.group(), 1L, Long::sum); }
@@ -81,8 +78,8 @@ public final class BpeTrainer {
     }
 
     /**
-     * The printable character that stands for each byte in a byte-level vocabulary: itself where it is visible, else
-     * one from U+0100 on (the GPT-2 convention).
+     * The printable character for each byte in a byte-level vocabulary: the byte itself if it is printable, otherwise a
+     * character from U+0100 on (the GPT-2 convention).
      */
     static List<String> alphabet() {
         List<String> characters = new ArrayList<>();

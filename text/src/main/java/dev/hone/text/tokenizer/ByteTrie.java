@@ -2,15 +2,15 @@ package dev.hone.text.tokenizer;
 
 import module java.base;
 
-/** Byte strings by their beginnings, to find the longest that a text goes on with. */
+/** A trie of byte strings, which finds the longest match at a position. */
 final class ByteTrie {
-    /** One more than the edge (node * 256 + byte) that lies in a place of the hash table; 0 in a free one. */
+    /** Hash table of edges as node * 256 + byte + 1; 0 marks a free slot. */
     private final int[] edges;
     private final int[] children;
     private final int[] tokenAt;
     private int nodes = 1;
 
-    /** @param pieces bytes by id; an empty one is not looked for */
+    /** @param pieces bytes by id; empty ones are ignored */
     ByteTrie(List<byte[]> pieces) {
         int bytes = pieces.stream().mapToInt(piece -> piece.length).sum();
         edges = new int[Integer.highestOneBit(bytes + 1) * 2];
@@ -23,7 +23,7 @@ final class ByteTrie {
         }
     }
 
-    /** The id of the longest string that {@code bytes} go on with from {@code at}; 0 for none. */
+    /** The id of the longest string at position {@code at}; 0 if none matches. */
     int longest(byte[] bytes, int at) {
         int found = 0;
         for (int node = 0; at < bytes.length; at++) {
@@ -43,7 +43,7 @@ final class ByteTrie {
         return children[place];
     }
 
-    /** Where an edge lies, or the free place that ends the search for it. */
+    /** The slot of an edge, or the free slot at which its search ends. */
     private int place(int node, byte value) {
         int edge = edge(node, value);
         int place = edge * 0x9E3779B9 >>> Integer.numberOfLeadingZeros(edges.length) + 1;

@@ -1,9 +1,6 @@
 package dev.hone.text.tokenizer;
 
-/**
- * The one place where code-point positions (what the tokenizer library counts, as Python does) become UTF-16 indices
- * (what {@link String} counts).
- */
+/** Converts code-point positions, which the tokenizer library and Python use, to UTF-16 indices of {@link String}. */
 final class CodePoints {
     private final String text;
     private final int[] indexOf;
@@ -13,15 +10,15 @@ final class CodePoints {
         this.indexOf = text.length() == text.codePointCount(0, text.length()) ? new int[0] : indices(text);
     }
 
-    /** The UTF-16 index at which the code point with this position starts; the text's length for the end. */
+    /** The UTF-16 index of a code point; the length of the text for the end. */
     int utf16(int codePoint) {
         if (indexOf.length == 0) { return Math.min(codePoint, text.length()); }
         return indexOf[Math.min(codePoint, indexOf.length - 1)];
     }
 
     /**
-     * The text with every unpaired surrogate replaced by U+FFFD. Both are one UTF-16 unit long, so indices stay valid;
-     * native code that expects UTF-8 would read an unpaired surrogate as three broken bytes.
+     * Replaces unpaired surrogates by U+FFFD, because native code would read them as three invalid bytes of UTF-8.
+     * Indices do not change.
      */
     static String withoutUnpairedSurrogates(String text) {
         int first = firstUnpaired(text, 0);

@@ -5,8 +5,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 
 /**
- * Names the token that ends a reply in the files of a saved model, so that other programs stop there: transformers and vLLM
- * read {@code generation_config.json} and {@code config.json}, GGUF files and tokenizers the {@code eos_token}.
+ * Writes the end token of replies to the files of a saved model, so that other programs stop there: transformers and
+ * vLLM read {@code generation_config.json} and {@code config.json}, GGUF converters and tokenizers the {@code
+ * eos_token}.
  */
 public final class EndTokenFiles {
     private static final String IDS = "eos_token_id";
@@ -15,11 +16,11 @@ public final class EndTokenFiles {
     private EndTokenFiles() {}
 
     /**
-     * Adds an end token to the files that do not name it yet. End tokens that are named stay, and so does the tokenizer's
-     * {@code eos_token} if the chat template writes it.
+     * Adds an end token to all files without it. Existing end tokens do not change, nor does the tokenizer's {@code
+     * eos_token} if the chat template uses it.
      *
      * @param folder of a model, or of an adapter, which has no {@code config.json}; with a tokenizer
-     * @param id of the token that the model was taught to end replies with
+     * @param id of the token with which replies end in the training data
      */
     public static void name(Path folder, int id) {
         Path config = folder.resolve("config.json");
@@ -51,7 +52,7 @@ public final class EndTokenFiles {
                 .toList();
     }
 
-    /** Whether the chat template writes the tokenizer's end token: another one would change its texts. */
+    /** Whether the chat template writes the tokenizer's end token, so that another one would change its texts. */
     private static boolean writesEnd(Path folder) {
         try {
             Path template = folder.resolve("chat_template.jinja");

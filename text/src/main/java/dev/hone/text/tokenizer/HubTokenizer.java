@@ -7,12 +7,12 @@ import ai.djl.huggingface.tokenizers.jni.CharSpan;
 import dev.hone.text.DataException;
 
 /**
- * The tokenizer of a Hugging Face model folder (tokenizer.json), run by the Rust core of the Hugging Face tokenizers
- * library. Ids, spans and texts agree exactly with Python's. {@link Tokenizer#load} opens those of any kind.
+ * The tokenizer of a Hugging Face model folder (tokenizer.json), based on the Rust core of the Hugging Face tokenizers
+ * library. Ids, ranges and texts equal those in Python. {@link Tokenizer#load} opens all types of tokenizers.
  */
 public final class HubTokenizer implements Tokenizer {
     static {
-        // Read when the binding's classes load: no telemetry, and no download of a native library made for some GPU.
+        // read when the binding's classes load: no telemetry, and no download of a native library for GPUs
         System.setProperty("OPT_OUT_TRACKING", "true");
         System.setProperty("ai.djl.offline", "true");
     }
@@ -28,7 +28,7 @@ public final class HubTokenizer implements Tokenizer {
     /**
      * Reads the tokenizer of a model folder.
      *
-     * @throws DataException if tokenizer.json is missing or damaged, saying what to do
+     * @throws DataException if tokenizer.json is missing or damaged, with advice
      */
     public static HubTokenizer load(Path modelFolder) {
         VocabularyReader reader = new VocabularyReader(modelFolder);
@@ -41,7 +41,7 @@ public final class HubTokenizer implements Tokenizer {
                     : HuggingFaceTokenizer.newInstance(new ByteArrayInputStream(reader.json()),
                             Map.of("padding", "false", "truncation", "false"));
             return new HubTokenizer(loaded, vocabulary);
-        } catch (Exception e) { // the binding passes on whatever the Rust side threw
+        } catch (Exception e) { // the binding throws the errors of the Rust library
             throw new DataException(file + " is not a tokenizer that can be used (" + e.getMessage()
                     + "): it is damaged or newer than this program; save it again with a current transformers", e);
         }
@@ -58,7 +58,7 @@ public final class HubTokenizer implements Tokenizer {
         int[] starts = new int[spans.length];
         int[] ends = new int[spans.length];
         for (int i = 0; i < spans.length; i++) {
-            if (spans[i] != null) { // a token that stands for nothing of the text has no span
+            if (spans[i] != null) { // tokens without text have no range
                 starts[i] = points.utf16(spans[i].getStart());
                 ends[i] = points.utf16(spans[i].getEnd());
             }

@@ -4,21 +4,20 @@ import module java.base;
 import dev.hone.text.DataException;
 
 /**
- * Refuses a regular expression of tokenizer.json that the Rust core could not come to an end with. That core ends the
- * whole program where a match takes too many steps, so such a pattern must not reach it.
+ * Rejects regular expressions in tokenizer.json for which a match could take exponentially many steps. The Rust library
+ * ends the whole process in this case.
  *
- * <p>A backtracking matcher takes exponentially many steps where one text can be read in two ways within a loop that
- * comes back to where it began (Weideman et al. 2016, "Analyzing Matching Time Behavior of Backtracking Regular
- * Expression Matchers by Using Ambiguity of NFA"). Here the automaton has a position for each character or class of the
- * pattern.
+ * <p>A backtracking matcher takes exponentially many steps if a text can be read in two ways within a loop (Weideman et
+ * al. 2016, "Analyzing Matching Time Behavior of Backtracking Regular Expression Matchers by Using Ambiguity of NFA").
+ * The automaton here has a state for each character or class of the pattern.
  */
 final class PatternCheck {
     private static final int DEEPEST = 100;
     private static final int MOST_POSITIONS = 500;
     private static final int MOST_STEPS = 5_000_000;
     private static final int WRITTEN_OUT = 8;
-    private static final String ENDLESS = "repeats a part that can be read in more than one way, so that a text can take"
-            + " forever";
+    private static final String ENDLESS = "repeats a part that can be read in more than one way, which can take"
+            + " exponential time";
     private static final String TOO_LARGE = "is nested more than " + DEEPEST + " deep or too large";
     private static final int FLAGS = Pattern.UNICODE_CHARACTER_CLASS | Pattern.DOTALL | Pattern.CASE_INSENSITIVE;
     private static final Part EMPTY = new Part(true, new BitSet(), new BitSet());
@@ -32,7 +31,7 @@ final class PatternCheck {
     private int depth;
     private int steps;
 
-    /** The positions that a part of the pattern can begin and end with, and whether it can match nothing. */
+    /** The possible first and last states of a part, and whether it matches the empty text. */
     private record Part(boolean optional, BitSet first, BitSet last) {}
 
     private PatternCheck(String pattern) {
@@ -41,12 +40,12 @@ final class PatternCheck {
                 IntStream.range(0, 0x3000).filter(point -> point < 0x250 || point % 16 == 0)).toArray();
     }
 
-    /** @throws DataException saying what is wrong with the pattern, without its place */
+    /** @throws DataException with the problem, but without the place of the pattern */
     static void require(String pattern) {
         PatternCheck check = new PatternCheck(pattern);
         while (check.more()) {
             check.alternatives();
-            check.at++; // a bracket too many: the library names it
+            check.at++; // unbalanced bracket: the library reports it
         }
         for (int position = 0; position < check.follow.size(); position++) {
             if (check.readsInTwoWays(position)) { throw new DataException(ENDLESS); }
@@ -99,7 +98,7 @@ final class PatternCheck {
                 int[] times = times();
                 if (times.length == 0) { break; }
                 int end = pattern.indexOf('}', at) + 1;
-                if (times[1] > WRITTEN_OUT && part.optional) { // which of the turns are empty?
+                if (times[1] > WRITTEN_OUT && part.optional) { // which of the repetitions are empty?
                     throw new DataException(ENDLESS);
                 }
                 part = times[1] > WRITTEN_OUT ? loop(part, times[0] == 0) : copies(part, start, times);
@@ -112,7 +111,9 @@ final class PatternCheck {
         return part;
     }
 
-    /** Least and most of {@code {2,3}}, most is large where it has no end; empty where none stands here. */
+    /**
+     * Minimum and maximum of {@code {2,3}}, with a large number for no maximum; empty if there is no such quantifier.
+     */
     private int[] times() {
         Matcher found = Pattern.compile("\\{(\\d*)(,?)(\\d*)}").matcher(pattern).region(at, pattern.length());
         if (!found.lookingAt() || found.group().length() < 3) { return new int[0]; }
@@ -136,7 +137,7 @@ final class PatternCheck {
 
     private Part loop(Part part, boolean optional) {
         part.last.stream().forEach(position -> {
-            if (follow.get(position).intersects(part.first)) { // a loop in a loop: one more way to the same place
+            if (follow.get(position).intersects(part.first)) { // nested loops: another path to the same state
                 throw new DataException(ENDLESS);
             }
             follow.get(position).or(part.first);
@@ -217,7 +218,7 @@ final class PatternCheck {
         return matched;
     }
 
-    /** Whether two different ways lead from a position back to it over the same text. */
+    /** Whether two different paths lead from a state back to itself with the same text. */
     private boolean readsInTwoWays(int position) {
         int size = follow.size();
         BitSet seen = new BitSet();

@@ -4,11 +4,11 @@ import module java.base;
 import dev.hone.text.DataException;
 
 /**
- * A model file of SentencePiece: a protocol buffer with the pieces and the table that normalises characters.
+ * A model file of SentencePiece: a protocol buffer with the pieces and a table for normalising characters.
  *
  * @param pieces by id
- * @param unknown id of the piece for text that no other covers
- * @param characters the precompiled table, empty if there is none
+ * @param unknown id of the piece for unknown text
+ * @param characters the precompiled table; can be empty
  * @see <a href="https://github.com/google/sentencepiece/blob/master/src/sentencepiece_model.proto">the format</a>
  */
 record SentencePieceModel(List<Piece> pieces, int unknown, byte[] characters) {
@@ -17,7 +17,7 @@ record SentencePieceModel(List<Piece> pieces, int unknown, byte[] characters) {
 
     record Piece(String text, float score, int type) {}
 
-    /** @throws DataException for a damaged file, and for a model of another kind than unigram */
+    /** @throws DataException for a damaged file, and for models other than unigram */
     static SentencePieceModel read(Path file) throws IOException {
         List<Piece> pieces = new ArrayList<>();
         byte[] characters = new byte[0];
@@ -33,15 +33,15 @@ record SentencePieceModel(List<Piece> pieces, int unknown, byte[] characters) {
                 }
             }
         } catch (BufferUnderflowException | IllegalArgumentException e) {
-            throw new DataException(file + " is no model of SentencePiece: it is damaged or incomplete; download or"
-                    + " copy it again", e);
+            throw new DataException(file + " is not a SentencePiece model: it is damaged or incomplete; download"
+                    + " or copy it again", e);
         }
         int unknown = IntStream.range(0, pieces.size()).filter(id -> pieces.get(id).type == TYPE_UNKNOWN).findFirst()
                 .orElse(-1);
         if (kind != UNIGRAM || unknown < 0) {
-            throw new DataException(file + (kind == UNIGRAM ? " has no piece for unknown text" : " is of kind " + kind)
-                    + ", expected a unigram model of SentencePiece: take the tokenizer.json that the model was"
-                    + " published with");
+            throw new DataException(file
+                    + (kind == UNIGRAM ? " has no piece for unknown text" : " has the type " + kind)
+                    + ", expected a unigram model of SentencePiece; use the tokenizer.json of the published model");
         }
         return new SentencePieceModel(List.copyOf(pieces), unknown, characters);
     }

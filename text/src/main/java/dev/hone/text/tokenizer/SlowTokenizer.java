@@ -10,10 +10,9 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Reads the vocabulary files of older models that have no {@code tokenizer.json} ("slow tokenizers"): {@code vocab.txt} of
- * BERT, {@code vocab.json} with {@code merges.txt} of GPT-2 and RoBERTa, {@code spiece.model} of T5. The result is the
- * {@code tokenizer.json} that transformers 5 makes of them. No file is written. Which rules apply follows from the special
- * tokens that a vocabulary has.
+ * Converts the vocabulary files of older models ("slow tokenizers") to a {@code tokenizer.json} in memory: {@code
+ * vocab.txt} of BERT, {@code vocab.json} with {@code merges.txt} of GPT-2 and RoBERTa, {@code spiece.model} of T5. The
+ * result equals that of transformers 5. The special tokens in a vocabulary determine its type.
  */
 final class SlowTokenizer {
     private static final JsonMapper JSON = new JsonMapper();
@@ -23,7 +22,7 @@ final class SlowTokenizer {
     private static final String UNIGRAM = "spiece.model";
     private static final String CONFIG = "tokenizer_config.json";
 
-    /** Tokens that T5 has behind those of its file, unless {@code extra_ids} gives another number. */
+    /** Number of tokens that T5 adds after those in its file, unless {@code extra_ids} is set. */
     private static final int EXTRA_IDS = 100;
 
     private final Path folder;
@@ -46,10 +45,10 @@ final class SlowTokenizer {
     private static boolean has(Path folder, String file) { return Files.isRegularFile(folder.resolve(file)); }
 
     /**
-     * Makes a {@code tokenizer.json}.
+     * Creates a {@code tokenizer.json}.
      *
-     * @param file as {@link #in} finds it
-     * @throws DataException if it is damaged, or is that of a tokenizer with other rules
+     * @param file result of {@link #in}
+     * @throws DataException if it is damaged or belongs to an unsupported tokenizer
      */
     static byte[] read(Path file) {
         SlowTokenizer tokenizer = new SlowTokenizer(Objects.requireNonNull(file.getParent()));
@@ -184,14 +183,14 @@ final class SlowTokenizer {
         mark(around.withArray("/pair"), end, 0);
     }
 
-    /** The refusal of a folder without a tokenizer that can be read. */
+    /** The error for a folder without a supported tokenizer. */
     static DataException other(Path folder, String file) {
         return new DataException(
                 "%s has %s but no tokenizer.json, which this kind of tokenizer needs. Save a copy of the model in a new folder with Python (AutoTokenizer and AutoModel: from_pretrained(\"%s\").save_pretrained(\"NEW_FOLDER\")) and use that; leave the hub's cache as it is"
                         .formatted(folder, file, folder));
     }
 
-    /** The text of a token with a role: from the folder's files, else the family's usual one. */
+    /** The text of a token with a role: from the folder's files, otherwise the default of the family. */
     private String role(String role, String usual) {
         return Stream.of(config, optional(folder.resolve("special_tokens_map.json"))).map(file -> file.path(role))
                 .map(token -> token.isObject() ? token.path("content") : token).map(token -> token.asString(""))
@@ -220,7 +219,7 @@ final class SlowTokenizer {
     private int id(ObjectNode vocabulary, String token) {
         if (!vocabulary.path(token).isInt()) {
             throw new DataException("the vocabulary in " + folder + " has no token " + token
-                    + ", which this kind of tokenizer puts around texts: name the right one in " + CONFIG
+                    + ", which this type of tokenizer adds to texts: correct its name in " + CONFIG
                     + ", or copy the vocabulary again");
         }
         return vocabulary.path(token).intValue();
@@ -230,7 +229,7 @@ final class SlowTokenizer {
         if (vocabulary.path(token).isInt()) { add(vocabulary.path(token).intValue(), token, null); }
     }
 
-    /** Adds the tokens that separate files list. */
+    /** Adds the tokens from separate files. */
     private void addListed() {
         config.path("added_tokens_decoder").forEachEntry((id, token) -> {
             if (id.matches("\\d{1,8}")) { add(Integer.parseInt(id), token.path("content").asString(""), token); }

@@ -3,12 +3,11 @@ package dev.hone.text.tokenizer;
 import module java.base;
 
 /**
- * Decodes tokens as they are sampled. What it emits, put together, is the decoded text, and no piece ends inside a
- * character: bytes of a character that is not complete yet are held back.
+ * Decodes tokens while they are sampled. The pieces together are the decoded text. No piece ends inside a character:
+ * incomplete bytes are held back.
  *
- * <p>Only the tokens since the piece before the last are decoded again for each new one, so that the work does not grow
- * with the text, and that decoders which treat the first token of a text specially see it in its place. Not for use by
- * several threads.
+ * <p>Each call decodes only the tokens since the piece before the last one. The cost thus does not grow with the text,
+ * and decoders that treat the first token of a text specially work correctly. Not thread-safe.
  */
 public final class StreamDecoder {
     private static final char INCOMPLETE = '\uFFFD';
@@ -20,7 +19,7 @@ public final class StreamDecoder {
 
     public StreamDecoder(Tokenizer tokenizer) { this.tokenizer = tokenizer; }
 
-    /** Takes the next token and returns the text that became certain with it, often empty. Special tokens give none. */
+    /** Adds a token and returns the newly completed text, which is often empty. Special tokens have no text. */
     public String next(int id) {
         if (size == window.length) { window = Arrays.copyOf(window, size * 2); }
         window[size++] = id;
@@ -28,7 +27,7 @@ public final class StreamDecoder {
         return !text.isEmpty() && text.charAt(text.length() - 1) == INCOMPLETE ? "" : emit(text);
     }
 
-    /** The text that is still held back, for the end of a reply: an unfinished character shows as U+FFFD. */
+    /** The remaining text at the end of a reply; an incomplete character becomes U+FFFD. */
     public String flush() { return emit(decode(0, size)); }
 
     private String emit(String text) {

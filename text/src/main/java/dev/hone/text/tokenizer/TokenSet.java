@@ -3,8 +3,8 @@ package dev.hone.text.tokenizer;
 import module java.base;
 
 /**
- * Some of the tokens of a vocabulary, or all. Sets of the same tokens are equal. A set takes 4 bytes a token, or a bit
- * for each id up to its largest where that is less: those of a sampler are kept for every token of an answer.
+ * A subset of a vocabulary's tokens. Sets with the same tokens are equal. A set needs 4 bytes per token, or one bit for
+ * each id up to the largest one if that is less, because samplers store a set for every generated token.
  */
 public final class TokenSet {
     /** Every token. */
@@ -15,7 +15,7 @@ public final class TokenSet {
     private final int count;
     private final boolean all;
 
-    /** Either ids, ascending, or bits. */
+    /** Ascending ids, or bits. */
     private TokenSet(int[] ids, long[] bits, int count, boolean all) {
         this.ids = ids;
         this.bits = bits;
@@ -43,13 +43,13 @@ public final class TokenSet {
         return id >= 0 && id / Long.SIZE < bits.length && (bits[id / Long.SIZE] >>> id & 1) != 0;
     }
 
-    /** Ascending. Asked of {@link #ALL} it would need the vocabulary: {@link #isAll} first. */
+    /** The ids in ascending order; not available for {@link #ALL}, see {@link #isAll}. */
     public int[] ids() {
-        if (all) { throw new IllegalStateException("ids() of TokenSet.ALL: ask isAll() first"); }
+        if (all) { throw new IllegalStateException("TokenSet.ALL has no ids(): check isAll() first"); }
         return bits.length == 0 ? ids.clone() : BitSet.valueOf(bits).stream().toArray();
     }
 
-    /** Sets true for each of its tokens, of {@link #ALL} everywhere. */
+    /** Sets the elements of its tokens to true; for {@link #ALL} all elements. */
     public void mark(boolean[] tokens) {
         if (all) {
             Arrays.fill(tokens, true);
@@ -63,7 +63,7 @@ public final class TokenSet {
         }
     }
 
-    /** How many; of {@link #ALL} the whole vocabulary. */
+    /** Number of tokens, with the size of the vocabulary for {@link #ALL}. */
     public int size(int vocabulary) { return all ? vocabulary : count; }
 
     @Override public boolean equals(Object other) {

@@ -1,12 +1,12 @@
 package dev.hone.text.tokenizer;
 
 /**
- * Tokens of a text and where they come from.
+ * The tokens of a text with their ranges.
  *
  * @param ids [T] token ids
- * @param starts [T] first UTF-16 index of the text that a token covers
- * @param ends [T] first UTF-16 index after it; equal to the start for a token that stands for no character. The tokens
- *     of one character that was split into bytes all cover that character
+ * @param starts [T] first UTF-16 index of each token
+ * @param ends [T] UTF-16 index after each token; equal to the start for a token without characters. If a character is
+ *         split into several tokens, each of them covers the whole character
  */
 public record TokenSpans(int[] ids, int[] starts, int[] ends) {
     public TokenSpans {

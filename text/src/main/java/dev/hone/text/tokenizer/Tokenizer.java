@@ -3,15 +3,12 @@ package dev.hone.text.tokenizer;
 import module java.base;
 import dev.hone.text.DataException;
 
-/**
- * Text to token ids and back. Implementations are safe to use from many threads at once, never pad, never truncate and
- * never touch the network.
- */
+/** Converts text to token ids and back. Implementations are thread-safe and never pad, truncate or use the network. */
 public interface Tokenizer {
     /**
      * Opens the tokenizer of a model folder.
      *
-     * @throws DataException if it has none, or a damaged one, saying what to do
+     * @throws DataException if it is missing or damaged, with advice
      */
     static Tokenizer load(Path modelFolder) {
         VocabularyReader reader = new VocabularyReader(modelFolder);
@@ -19,8 +16,8 @@ public interface Tokenizer {
     }
 
     /**
-     * The file that holds the tokenizer of a folder: {@code tokenizer.json}, else the vocabulary of an RWKV model or of an
-     * older BERT, GPT-2, RoBERTa or T5.
+     * The file with the tokenizer of a folder: {@code tokenizer.json}, otherwise the vocabulary of an RWKV model or of
+     * an older BERT, GPT-2, RoBERTa or T5.
      */
     static Optional<Path> file(Path folder) {
         return Optional.of(folder.resolve("tokenizer.json")).filter(Files::isRegularFile)
@@ -28,32 +25,32 @@ public interface Tokenizer {
     }
 
     /**
-     * The content of a folder's {@code tokenizer.json}, made from the files of an older tokenizer if there is none.
+     * The content of {@code tokenizer.json}, converted from the files of an older tokenizer if necessary.
      *
-     * @throws DataException for a folder without a tokenizer, and for one of RWKV, which has no such form
+     * @throws DataException for a folder without a tokenizer, and for RWKV, which has no such form
      */
     static byte[] json(Path folder) { return new VocabularyReader(folder).json(); }
 
     /**
-     * The ids of a text, without the special tokens that the tokenizer would put around it. Special tokens that are
-     * written out in the text ({@code <|im_end|>}) become their own id.
+     * The ids of a text without added special tokens. Special tokens inside the text ({@code <|im_end|>}) have their
+     * own id.
      */
     int[] encode(String text);
 
-    /** The ids of a text with the special tokens that the tokenizer puts around it (a begin token, for example). */
+    /** The ids of a text with the special tokens that the tokenizer adds, such as a begin token. */
     int[] encodeWithSpecialTokens(String text);
 
-    /** As {@link #encode}, with the range of the text that each token covers. */
+    /** Like {@link #encode}, with the range of each token. */
     TokenSpans encodeWithSpans(String text);
 
     /**
-     * The text of ids, special tokens written out.
+     * The text of ids, including special tokens.
      *
-     * @throws DataException if an id lies outside the vocabulary
+     * @throws DataException if an id is not in the vocabulary
      */
     String decode(int[] ids);
 
-    /** The text of ids, special tokens left out. */
+    /** The text of ids, without special tokens. */
     String decodeWithoutSpecialTokens(int[] ids);
 
     Vocabulary vocabulary();

@@ -7,14 +7,13 @@ import module java.base;
 import dev.hone.text.DataException;
 
 /**
- * The vocabulary file of RWKV's World models: a byte string a line, written as Python writes it. In
- * {@code rwkv_vocab_v20230424.txt} the id stands before it and the number of its bytes behind it ({@code 261 '\n\n' 2});
- * in the {@code vocab.txt} of RWKV 5 and 6 the line's place is the id ({@code b'\n\n'}). Id 0 ends a text and stands for
- * no bytes.
+ * The vocabulary file of RWKV's World models: one byte string per line in Python's syntax. In {@code
+ * rwkv_vocab_v20230424.txt} each line has the id, the string and its number of bytes ({@code 261 '\n\n' 2}). In the
+ * {@code vocab.txt} of RWKV 5 and 6 the id is the line number ({@code b'\n\n'}). Id 0 ends a text and has no bytes.
  */
 final class TrieFile {
     static final String NAME = "rwkv_vocab_v20230424.txt";
-    /** BERT calls its list of words so too. */
+    /** BERT's list of words has the same name. */
     private static final String SHARED_NAME = "vocab.txt";
     private static final Pattern FIRST = Pattern.compile("\\d+ b?['\"].*|b['\"].*");
     private static final Pattern LINE = Pattern.compile("(?:(\\d{1,7}) )?(b?)(['\"])(.+)\\3(?: (\\d{1,7}))?");
@@ -25,7 +24,7 @@ final class TrieFile {
 
     private TrieFile() {}
 
-    /** The vocabulary file of a model's folder, where it has one. */
+    /** The vocabulary file of a model folder, if there is one. */
     static Optional<Path> in(Path folder) {
         Path file = folder.resolve(NAME);
         Path shared = folder.resolve(SHARED_NAME);
@@ -42,9 +41,9 @@ final class TrieFile {
     }
 
     /**
-     * The bytes of each id; none for 0 and in a gap.
+     * The bytes of each id; empty for 0 and for unused ids.
      *
-     * @throws DataException for a line that is no byte string, and where one of the 256 bytes has no token
+     * @throws DataException for an invalid line, and if one of the 256 bytes has no token
      */
     static List<byte[]> read(Path file) {
         List<String> lines;
@@ -78,7 +77,7 @@ final class TrieFile {
         return pieces;
     }
 
-    /** What a Python literal stands for; nothing where it is none. */
+    /** The value of a Python literal; empty if it is invalid. */
     private static byte[] bytes(String literal, String quote, boolean raw) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         for (int at = 0; at < literal.length();) {
@@ -108,13 +107,13 @@ final class TrieFile {
         return bytes.toByteArray();
     }
 
-    /** The text that a token stands for; a Python literal where it is only a part of a character. */
+    /** The text of a token; a Python literal if it is only a part of a character. */
     static String text(byte[] piece) {
         String text = new String(piece, UTF_8);
         return Arrays.equals(text.getBytes(UTF_8), piece) ? text : literal(piece);
     }
 
-    /** A byte string as Python reads it, in ASCII. */
+    /** A byte string in Python's syntax, in ASCII. */
     private static String literal(byte[] piece) {
         StringBuilder literal = new StringBuilder("b'");
         for (byte value : piece) {
@@ -124,7 +123,7 @@ final class TrieFile {
         return literal.append('\'').toString();
     }
 
-    /** The lines of a file with these byte strings, shorter ones first, as RWKV's own orders them. */
+    /** The lines of a file with these byte strings, shorter ones first, as in RWKV's own files. */
     static List<String> lines(List<byte[]> pieces) {
         List<byte[]> sorted = new ArrayList<>(pieces);
         sorted.sort(Comparator.<byte[]>comparingInt(piece -> piece.length).thenComparing(Arrays::compareUnsigned));

@@ -6,9 +6,9 @@ import module java.base;
 import dev.hone.text.DataException;
 
 /**
- * The tokenizer of RWKV's World models: from its beginning on, a text is cut into the longest byte strings of the
- * vocabulary, whatever their place in a word. Special tokens are looked for first, as in other tokenizers. Ids are those of
- * {@code TRIE_TOKENIZER} in the Python package {@code rwkv}, with which the models were trained.
+ * The tokenizer of RWKV's World models: it splits a text from left to right into the longest byte strings of the
+ * vocabulary. Special tokens are matched first, as in other tokenizers. The ids equal those of {@code TRIE_TOKENIZER}
+ * in the Python package {@code rwkv}, with which the models were trained.
  */
 public final class TrieTokenizer implements Tokenizer {
     private final List<byte[]> pieces;
@@ -30,7 +30,7 @@ public final class TrieTokenizer implements Tokenizer {
         this.leading = beginsTexts ? vocabulary.bos().stream().toArray() : new int[0];
     }
 
-    /** @throws DataException if the vocabulary file is damaged, saying where */
+    /** @throws DataException if the vocabulary file is damaged, with the place */
     static TrieTokenizer load(VocabularyReader reader) {
         List<byte[]> pieces = TrieFile.read(reader.file());
         return new TrieTokenizer(pieces, reader.read(pieces), reader.beginsTexts());
@@ -46,7 +46,7 @@ public final class TrieTokenizer implements Tokenizer {
         Cut cut = cut(text);
         int[] starts = new int[cut.size];
         int[] ends = new int[cut.size];
-        int index = 0; // of the character in which a token begins
+        int index = 0; // of the character in which a token starts
         int before = 0; // bytes before that character
         int from = 0;
         for (int i = 0; i < cut.size; i++) {
@@ -67,7 +67,7 @@ public final class TrieTokenizer implements Tokenizer {
 
     @Override public String decode(int[] ids) { return decode(ids, id -> false); }
 
-    /** An end token that is text, such as the blank line of RWKV's chats, is left out at the end alone. */
+    /** An end token that is ordinary text, such as the blank line in RWKV's chats, is omitted only at the end. */
     @Override public String decodeWithoutSpecialTokens(int[] ids) {
         int last = ids.length - 1;
         boolean ended = last >= 0 && isPiece(ids[last]) && vocabulary.eos().equals(OptionalInt.of(ids[last]));
@@ -78,7 +78,7 @@ public final class TrieTokenizer implements Tokenizer {
 
     private boolean isPiece(int id) { return id < pieces.size() && pieces.get(id).length > 0; }
 
-    /** The tokens of a text with the number of bytes that each covers. */
+    /** The tokens of a text with their numbers of bytes. */
     private static final class Cut {
         int[] ids = new int[16];
         int[] lengths = new int[16];

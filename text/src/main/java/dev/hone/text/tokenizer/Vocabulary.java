@@ -5,7 +5,7 @@ import dev.hone.text.DataException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tokens of a tokenizer, as its files list them.
+ * The tokens of a tokenizer, from its files.
  *
  * @see <a href="https://huggingface.co/docs/tokenizers">tokenizer.json of the Hugging Face tokenizers library</a>
  */
@@ -17,11 +17,11 @@ public final class Vocabulary {
     private final OptionalInt end;
 
     /**
-     * @param tokens by id, null in a gap
-     * @param special ids of the tokens that decoding may leave out, but for those with a role
+     * @param tokens by id, null for unused ids
+     * @param special ids of special tokens, which decoding can omit, except those with a role
      * @param roles ids of the tokens with a role: {@code bos_token}, {@code eos_token}, {@code pad_token}, …
-     * @param begin the token that the tokenizer puts before every text
-     * @param end the token that the tokenizer puts behind every text
+     * @param begin token that the tokenizer adds before every text
+     * @param end token that the tokenizer adds after every text
      */
     Vocabulary(@Nullable String[] tokens, Set<Integer> special, Map<String, Integer> roles, OptionalInt begin,
             OptionalInt end) {
@@ -33,46 +33,46 @@ public final class Vocabulary {
     }
 
     /**
-     * Reads the file that {@link Tokenizer#file} names, tokenizer_config.json, special_tokens_map.json and, for the
-     * special tokens that those do not name, config.json.
+     * Reads the file from {@link Tokenizer#file}, tokenizer_config.json and special_tokens_map.json, and config.json
+     * for special tokens that these files do not name.
      *
-     * @throws DataException if there is no such file, or it cannot be read
+     * @throws DataException if the file is missing or unreadable
      */
     public static Vocabulary read(Path modelFolder) { return new VocabularyReader(modelFolder).read(); }
 
-    /** One more than the largest id, added tokens included: the rows that an embedding needs at least. */
+    /** The largest id + 1, including added tokens: the minimum number of rows in an embedding. */
     public int size() { return tokens.length; }
 
-    /** The token of an id, written as its file writes it; empty for a gap and outside of the vocabulary. */
+    /** The token of an id as written in the file; empty for unused ids. */
     public Optional<String> token(int id) {
         return id < 0 || id >= tokens.length ? Optional.empty() : Optional.ofNullable(tokens[id]);
     }
 
-    /** Whether an id is that of a special token: one that decoding may leave out. */
+    /** Whether an id belongs to a special token, which decoding can omit. */
     public boolean isSpecial(int id) { return special.contains(id) || roles.containsValue(id); }
 
-    /** The special tokens with a role ({@code bos_token}, {@code eos_token}, …), by the name of the role. */
+    /** The special tokens by role ({@code bos_token}, {@code eos_token}, …). */
     public Map<String, Integer> roles() { return roles; }
 
     /**
-     * The token that begins a text: {@code bos_token}, else the one that the tokenizer puts before every text, such as
-     * BERT's {@code [CLS]}.
+     * The begin token: {@code bos_token}, or the token that the tokenizer adds before every text, such as BERT's {@code
+     * [CLS]}.
      */
     public OptionalInt bos() { return role("bos_token", begin); }
 
     /**
-     * The token that ends a text or a reply: {@code eos_token}, else the one that the tokenizer puts behind every text, such
-     * as BERT's {@code [SEP]}.
+     * The end token of texts and replies: {@code eos_token}, or the token that the tokenizer adds after every text,
+     * such as BERT's {@code [SEP]}.
      */
     public OptionalInt eos() { return role("eos_token", end); }
 
-    /** The token that other tools pad with; nothing here depends on it. */
+    /** The padding token for other tools; Hone does not use it. */
     public OptionalInt pad() { return role("pad_token", OptionalInt.empty()); }
 
-    /** The token for what the vocabulary does not know. */
+    /** The token for unknown text. */
     public OptionalInt unk() { return role("unk_token", OptionalInt.empty()); }
 
-    /** @throws DataException where there is no such id */
+    /** @throws DataException if an id does not exist */
     void require(int id, int position) {
         if (id < 0 || id >= tokens.length) {
             throw new DataException("token id " + id + " at position " + position
@@ -84,5 +84,14 @@ public final class Vocabulary {
     private OptionalInt role(String name, OptionalInt otherwise) {
         Integer id = roles.get(name);
         return id == null ? otherwise : OptionalInt.of(id);
+    }
+
+    /** Matches the names of special tokens in a text, the longest one first. */
+    public Pattern specialNames() {
+        String names = IntStream.range(0, size()).filter(this::isSpecial).mapToObj(this::token)
+                .flatMap(Optional::stream).filter(name -> name.length() > 1)
+                .sorted(Comparator.comparingInt(String::length).reversed()).map(Pattern::quote)
+                .collect(Collectors.joining("|"));
+        return Pattern.compile(names.isEmpty() ? "(?!)" : names);
     }
 }

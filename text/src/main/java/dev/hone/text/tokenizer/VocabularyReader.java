@@ -17,15 +17,15 @@ import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Reads a {@link Vocabulary}. The merges, most of a large tokenizer.json, are skipped and never held. */
+/** Reads a {@link Vocabulary}. The merges, which are the largest part of tokenizer.json, are skipped. */
 final class VocabularyReader {
-    /** More ids than any model has rows for; a larger id is a broken file, not a reason to allocate. */
+    /** Maximum id; a larger one means that the file is damaged. */
     private static final int MAX_ID = 1 << 24;
     private static final String CONFIG = "tokenizer_config.json";
     private static final String ROLES_FILE = "special_tokens_map.json";
     private static final List<String> ROLES = List.of("bos_token", "eos_token", "pad_token", "unk_token", "cls_token",
             "sep_token", "mask_token");
-    // Interning a quarter of a million distinct field names would only fill Jackson's symbol table.
+    // interning a quarter of a million distinct field names would only fill Jackson's symbol table
     private static final JsonMapper JSON = JsonMapper
             .builder(JsonFactory.builder().disable(TokenStreamFactory.Feature.CANONICALIZE_PROPERTY_NAMES).build())
             .build();
@@ -33,7 +33,7 @@ final class VocabularyReader {
     private final Path folder;
     private final Path file;
     private final Map<String, Integer> ids = new HashMap<>();
-    /** The tokens that the tokenizer puts before and behind a text of its own accord. */
+    /** The tokens that the tokenizer adds before and after a text. */
     private String begin = "";
     private String end = "";
     private final List<JsonNode> added = new ArrayList<>();
@@ -45,7 +45,7 @@ final class VocabularyReader {
         this.file = tokenizerFile(folder);
     }
 
-    /** The file of a model folder's tokenizer, or a word on what to do when there is none. */
+    /** The tokenizer file of a model folder; the exception for a missing one has advice. */
     static Path tokenizerFile(Path folder) {
         Optional<Path> file = Tokenizer.file(folder);
         if (file.isPresent()) { return file.get(); }
@@ -70,7 +70,7 @@ final class VocabularyReader {
 
     private Vocabulary vocabulary() {
         Set<Integer> special = new HashSet<>();
-        for (JsonNode token : added) { // after those of the model: where one has the same text, its id wins
+        for (JsonNode token : added) { // after the model's tokens: an added token with the same text has priority
             int id = token.path("id").asInt(-1);
             add(token.path("content").asString(""), id);
             if (token.path("special").asBoolean(false)) { special.add(id); }
@@ -82,12 +82,12 @@ final class VocabularyReader {
         return ids.containsKey(token) ? OptionalInt.of(ids.get(token)) : OptionalInt.empty();
     }
 
-    /** Whether the tokenizer is a list of byte strings, and none of tokenizer.json. */
+    /** Whether the tokenizer is a list of byte strings instead of a tokenizer.json. */
     boolean isTrie() { return !isListed() && TrieFile.in(folder).isPresent(); }
 
     private boolean isListed() { return file.endsWith("tokenizer.json"); }
 
-    /** The content of tokenizer.json, made from older files if the folder has no such file. */
+    /** The content of tokenizer.json, or its equivalent from older files. */
     byte[] json() {
         if (isTrie()) { throw broken("it is a list of byte strings, expected a tokenizer.json"); }
         if (!isListed()) { return SlowTokenizer.read(file); }
@@ -98,14 +98,14 @@ final class VocabularyReader {
         }
     }
 
-    /** Whether the tokenizer puts its begin token before a text; that of RWKV 5 does so without saying it. */
+    /** Whether the tokenizer adds its begin token; that of RWKV 5 does so although its files do not mention it. */
     boolean beginsTexts() {
         JsonNode config = optional(CONFIG);
         return config.path("add_bos_token")
                 .asBoolean(config.path("tokenizer_class").asString("").equals("Rwkv5Tokenizer"));
     }
 
-    /** Special tokens stand in other files; where none lists that of id 0, the begin token is its name. */
+    /** Special tokens are in other files. If they do not name the token with id 0, it is the begin token. */
     Vocabulary read(List<byte[]> pieces) {
         for (int id = 1; id < pieces.size(); id++) {
             if (pieces.get(id).length > 0) { add(TrieFile.text(pieces.get(id)), id); }
@@ -148,7 +148,7 @@ final class VocabularyReader {
         if (ids.isEmpty()) { throw broken("found no vocabulary under model.vocab"); }
     }
 
-    /** Reads the tokens that the tokenizer adds around a text: [CLS] … [SEP], a begin token, T5's end token. */
+    /** Reads the tokens that the tokenizer adds to a text: [CLS] … [SEP], a begin token, T5's end token. */
     private void readAround(JsonNode processor) {
         processor.path("processors").forEach(this::readAround);
         if (processor.path("cls").isArray()) { // BertProcessing, RobertaProcessing
@@ -189,9 +189,7 @@ final class VocabularyReader {
         }
     }
 
-    /**
-     * The native core comes to no end with an empty pattern, and ends the program over one that takes too many steps.
-     */
+    /** The native library hangs for an empty pattern, and ends the process for a pattern with too many steps. */
     private void requirePatterns(String step, JsonNode part) {
         JsonNode pattern = part.path("pattern");
         if (pattern.path("String").isString() && pattern.path("String").stringValue().isEmpty()) {
@@ -208,11 +206,11 @@ final class VocabularyReader {
         part.forEach(inner -> requirePatterns(step, inner));
     }
 
-    /** Unigram models list pairs of token and score; the place in the list is the id. */
+    /** Unigram models have pairs of token and score; the index is the id. */
     private void readScored(JsonParser parser) {
         for (int id = 0; parser.nextToken() != END_ARRAY; id++) {
             if (parser.currentToken() != START_ARRAY || parser.nextToken() != VALUE_STRING) {
-                throw broken("entry " + id + " of the list model.vocab is no pair of token and score");
+                throw broken("entry " + id + " of the list model.vocab is not a pair of token and score");
             }
             add(parser.getString(), id);
             while (parser.nextToken() != END_ARRAY) { parser.skipChildren(); }
@@ -224,10 +222,10 @@ final class VocabularyReader {
                 file + " is not a " + file.getFileName() + ": " + what + "; download or copy it again");
     }
 
-    /** The newer file wins: tokenizer_config.json, then special_tokens_map.json, then the ids in config.json. */
+    /** Priority: tokenizer_config.json, then special_tokens_map.json, then the ids in config.json. */
     private Map<String, Integer> roles() {
         Map<String, Integer> roles = new HashMap<>();
-        if (isTrie()) { ROLES.subList(0, 2).forEach(role -> roles.put(role, 0)); } // both, where no file says else
+        if (isTrie()) { ROLES.subList(0, 2).forEach(role -> roles.put(role, 0)); } // both, unless a file has other values
         JsonNode config = optional("config.json");
         for (String role : List.of("bos_token", "eos_token", "pad_token")) {
             JsonNode value = config.path(role + "_id");

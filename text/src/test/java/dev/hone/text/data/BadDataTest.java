@@ -107,25 +107,25 @@ class BadDataTest {
 
     @Test
     void emptyDataIsRefused() throws IOException {
-        refused("a.jsonl", "").hasMessageContaining("held no rows");
-        refused("a.jsonl", "\n \n").hasMessageContaining("held no rows");
-        refused("a.json", "[]").hasMessageContaining("held no rows");
-        refused("a.json", "").hasMessageContaining("held no rows");
+        refused("a.jsonl", "").hasMessageContaining("has no rows");
+        refused("a.jsonl", "\n \n").hasMessageContaining("has no rows");
+        refused("a.json", "[]").hasMessageContaining("has no rows");
+        refused("a.json", "").hasMessageContaining("has no rows");
         refused("a.csv", "").hasMessageContaining("a.csv is empty: expected a header line");
-        refused("a.csv", "text\n").hasMessageContaining("held no rows");
+        refused("a.csv", "text\n").hasMessageContaining("has no rows");
         refused().hasMessageContaining("no data given");
     }
 
     @Test
     void unknownShapesGetExamplesAndPreferencesAWayToTrain() throws IOException {
         refused("a.jsonl", "{\"foo\": 1, \"bar\": 2}")
-                .hasMessageContaining("line 1: the fields foo, bar are no known shape")
+                .hasMessageContaining("line 1: the columns foo, bar do not fit")
                 .hasMessageContaining("{\"text\": \"…\"}").hasMessageContaining("\"instruction\"")
                 .hasMessageContaining("dataset_text_field");
         refused("a.jsonl", "{\"chosen\": \"x\", \"rejected\": \"y\"}").hasMessageContaining("preference data")
                 .hasMessageContaining("dialogue_format: hh");
         refused("a.jsonl", "{\"prompt\": \"p\", \"chosen\": \"x\", \"rejected\": \"y\"}")
-                .hasMessageContaining("completion column chosen");
+                .hasMessageContaining("completion_field: chosen");
         Path file = Files.writeString(folder.resolve("a.jsonl"), GOOD);
         assertThatThrownBy(() -> Dataset.read(List.of(file.toString()),
                 ReadOptions.defaults().withColumns(new Columns("body", "", "", "", ""))))
@@ -137,7 +137,7 @@ class BadDataTest {
                 .isInstanceOf(DataException.class).hasMessageContaining("line 1: field prompt: found no turns")
                 .hasMessageContaining("\\n\\nHuman:");
         assertThatThrownBy(() -> new Columns("", "", "q", "", "")).isInstanceOf(DataException.class)
-                .hasMessageContaining("together");
+                .hasMessageContaining("both prompt and completion");
         assertThatThrownBy(() -> new Columns("t", "m", "", "", "")).isInstanceOf(DataException.class)
                 .hasMessageContaining("one shape");
     }
@@ -147,7 +147,7 @@ class BadDataTest {
         refused(folder.resolve("none.jsonl").toString()).hasMessageContaining("none.jsonl does not exist");
         refused(folder + "/*.jsonl").hasMessageContaining("no file matches");
         refused(folder + "/nowhere/*.jsonl").hasMessageContaining("no file matches");
-        refused(folder.toString()).hasMessageContaining("holds no data file").hasMessageContaining(".parquet");
+        refused(folder.toString()).hasMessageContaining("has no data file").hasMessageContaining(".parquet");
         refused("a.xml", "<a/>").hasMessageContaining("a.xml is not a kind of data file")
                 .hasMessageContaining(".jsonl");
     }
@@ -208,7 +208,7 @@ class BadDataTest {
         }
         for (String name : List.of("a.txt.gz", "a.csv.gz")) {
             refused(Files.write(folder.resolve(name), gz.toByteArray()).toString()).hasMessageContaining(name)
-                    .hasMessageContaining("expected rows with line breaks");
+                    .hasMessageContaining("expected rows separated by line breaks");
         }
     }
 }

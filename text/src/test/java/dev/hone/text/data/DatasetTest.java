@@ -255,7 +255,7 @@ class DatasetTest {
         }
         assertThatThrownBy(() -> read(write("a.jsonl",
                 "{\"prompt\": \"1+2?\", \"completions\": [\"1+2\", \"=3\"], \"labels\": [true, false]}")))
-                .isInstanceOf(DataException.class).hasMessageContaining("they look like judged steps");
+                .isInstanceOf(DataException.class).hasMessageContaining("They look like judged steps");
     }
 
     @Test
@@ -269,6 +269,6 @@ class DatasetTest {
         String ranked = "{\"prompt\": \"p\", \"responses\": [\"a\", \"b\"]}\n".repeat(150);
         Path scored = write("b.jsonl", ranked + ranked.substring(0, ranked.indexOf('}')) + ", \"scores\": [1, 2]}\n");
         assertThatThrownBy(() -> read(scored)).isInstanceOf(DataException.class)
-                .hasMessageContaining("line 151: the column scores comes here for the first time");
+                .hasMessageContaining("line 151: the column scores first occurs here");
     }
 }

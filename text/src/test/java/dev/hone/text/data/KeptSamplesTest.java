@@ -19,7 +19,7 @@ class KeptSamplesTest {
         KeptSamples few = of(1000, 1000);
         assertThat(few.all()).hasSize(63).first().isEqualTo(Sample.document("000000000 "));
         assertThat(few.all()).last().isEqualTo(Sample.document("000000992 "));
-        assertThat(few.warning().orElseThrow()).contains("1,000 samples", "every 16th one");
+        assertThat(few.warning().orElseThrow()).contains("1,000 samples", "every 16th sample");
         assertThat(of(3, 5).all()).hasSize(1);
     }
 }

@@ -245,8 +245,8 @@ class LabelledDataTest {
                 .isEqualTo("preference pair (chosen = good, rejected = bad, prompt = ask); not used: id");
         refused(DataKind.PREFERENCES, "{\"prompt\": \"p\", \"completion\": \"c\", \"label\": true}")
                 .hasMessageContaining(
-                        "line 1: the fields prompt, completion, label are no known shape of preference pairs")
-                .hasMessageContaining("they look like judged answers").hasMessageContaining("\"chosen\"");
+                        "line 1: the columns prompt, completion, label do not fit preference pairs")
+                .hasMessageContaining("They look like judged answers").hasMessageContaining("\"chosen\"");
         assertThatThrownBy(() -> read("a.jsonl", named, "{\"ask\": \"Sky?\", \"good\": \"Blue.\"}"))
                 .hasMessageContaining("there is no column bad");
     }
@@ -267,7 +267,7 @@ class LabelledDataTest {
                 .hasMessageContaining("field rejected: found a list of 1 where chosen is the text");
         refused(DataKind.PREFERENCES,
                 "{\"prompt\": " + USER + ", \"chosen\": " + BLUE + ", \"rejected\": " + USER + "}")
-                .hasMessageContaining("field rejected: it ends with a turn of the user");
+                .hasMessageContaining("field rejected: it ends with a message of the user");
         refused(DataKind.PREFERENCES,
                 "{\"chosen\": \"\\n\\nHuman: a\\n\\nAssistant:\", \"rejected\": \"\\n\\nHuman: a\\n\\nAssistant: b\"}")
                 .hasMessageContaining("field chosen: the answer is empty");
@@ -282,7 +282,7 @@ class LabelledDataTest {
         refused(DataKind.RANKED, "{\"prompt\": \"p\", \"answers\": [\"a\"]}")
                 .hasMessageContaining("line 1: field answers: found a list of 1, expected at least two answers");
         refused(DataKind.RANKED, "{\"prompt\": \"p\", \"answers\": [\"a\", \"b\", \"a\"]}")
-                .hasMessageContaining("field answers[2]: the answer stands at place 1 already");
+                .hasMessageContaining("field answers[2]: the same answer already has rank 1");
         refused(DataKind.PREFERENCES, "{\"prompt\": \"p\", \"responses\": [\"a\", \"b\"], \"scores\": [1]}")
                 .hasMessageContaining("field scores: found 1 scores for 2 answers");
         refused(DataKind.PREFERENCES, "{\"prompt\": \"p\", \"responses\": [\"a\", \"b\"], \"scores\": [1, Infinity]}")

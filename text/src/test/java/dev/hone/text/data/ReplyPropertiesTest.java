@@ -63,7 +63,7 @@ class ReplyPropertiesTest {
     @Test
     void aPropertyThatNoRowHasIsRefused() {
         assertThatThrownBy(() -> told(0, List.of("humour"), "{\"prompt\": \"Why?\", \"completion\": \"So.\"}"))
-                .isInstanceOf(DataException.class).hasMessageContaining("properties names humour, which no reply has");
+                .isInstanceOf(DataException.class).hasMessageContaining("properties: no reply has humour");
         assertThatThrownBy(() -> told(0, List.of("length"), "{\"text\": \"Once.\"}"))
                 .hasMessageContaining("dialogues, or prompts");
     }

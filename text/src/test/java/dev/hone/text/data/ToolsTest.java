@@ -83,4 +83,26 @@ class ToolsTest {
         assertThatThrownBy(() -> plain.encode(dataset, DataKind.DEMONSTRATIONS)).isInstanceOf(DataException.class)
                 .hasMessageContaining("line 1").hasMessageContaining("with 1 tools needs a chat template");
     }
+
+    /** A column with the calls that answer a question, as in xLAM's data. */
+    @Test
+    void aListOfCallsIsAReplyWithCalls() throws IOException {
+        String call = "[{\"name\": \"get_weather\", \"arguments\": {\"n\": 3}}]".replace("\"", "\\\"");
+        Path file = Files.write(folder.resolve("calls.jsonl"), List.of(
+                "{\"query\": \"Weather?\", \"answers\": \"" + call + "\", \"tools\": [" + TOOL + "]}",
+                "{\"query\": \"Weather?\", \"answers\": \"" + call + "\", \"tools\": \"\"}"));
+        List<Sample> samples = Dataset.read(List.of(file.toString()), ReadOptions.defaults()).samples();
+        assertThat(samples.getFirst().answers().getFirst().messages().getFirst().extras().get("tool_calls").toString())
+                .contains("function={name=get_weather, arguments={n=3}}");
+        assertThat(samples.getLast().answers().getFirst().text()).startsWith("[{");
+    }
+
+    /** Explicit nulls stay if nothing shows that Arrow has added them. */
+    @Test
+    void nullsOfTheDataStay() throws IOException {
+        String tool = "{\"type\": \"function\", \"function\": {\"name\": \"f\", \"parameters\": {\"properties\": {\"n\":"
+                + " {\"default\": null}}}}}";
+        Passage.Dialogue read = (Passage.Dialogue) read(", \"tools\": [" + tool + "]").samples().getFirst().prompt();
+        assertThat(read.tools().toString()).contains("n={default=null}");
+    }
 }

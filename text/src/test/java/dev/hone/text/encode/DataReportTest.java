@@ -53,24 +53,25 @@ class DataReportTest {
         TestRenderer endless = new TestRenderer("", TestRenderer.Marks.WITH_END);
         DataReport report = report(endless, EncodeOptions.of(LossMode.ASSISTANT_ONLY, 1000), SHORT, SHORT);
         assertThat(report.facts().get("turn ends")).startsWith("0.0 %");
-        assertThat(report.warnings()).singleElement().asString().contains("never learns to stop")
+        assertThat(report.warnings()).singleElement().asString().contains("will not learn to stop")
                 .contains("chat template");
-        assertThat(report.render(false)).contains("warning: no row ends with an end token that is trained on");
+        assertThat(report.render(false)).contains("warning: no row ends with a trained end token");
     }
 
     @Test
     void truncationAndDroppedSamplesAreSaid() {
         Sample late = Sample.dialogue(Message.user("many words ".repeat(300)), Message.assistant("Yes"));
         DataReport report = report(good(), EncodeOptions.of(LossMode.ASSISTANT_ONLY, 100), LONG, LONG, SHORT, late);
-        assertThat(report.facts().get("samples")).contains("shortened 3", "without a token to train on 1");
+        assertThat(report.facts().get("samples")).contains("shortened 3", "without a trained token 1");
         assertThat(report.facts().get("turn ends")).startsWith("33.3 %");
         assertThat(report.warnings()).hasSize(3).anyMatch(
-                warning -> warning.contains("75.0 % of the samples are longer than max_length 100 and lose their end"))
-                .anyMatch(warning -> warning.contains("only 33.3 % of the rows end their turn"))
-                .anyMatch(warning -> warning.contains("1 samples have no token to train on"));
+                warning -> warning.contains(
+                        "75.0 % of the samples are longer than max_length 100 and are truncated at their end"))
+                .anyMatch(warning -> warning.contains("only 33.3 % of the rows have their end token"))
+                .anyMatch(warning -> warning.contains("1 samples have no trained token"));
         assertThat(report.rows().getFirst().row().render(false).length()).isLessThan(2000);
         DataReport cut = report(good(), EncodeOptions.of(LossMode.ASSISTANT_ONLY, 100), LONG);
-        assertThat(cut.warnings()).anyMatch(warning -> warning.contains("every sample is truncated, raise max_length"));
+        assertThat(cut.warnings()).anyMatch(warning -> warning.contains("every sample is truncated; raise max_length"));
     }
 
     @Test
@@ -92,7 +93,7 @@ class DataReportTest {
                 options);
         assertThat(report.warnings()).hasSize(2)
                 .anyMatch(warning -> warning.contains("1 rows begin with two begin tokens"))
-                .anyMatch(warning -> warning.contains("1 bad rows were left out") && warning.contains("line 3"));
+                .anyMatch(warning -> warning.contains("1 bad rows were skipped") && warning.contains("line 3"));
     }
 
     @Test

@@ -147,7 +147,7 @@ class ExampleEncoderTest {
         ExampleEncoder encoder = new ExampleEncoder(tokenizer, Optional.of(rewrites),
                 EncodeOptions.of(LossMode.ASSISTANT_ONLY, WINDOW));
         assertThatThrownBy(() -> encoder.encode(TALK)).isInstanceOf(DataException.class)
-                .hasMessageContaining("message 3 differently when later turns follow")
+                .hasMessageContaining("message 3 differently if other messages follow")
                 .hasMessageContaining("{% generation %}");
         assertThatThrownBy(() -> encoder.encode(dataset(Shape.MESSAGES, TALK), DataKind.DEMONSTRATIONS))
                 .isInstanceOf(DataException.class)

@@ -166,10 +166,10 @@ class LabelledEncoderTest {
         Sample good = raw("Why?", " yes", " no");
         assertThatThrownBy(() -> plain(any(), 50).encode(dataset(good, longPrompt), DataKind.PREFERENCES))
                 .isInstanceOf(DataException.class)
-                .hasMessageStartingWith("data.jsonl, line 2: the prompt has ").hasMessageContaining("(max_length) 50");
+                .hasMessageStartingWith("data.jsonl, line 2: the prompt has ").hasMessageContaining("max_length is 50");
         assertThatThrownBy(() -> plain(any(), 50).encode(dataset(longAnswer), DataKind.PREFERENCES))
                 .isInstanceOf(DataException.class)
-                .hasMessageStartingWith("data.jsonl, line 1: the answer has ").hasMessageContaining("never cut");
+                .hasMessageStartingWith("data.jsonl, line 1: the answer has ").hasMessageContaining("never truncated");
         ExampleEncoder skips = new ExampleEncoder(any(), Optional.empty(), EncodeOptions.of(50).withSkipLongRows(true));
         EncodedDataset rows = skips.encode(dataset(longPrompt, good, longAnswer), DataKind.PREFERENCES);
         assertThat(rows.size()).isEqualTo(1);

@@ -80,7 +80,7 @@ class LabelledReportTest {
         DataReport report = report(judged, DataKind.JUDGED);
         assertThat(report.shares()).containsEntry("desirable", 0.9);
         assertThat(report.lengths().keySet()).containsExactly("prompt", "desirable", "undesirable");
-        assertThat(report.warnings()).anyMatch(warning -> warning.contains("lopsided, 9 against 1"));
+        assertThat(report.warnings()).anyMatch(warning -> warning.contains("unbalanced, 9 against 1"));
     }
 
     @Test
@@ -95,7 +95,7 @@ class LabelledReportTest {
                 .containsEntry("score 0.0", 0.5).containsEntry("score 1.0", 0.5);
         Dataset same = read(DataKind.GRADED, "{\"text\": \"fine\", \"label\": 1}\n");
         assertThat(report(same, DataKind.GRADED).warnings())
-                .anyMatch(warning -> warning.contains("every row has the score 1.0"));
+                .anyMatch(warning -> warning.contains("all rows have the score 1.0"));
         Dataset safety = read(DataKind.SAFETY,
                 "{\"prompt\": \"p\", \"response_0\": \"a\", \"response_1\": \"b\", \"better_response_id\": 0, \"safer_response_id\": 1, \"is_response_0_safe\": false, \"is_response_1_safe\": true}");
         assertThat(report(safety, DataKind.SAFETY).shares())

@@ -15,6 +15,28 @@ class PackedTest {
     }
 
     @Test
+    void aFamilyIsPackedAsItsRowsWrittenOut() {
+        int[] prompt = {7, 8, 9};
+        List<int[]> answers = List.of(new int[]{1, 2}, new int[0], new int[]{5}, new int[]{6, 7, 8, 9});
+        List<float[]> weights = List.of(new float[]{0, 1}, new float[0], new float[]{1}, new float[]{1, 0, 0.5f, 1});
+        for (int length = 0; length <= prompt.length; length++) {
+            int[] begin = Arrays.copyOf(prompt, length);
+            Packed family = Packer.family(begin, answers, weights);
+            Packed expected = Packer.branched(IntStream.range(0, answers.size()).mapToObj(n -> {
+                float[] weight = new float[begin.length + answers.get(n).length];
+                System.arraycopy(weights.get(n), 0, weight, begin.length, weights.get(n).length);
+                if (weight.length > 0) { weight[0] = 0; }
+                return new Encoded(PlainTokens.concat(begin, answers.get(n)), weight);
+            }).toList(), length);
+            assertThat(family.ids()).isEqualTo(expected.ids());
+            assertThat(family.starts()).isEqualTo(expected.starts());
+            assertThat(family.weight()).isEqualTo(expected.weight());
+            assertThat(family.parents()).isEqualTo(expected.parents());
+            assertThat(family.shared()).isEqualTo(expected.shared());
+        }
+    }
+
+    @Test
     void aFamilyStoresItsPromptOnce() {
         Packed packed = Packer.branched(List.of(answer(3, 1, 2), answer(3, 5), answer(3, 6, 7, 8)), 3);
         assertThat(packed.ids()).containsExactly(100, 101, 102, 1, 2, 5, 6, 7, 8);
@@ -85,7 +107,7 @@ class PackedTest {
         for (int[] parents : families) {
             assertThatThrownBy(() -> new Packed(ids, starts, weight, parents, new int[]{0, 2, 1}))
                     .as(Arrays.toString(parents)).isInstanceOf(IllegalArgumentException.class)
-                    .hasMessageContaining("an earlier sequence that is no branch");
+                    .hasMessageContaining("an earlier sequence that is not a branch");
         }
         assertThatThrownBy(() -> new Packed(ids, starts, weight, new int[]{-1, 0, -1}, new int[]{0, 4, 0}))
                 .hasMessageContaining("continues the first 4 of sequence 0");

@@ -120,15 +120,17 @@ class PackerTest {
         List<List<Piece>> bins = new Packer(2048, Packing.BFD).plan(lengths);
         BitSet seen = new BitSet();
         long tokens = 0;
+        int fullest = 0;
+        int pieces = 0;
         for (List<Piece> bin : bins) {
             int filled = bin.stream().mapToInt(Piece::length).sum();
-            assertThat(filled <= 2048).isTrue();
+            fullest = Math.max(fullest, filled);
             tokens += filled;
-            for (Piece piece : bin) {
-                assertThat(seen.get(piece.row())).isFalse();
-                seen.set(piece.row());
-            }
+            pieces += bin.size();
+            for (Piece piece : bin) { seen.set(piece.row()); }
         }
+        assertThat(fullest).isLessThanOrEqualTo(2048);
+        assertThat(pieces).isEqualTo(lengths.length);
         assertThat(seen.cardinality()).isEqualTo(lengths.length);
         assertThat((double) tokens / (bins.size() * 2048L)).isGreaterThan(0.99);
     }

@@ -87,13 +87,32 @@ class ChatTemplateTest {
         for (String name : ChatTemplate.names()) {
             ChatTemplate template = ChatTemplate.named(name);
             assertThat(template.marksGeneration()).as(name).isTrue();
-            if (!name.equals("chatml")) {
+            if (!name.startsWith("chatml")) {
                 assertThatThrownBy(() -> template.render(TALK, ChatTemplate.Options.WHOLE)).as(name)
                         .hasMessageContaining("'eos_token' is undefined");
             }
         }
         assertThatThrownBy(() -> ChatTemplate.named("chatlm")).isInstanceOf(TemplateException.class)
-                .hasMessageContaining("chatlm").hasMessageContaining("alpaca, bob-alice, chatml, hh");
+                .hasMessageContaining("chatlm").hasMessageContaining("alpaca, bob-alice, chatml, chatml-tools, hh");
+    }
+
+    @Test
+    void chatmlToolsWritesToolsCallsAndResults() {
+        List<Message> talk = List.of(Message.system("Be short."), Message.user("Is it warm?"),
+                new Message(Role.ASSISTANT, "", Map.of("tool_calls", List.of(Map.of("function", Map.of("name", "soil",
+                        "arguments", Map.of("bed", "north")))))),
+                new Message(Role.TOOL, "nine"), new Message(Role.TOOL, "dry"), Message.assistant("No."));
+        ChatTemplate template = ChatTemplate.named("chatml-tools");
+        RenderedText text = template.render(talk, new ChatTemplate.Options(false, false,
+                List.of(Map.of("type", "function", "function", Map.of("name", "soil"))), Map.of()));
+        assertThat(text.text()).startsWith("<|im_start|>system\nBe short.\n\nYou can call these functions:\n"
+                + "{\"name\": \"soil\"}\n").endsWith("<|im_end|>\n<|im_start|>user\nIs it warm?<|im_end|>\n"
+                        + "<|im_start|>assistant\n<tool_call>\n{\"name\": \"soil\", \"arguments\": {\"bed\": \"north\"}}\n"
+                        + "</tool_call><|im_end|>\n<|im_start|>user\n<tool_response>\nnine\n</tool_response>\n"
+                        + "<tool_response>\ndry\n</tool_response><|im_end|>\n<|im_start|>assistant\nNo.<|im_end|>\n");
+        assertThat(generated(text)).hasSize(2).last().isEqualTo("No.<|im_end|>");
+        assertThat(template.render(TALK, ChatTemplate.Options.PROMPT).text())
+                .isEqualTo(ChatTemplate.named("chatml").render(TALK, ChatTemplate.Options.PROMPT).text());
     }
 
     @Test

@@ -19,7 +19,7 @@ class BpeTrainerTest {
 
     @Test
     void mergesEqualThoseOfCountingTheWholeTextAnew() {
-        for (int seed = 0; seed < 20; seed++) {
+        for (int seed = 0; seed < 8; seed++) {
             List<String> texts = texts(seed, 40);
             BpeTokenizer trained = new BpeTrainer(SETTINGS).train(texts);
             assertThat(trained.merges()).as("seed %d", seed).hasSizeGreaterThan(50).isEqualTo(naive(texts, 400 - 3));

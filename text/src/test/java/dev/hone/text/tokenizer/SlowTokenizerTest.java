@@ -61,6 +61,6 @@ class SlowTokenizerTest {
         Files.write(folder.resolve("spiece.model"), Arrays.copyOf(whole, whole.length / 2));
         Files.writeString(folder.resolve("config.json"), "{\"model_type\": \"t5\"}");
         assertThatThrownBy(() -> Tokenizer.load(folder)).isInstanceOf(DataException.class)
-                .hasMessageContaining("spiece.model is no model of SentencePiece");
+                .hasMessageContaining("spiece.model is not a SentencePiece model");
     }
 }

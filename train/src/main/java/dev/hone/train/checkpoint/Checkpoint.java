@@ -10,18 +10,16 @@ import dev.hone.tensor.safetensors.TensorInfo;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A checkpoint whose every byte is as it was written. The tensors are mapped, not copied: a page is read from the disk
- * when it is first touched, so loading holds no second copy. Keep it open as long as anything made from its memory
- * lives.
+ * An open checkpoint whose files match their digests. The tensors are memory-mapped, so loading them needs no second
+ * copy in memory. Keep the checkpoint open as long as tensors that use its memory are in use.
  *
- * @param folder where it is
- * @param model the weights, or those of the adapter alone where one trains, by the names that they were saved under
- * @param optimizer all other tensors that the run goes on with; in several files where several ranks had parts of them
- * @param format of the files; what this record gives has the names of today's format
+ * @param model the trained weights by name: the adapter's if the run trains an adapter, otherwise the model's
+ * @param optimizer all other tensors of the run's state; one file per rank if the state is sharded
+ * @param format version of the file format; the methods of this record convert older formats to the current names
  */
 public record Checkpoint(Path folder, CheckpointState state, SafetensorsFile model, List<SafetensorsFile> optimizer,
         long format) implements AutoCloseable {
-    /** What decides the result of the run. */
+    /** Settings and data that determine the result of the run. */
     public static final String RUN = "run.json";
     static final String MANIFEST = "manifest.json";
     static final String OPTIMIZER = "optimizer.safetensors";
@@ -29,57 +27,59 @@ public record Checkpoint(Path folder, CheckpointState state, SafetensorsFile mod
     static final int FORMAT = 2;
     private static final Pattern OPTIMIZERS = Pattern.compile("optimizer(-rank-\\d+)?\\.safetensors");
     private static final String MODEL = "model.safetensors";
-    /** Names that no extra file can have. */
+    /** Reserved names, not allowed for extra files. */
     static final List<String> OWN = List.of(MODEL, AdapterFolder.WEIGHTS, OPTIMIZER, STATE, MANIFEST);
     private static final String ADVICE = "The checkpoint is damaged or was edited: take another one.";
 
-    /** A checkpoint of today's format. */
+    /** Creates a checkpoint in the current format. */
     public Checkpoint(Path folder, CheckpointState state, SafetensorsFile model, List<SafetensorsFile> optimizer) {
         this(folder, state, model, optimizer, FORMAT);
     }
 
     /**
-     * {@code manifest.json}, written last.
+     * Content of {@code manifest.json}, which is written last.
      *
-     * @param hone the version that wrote it
-     * @param files all others
+     * @param hone version of Hone that wrote the checkpoint
+     * @param files all files except the manifest
      */
     record Manifest(long format, Optional<String> hone, long step, List<Entry> files) {}
 
     /** The part of the manifest that all formats share. */
     private record Writer(long format, Optional<String> hone) {}
 
-    /** A file as it was written; the name is plain. */
+    /** Size and digest of a file at the time it was written. The name has no path. */
     record Entry(String name, long bytes, String sha256) {}
 
-    /** The file that holds what was trained: with an adapter's configuration the checkpoint is an adapter's folder. */
+    /**
+     * Returns the name of the weights file. A checkpoint with an adapter configuration is also a valid adapter folder.
+     */
     static String weights(Collection<String> names) {
         return names.contains(AdapterFolder.CONFIG) ? AdapterFolder.WEIGHTS : MODEL;
     }
 
-    /** Whether a name stays in its folder; a damaged manifest may have none. */
+    /** Checks that a file name cannot leave its folder. A damaged manifest can contain null. */
     static boolean plain(@Nullable String name) {
         return name != null && name.matches("[A-Za-z0-9_][A-Za-z0-9._-]{0,199}");
     }
 
-    /** Whether a folder is a checkpoint of a run, whole or not. */
+    /** Returns whether a folder is a checkpoint written by a run, complete or not. */
     static boolean isOne(Path folder) {
         return Stream.of(MANIFEST, STATE, OPTIMIZER).anyMatch(name -> Files.isRegularFile(folder.resolve(name)));
     }
 
     /**
-     * Verifies a checkpoint against its manifest, sizes and SHA-256 digests, and opens it.
+     * Checks a checkpoint's files against the sizes and SHA-256 digests in its manifest, and opens it.
      *
      * @param folder a folder named {@code checkpoint-STEP}
-     * @throws CheckpointException when a file is missing, torn or edited, or the folder is not of the step that it
-     *     names
+     * @throws CheckpointException if a file is missing, truncated or edited, or if the folder name has a different step
      */
     public static Checkpoint open(Path folder) {
         return open(folder, damaged -> { throw new CheckpointException(damaged); });
     }
 
     /**
-     * As {@link #open(Path)}, but files that no run needs to go on may be damaged: {@code companions} is told of them.
+     * Like {@link #open(Path)}, but accepts damage in files that resuming does not need and reports it to
+     * {@code companions}.
      */
     static Checkpoint open(Path folder, Consumer<String> companions) {
         Manifest manifest = manifest(folder);
@@ -170,9 +170,9 @@ public record Checkpoint(Path folder, CheckpointState state, SafetensorsFile mod
     }
 
     /**
-     * Copies of all tensors but the weights, by their names in today's format, in the open scope.
+     * Copies all tensors except the weights into the open scope, with their names in the current format.
      *
-     * @param wanted chooses them by name
+     * @param wanted selects tensors by name
      */
     public Map<String, Tensor> tensors(Predicate<String> wanted) {
         boolean first = format == FirstFormat.FORMAT;
@@ -191,9 +191,9 @@ public record Checkpoint(Path folder, CheckpointState state, SafetensorsFile mod
     }
 
     /**
-     * The content of one of the extra files that were saved along.
+     * Reads an extra file of the checkpoint.
      *
-     * @throws CheckpointException when the checkpoint has none of that name
+     * @throws CheckpointException if the checkpoint has no file with this name
      */
     public <R extends Record> R file(String name, Class<R> type) {
         Path file = folder.resolve(name);

@@ -3,15 +3,15 @@ package dev.hone.train.checkpoint;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A checkpoint that cannot be written or read. The message says what was found, what was expected, where, and what
- * to do.
+ * Thrown if a checkpoint cannot be written or read. The message contains the problem, the expected state, the place and
+ * a remedy.
  */
 public final class CheckpointException extends RuntimeException {
     public CheckpointException(String message) { super(message); }
 
     public CheckpointException(String message, @Nullable Throwable cause) { super(message, cause); }
 
-    /** Says what the cause says. */
+    /** Uses the message of the cause. */
     CheckpointException(RuntimeException cause) { super(cause.getMessage(), cause); }
 
     public static CheckpointException of(String found, String expected, Object where, String advice) {

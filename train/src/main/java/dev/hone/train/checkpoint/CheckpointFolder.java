@@ -3,26 +3,26 @@ package dev.hone.train.checkpoint;
 import module java.base;
 
 /**
- * The checkpoints of a run, to read: takes no lock and changes nothing, so it may be used beside a run that writes.
+ * Reads the checkpoints of a run. It takes no lock and changes no files, so you can use it while the run is writing.
  *
- * @param folder the output folder of the run
- * @param warnings is told of every checkpoint that is passed over, and why
+ * @param folder output folder of the run
+ * @param warnings receives a message for each skipped checkpoint, with the reason
  */
 public record CheckpointFolder(Path folder, Consumer<String> warnings) {
-    /** The file that names the best checkpoint. */
+    /** Name of the file that contains the name of the best checkpoint. */
     static final String BEST = "best";
 
-    /** The steps of the checkpoints that are there, whole or not, newest first; none where there is no such folder. */
+    /** Steps of all checkpoints, including damaged ones, newest first. Empty if the folder does not exist. */
     public List<Long> steps() {
         if (!Files.isDirectory(folder)) { return List.of(); }
         return names().stream().map(RunFiles::step).filter(step -> step.isPresent())
                 .map(step -> step.getAsLong()).sorted(Comparator.reverseOrder()).toList();
     }
 
-    /** Where the checkpoint of a step stands or would stand. */
+    /** Path of the checkpoint of a step, whether it exists or not. */
     public Path path(long step) { return folder.resolve(RunFiles.checkpoint(step)); }
 
-    /** The newest checkpoint that is whole; the caller closes it. Torn and edited ones are passed over and reported. */
+    /** Opens the newest valid checkpoint. Damaged ones are skipped with a warning. The caller closes the result. */
     public Optional<Checkpoint> newestGood() {
         if (Files.isDirectory(folder)) {
             names().stream()
@@ -35,7 +35,8 @@ public record CheckpointFolder(Path folder, Consumer<String> warnings) {
     }
 
     /**
-     * The newest whole checkpoint after at most so many steps, or where there is none the oldest; the caller closes it.
+     * Opens the newest valid checkpoint up to step {@code most}, or the oldest valid one if all are later. The caller
+     * closes the result.
      */
     Optional<Checkpoint> goodUpTo(long most) {
         Optional<Checkpoint> found = newest(checkpoint -> checkpoint.state().step() <= most);
@@ -46,16 +47,16 @@ public record CheckpointFolder(Path folder, Consumer<String> warnings) {
     }
 
     /**
-     * The best checkpoint by the run's metric; the caller closes it. It is the one that the file {@code best} names, or
-     * where that one is not whole, the best of those that are. Empty when the run measured no metric.
+     * Opens the best checkpoint by the run's metric. This is the checkpoint named in the file {@code best} or, if that
+     * one is damaged, the best valid one. Empty if the run measured no metric. The caller closes the result.
      */
     public Optional<Checkpoint> best() {
         Optional<Checkpoint> named = pointed().flatMap(name -> open(folder.resolve(name)));
-        // A best metric only ever improves, so of several that were the best in their time the newest is.
+        // The best metric only improves, so the newest checkpoint that was the best when written is the best of all.
         return named.isPresent() ? named : newest(checkpoint -> checkpoint.state().isBest());
     }
 
-    /** The name in the file {@code best}. */
+    /** Returns the checkpoint name in the file {@code best}. */
     Optional<String> pointed() {
         Path file = folder.resolve(BEST);
         if (!Files.isRegularFile(file)) { return Optional.empty(); }
@@ -69,7 +70,7 @@ public record CheckpointFolder(Path folder, Consumer<String> warnings) {
         return Optional.empty();
     }
 
-    /** Makes the file {@code best} name a checkpoint. */
+    /** Writes the name of a checkpoint to the file {@code best}. */
     void point(long step) {
         RunFiles.replace(folder.resolve(BEST), (RunFiles.checkpoint(step) + "\n").getBytes(StandardCharsets.UTF_8));
         RunFiles.syncFolder(folder);

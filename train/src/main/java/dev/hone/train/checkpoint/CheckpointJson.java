@@ -10,9 +10,9 @@ import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.PropertyNamingStrategies;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A checkpoint's JSON files, each a record: what is read back equals what was written. */
+/** Reads and writes the JSON files of a checkpoint as records. Reading returns a record equal to the written one. */
 public final class CheckpointJson {
-    /** One integer type, whatever the size; components of records in snake_case. */
+    /** Integers are read as {@code Long}; record components are written in snake_case. */
     public static final JsonMapper MAPPER = JsonMapper.builder()
             .enable(DeserializationFeature.USE_LONG_FOR_INTS, DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
             .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT).disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
@@ -26,7 +26,7 @@ public final class CheckpointJson {
         return MAPPER.writerWithDefaultPrettyPrinter().writeValueAsBytes(value);
     }
 
-    /** @throws CheckpointException naming the file and what is wrong with it */
+    /** @throws CheckpointException with the file and the problem if the JSON does not fit the type */
     public static <R extends Record> R read(byte[] json, Class<R> type, Path file) {
         try {
             JsonNode root = MAPPER.readTree(json);

@@ -2,12 +2,15 @@ package dev.hone.train.checkpoint;
 
 import module java.base;
 
-/** Keeps a second writer out of a run folder, in this process or another; the system frees it when its process dies. */
+/**
+ * Locks a run folder against a second writer in any process. The operating system releases the lock if the process
+ * dies.
+ */
 final class CheckpointLock implements AutoCloseable {
     static final String FILE = ".checkpoints.lock";
 
-    // The one thing that has to be known to the whole process: POSIX drops a file's lock as soon as the same process closes
-    // any channel to that file, so a second opener in this process must be stopped before it opens one.
+    // Static because POSIX releases a file's lock as soon as the same process closes any channel to that file. A second
+    // opener in this process must therefore fail before it opens a channel.
     private static final Set<Path> HELD_HERE = ConcurrentHashMap.newKeySet();
 
     private final Path folder;
@@ -18,7 +21,7 @@ final class CheckpointLock implements AutoCloseable {
         this.channel = channel;
     }
 
-    /** @throws CheckpointException when another writer holds the folder, or it cannot be written */
+    /** @throws CheckpointException if another writer has locked the folder, or if the folder is not writable */
     static CheckpointLock of(Path folder, Consumer<String> warnings) {
         Path file = folder.resolve(FILE);
         try {
@@ -73,7 +76,7 @@ final class CheckpointLock implements AutoCloseable {
         try {
             channel.close();
         } catch (IOException ignored) {
-            // Nothing was written through it that could be lost, and the lock goes with the channel.
+            // The channel has no unsaved data, and closing it releases the lock.
         } finally {
             HELD_HERE.remove(folder);
         }

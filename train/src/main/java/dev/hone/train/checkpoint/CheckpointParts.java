@@ -4,26 +4,26 @@ import module java.base;
 import dev.hone.tensor.collective.Collective;
 
 /**
- * How ranks that keep parts of a run's state write one checkpoint: all at once, each its own part into a folder aside,
- * from which the first one takes it.
+ * Combines the state of several ranks into one checkpoint. Each rank writes its part to a temporary folder at the same
+ * time; the first rank then moves the files into the checkpoint.
  */
 record CheckpointParts(Collective ranks) {
     static final CheckpointParts NONE = new CheckpointParts(Collective.ALONE);
     private static final Duration LOOK = Duration.ofMillis(20);
 
-    /** What a rank says of its part: the folder that holds it, or why there is none. */
+    /** Message from a rank to the first rank: the temporary folder and either the written file or the error. */
     record Word(String folder, Optional<Checkpoint.Entry> file, String failure) {}
 
-    /** The file of a rank in a checkpoint. */
+    /** File name of a rank's part in a checkpoint. */
     static String name(int rank) { return "optimizer-rank-" + rank + ".safetensors"; }
 
     private static String key(long save, int rank) { return "checkpoint/" + save + "/" + rank; }
 
     /**
-     * Writes the part of this rank, which is not the first, and says so.
+     * Writes this rank's part and notifies the first rank. Called on all ranks except the first.
      *
-     * @param save how many saves the run has begun, the same number on all ranks
-     * @param target the folder of the checkpoint
+     * @param save index of the save in this run, equal on all ranks
+     * @param target folder of the checkpoint
      */
     Path give(long save, Path target, Function<Path, Checkpoint.Entry> writer) {
         Path aside = RunFiles.temporary(target);
@@ -40,7 +40,7 @@ record CheckpointParts(Collective ranks) {
         return aside;
     }
 
-    /** Takes the parts of all other ranks into a checkpoint that is being written. */
+    /** Moves the parts of all other ranks into the checkpoint that is being written. */
     List<Checkpoint.Entry> take(long save, Path staging) {
         List<Checkpoint.Entry> files = new ArrayList<>();
         for (int rank = 1; rank < ranks.size(); rank++) {

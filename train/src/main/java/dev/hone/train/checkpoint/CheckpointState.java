@@ -6,22 +6,22 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.type.TypeReference;
 
 /**
- * Where a run stands, beside its tensors: {@code state.json} of a checkpoint. What is read back equals what was
- * written.
+ * Progress and small state values of a run, stored as {@code state.json} in a checkpoint. Reading returns a record
+ * equal to the written one.
  *
  * @param step optimizer steps taken
  * @param tokens tokens trained on
- * @param epoch passes over the data, with the fraction of the current one
- * @param metric the evaluation metric measured at this step, where one was
- * @param bestMetric the best metric of the run up to and with this step
- * @param values all else that the run needs to go on or to be told apart (digests of data and configuration, counters):
- *         whatever JSON can hold. Whole numbers become {@code Long}, others {@code Double}; NaN and infinities, which
- *         JSON lacks, become their names as text.
+ * @param epoch passes over the data, including the fraction of the current one
+ * @param metric evaluation metric at this step, if the model was evaluated
+ * @param bestMetric best metric of the run up to and including this step
+ * @param values other state and identification of the run, such as counters and digests of data and configuration, as
+ *     JSON values. Integers are read as {@code Long} and other numbers as {@code Double}. NaN and infinities become
+ *     strings because JSON does not support them.
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record CheckpointState(long step, long tokens, double epoch, OptionalDouble metric, OptionalDouble bestMetric,
         Map<String, Object> values) {
-    /** @throws IllegalArgumentException for negative counts and for values that JSON cannot hold */
+    /** @throws IllegalArgumentException for negative counts and for values that JSON does not support */
     public CheckpointState {
         if (step < 0 || tokens < 0 || !(epoch >= 0 && epoch < Double.POSITIVE_INFINITY)) {
             throw new IllegalArgumentException("checkpoint state: found step " + step + ", tokens " + tokens
@@ -30,27 +30,30 @@ public record CheckpointState(long step, long tokens, double epoch, OptionalDoub
         values = asRead(Objects.requireNonNull(values, "no values"));
     }
 
-    /** A state without evaluation. */
+    /** Creates a state without evaluation metrics. */
     public CheckpointState(long step, long tokens, double epoch, Map<String, Object> values) {
         this(step, tokens, epoch, OptionalDouble.empty(), OptionalDouble.empty(), values);
     }
 
-    /** Whether no step before this one had a better metric, whichever direction is better. */
+    /** Returns whether this step has the best metric so far, for metrics to minimize as well as to maximize. */
     public boolean isBest() {
         return metric.isPresent() && bestMetric.isPresent() && metric.getAsDouble() == bestMetric.getAsDouble();
     }
 
-    /** The values, for those who take part in the run. */
+    /** Returns the values as the state of the run's components. */
     public StateDict dict() { return StateDict.ofValues(values); }
 
-    /** With more values. */
+    /** Returns a copy with additional values. */
     public CheckpointState with(Map<String, Object> more) {
         Map<String, Object> all = new LinkedHashMap<>(values);
         all.putAll(more);
         return new CheckpointState(step, tokens, epoch, metric, bestMetric, all);
     }
 
-    /** A copy of its own, as the file will give it back: a background thread writes it while the run goes on. */
+    /**
+     * Copies the values through JSON, so that they equal the values read from the file. The background thread writes
+     * this copy while training continues.
+     */
     public static Map<String, Object> asRead(Map<String, Object> values) {
         try {
             byte[] json = CheckpointJson.MAPPER.writeValueAsBytes(values);

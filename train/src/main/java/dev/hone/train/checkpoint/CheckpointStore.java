@@ -1,6 +1,7 @@
 package dev.hone.train.checkpoint;
 
 import module java.base;
+import dev.hone.tensor.Machine;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.tensor.safetensors.SafetensorsEntry;
@@ -8,16 +9,20 @@ import dev.hone.tensor.safetensors.SafetensorsException;
 import dev.hone.tensor.safetensors.SafetensorsWriter;
 
 /**
- * Writes a run's checkpoints in the background, one at a time, and keeps the last few and the best. Each is written
- * aside, synced and renamed, with a digest of every file, so that a kill or a full disk at any moment leaves the older
- * ones whole.
+ * Writes the checkpoints of a run in the background, one at a time, and keeps the newest ones and the best. Each
+ * checkpoint is written to a temporary folder, synced and renamed, with a digest of every file. A killed process or a
+ * full disk therefore never damages older checkpoints.
  *
- * <p>Layout: {@code checkpoint-STEP/} with {@code model.safetensors}, {@code optimizer.safetensors},
- * {@code state.json}, the extra files and {@code manifest.json}; with {@code adapter_config.json} among the extra files
- * the weights are those of an adapter, in {@code adapter_model.safetensors}; {@code best} names the best checkpoint.
- * One store at a time may be open on a folder; {@link CheckpointFolder} reads beside it.
+ * <p>Each folder {@code checkpoint-STEP/} contains {@code model.safetensors}, {@code optimizer.safetensors},
+ * {@code state.json}, the extra files and {@code manifest.json}. If the extra files include
+ * {@code adapter_config.json}, the weights are those of an adapter, in {@code adapter_model.safetensors}. The file
+ * {@code best} contains the name of the best checkpoint. Only one store can be open on a folder; use
+ * {@link CheckpointFolder} to read at the same time.
  */
 public final class CheckpointStore implements AutoCloseable {
+    /** Part of the free memory that copies may use. */
+    private static final double SHARE = 0.8;
+
     private final CheckpointFolder folder;
     private final int keepLast;
     private final TensorFiles tensorFiles;
@@ -29,11 +34,12 @@ public final class CheckpointStore implements AutoCloseable {
     private final Set<Long> broken = ConcurrentHashMap.newKeySet();
     private final HostCopy modelCopy = new HostCopy();
     private final HostCopy optimizerCopy = new HostCopy();
+    private LongSupplier freeMemory = Machine::memoryAvailable;
     private Future<Path> inFlight = CompletableFuture.completedFuture(Path.of(""));
     private boolean closed;
     private long saves;
 
-    /** How a file of tensors is written and synced. */
+    /** Writes and syncs a file of tensors. */
     @FunctionalInterface
     interface TensorFiles {
         SafetensorsWriter.Written write(Path file, List<SafetensorsEntry> entries);
@@ -49,20 +55,20 @@ public final class CheckpointStore implements AutoCloseable {
     }
 
     /**
-     * Opens the folder for one writer, makes it where it is missing, and clears what a killed process left half done.
+     * Opens a folder for writing. Creates it if it is missing and removes incomplete files of killed processes.
      *
-     * @param folder the output folder of the run
-     * @param keepLast how many of the newest checkpoints stay, at least 1; the best stays besides
-     * @param warnings is told, also by the background thread, of what is wrong but does not stop a save
-     * @throws CheckpointException when another process writes there, or the folder cannot be written
+     * @param folder output folder of the run
+     * @param keepLast number of newest checkpoints to keep, at least 1; the best one is kept in addition
+     * @param warnings receives problems that do not stop a save, also from the background thread
+     * @throws CheckpointException if another process writes to the folder, or if it is not writable
      */
     public static CheckpointStore open(Path folder, int keepLast, Consumer<String> warnings) {
         return open(folder, keepLast, warnings, Collective.ALONE);
     }
 
     /**
-     * As {@link #open(Path, int, Consumer)} on the first of several ranks, each of which has a part of the optimizer's state
-     * and saves it when this one does.
+     * Like {@link #open(Path, int, Consumer)}, for the first of several ranks that share the optimizer state. Each rank
+     * saves its part at the same time.
      */
     public static CheckpointStore open(Path folder, int keepLast, Consumer<String> warnings, Collective ranks) {
         return open(folder, keepLast, warnings, SafetensorsWriter::write, new CheckpointParts(ranks));
@@ -89,47 +95,64 @@ public final class CheckpointStore implements AutoCloseable {
                 Optional.of(lock), parts);
     }
 
-    /** Reads what another process writes; what it is given to save is saved by that one. */
+    /** Opens the store read-only. Another process writes the checkpoints. */
     public static CheckpointStore reading(Path folder, Consumer<String> warnings) {
         return reading(folder, warnings, Collective.ALONE);
     }
 
-    /** As {@link #reading(Path, Consumer)} on one of several ranks that adds its part of the optimizer's state. */
+    /**
+     * Like {@link #reading(Path, Consumer)}, for a rank that adds its part of the optimizer state to each checkpoint.
+     */
     public static CheckpointStore reading(Path folder, Consumer<String> warnings, Collective ranks) {
         return new CheckpointStore(new CheckpointFolder(folder, warnings), 1, SafetensorsWriter::write,
                 Optional.empty(), new CheckpointParts(ranks));
     }
 
-    /** Whether this one keeps what it is given. */
+    /** Returns whether this store writes checkpoints. */
     public boolean writes() { return lock.isPresent(); }
 
     /**
-     * Copies the tensors, starts to write a checkpoint and returns; waits first for a save that is under way. A
-     * checkpoint of the same step is replaced.
+     * Copies the tensors, starts writing a checkpoint in the background and returns. If the copies would need most of
+     * the free memory, it writes the tensors one by one instead and returns when they are written. Waits first for a
+     * save in progress. Replaces an existing checkpoint of the same step.
      *
-     * @param model what was trained, by names
-     * @param optimizer all else that a run needs to go on
-     * @param extras small files to save along (configuration, tokenizer), by plain names
-     * @return the checkpoint's folder, or as cause of an {@link ExecutionException} the {@link CheckpointException}
-     * @throws CheckpointException when an earlier save failed and that was not told yet, or there is no memory for the
-     *         copies; nothing was started then, so the caller may decide to go on and call again
+     * @param model trained weights by name
+     * @param optimizer all other tensors that are needed to resume
+     * @param extras small files to add, such as configuration and tokenizer, by name without a path
+     * @return the checkpoint's folder; if the save fails, an {@link ExecutionException} with a
+     *     {@link CheckpointException} as its cause
+     * @throws CheckpointException if an earlier save failed and the error was not yet thrown, or if there is too little
+     *     memory for the copies. No save was started in this case, so the caller can try again.
      */
     public synchronized Future<Path> saveAsync(CheckpointState state, Map<String, Tensor> model,
             Map<String, Tensor> optimizer, Map<String, byte[]> extras) {
+        if (modelCopy.missing(model) + optimizerCopy.missing(optimizer) > SHARE * freeMemory.getAsLong()) {
+            return saveDirectly(state, model, optimizer, extras);
+        }
         return save(state, extras, () -> modelCopy.fill(model), () -> optimizerCopy.fill(optimizer));
     }
 
+    /** @param bytes returns the free memory for copies */
+    void freeMemory(LongSupplier bytes) { freeMemory = bytes; }
+
     /**
-     * As {@link #saveAsync} where no step follows: written from the tensors themselves, without copies, and waited for.
+     * Like {@link #saveAsync}, for the end of training: writes the tensors without copying them first and waits for the
+     * result.
      */
     public synchronized void saveLast(CheckpointState state, Map<String, Tensor> model, Map<String, Tensor> optimizer,
             Map<String, byte[]> extras) {
-        save(state, extras, () -> {
+        saveDirectly(state, model, optimizer, extras);
+    }
+
+    private Future<Path> saveDirectly(CheckpointState state, Map<String, Tensor> model, Map<String, Tensor> optimizer,
+            Map<String, byte[]> extras) {
+        Future<Path> saved = save(state, extras, () -> {
             modelCopy.close();
             optimizerCopy.close();
             return HostCopy.lent(model);
         }, () -> HostCopy.lent(optimizer));
         awaitFlight();
+        return saved;
     }
 
     private Future<Path> save(CheckpointState state, Map<String, byte[]> extras,
@@ -169,7 +192,7 @@ public final class CheckpointStore implements AutoCloseable {
         return Collections.unmodifiableMap(copies);
     }
 
-    /** Runs in the background. */
+    /** Runs on the background thread. */
     private Path write(CheckpointState state, long save, List<SafetensorsEntry> model,
             List<SafetensorsEntry> optimizer, Map<String, byte[]> extras) {
         long step = state.step();
@@ -236,12 +259,12 @@ public final class CheckpointStore implements AutoCloseable {
     }
 
     /**
-     * The steps to delete.
+     * Returns the steps to delete.
      *
-     * @param steps all that are there, newest first
-     * @param broken those known not to be whole: none of them takes the place of a good one
-     * @param keepLast how many good ones stay
-     * @param kept steps that stay whatever their age: the best, and the one just written
+     * @param steps all existing steps, newest first
+     * @param broken steps of damaged checkpoints, which do not count towards {@code keepLast}
+     * @param keepLast number of valid checkpoints to keep
+     * @param kept steps to keep regardless of age: the best one and the one just written
      */
     static List<Long> surplus(List<Long> steps, Set<Long> broken, int keepLast, Set<Long> kept) {
         List<Long> good = steps.stream().filter(step -> !broken.contains(step)).toList();
@@ -251,9 +274,10 @@ public final class CheckpointStore implements AutoCloseable {
     }
 
     /**
-     * Waits until no save is under way.
+     * Waits for a save in progress.
      *
-     * @throws CheckpointException when a save failed and that was not told yet by this or by {@link #saveAsync}
+     * @throws CheckpointException if a save failed and the error was not yet thrown by this method or
+     *     {@link #saveAsync}
      */
     public synchronized void awaitIdle() {
         awaitFlight();
@@ -263,17 +287,17 @@ public final class CheckpointStore implements AutoCloseable {
         }
     }
 
-    /** Waits until no save is under way, whatever became of it. */
+    /** Waits for a save in progress and ignores its errors. */
     public synchronized void awaitFlight() {
         boolean interrupted = false;
         while (!inFlight.isDone()) {
             try {
                 inFlight.get();
             } catch (InterruptedException e) {
-                // An interrupt ends the training loop at its next step; it must not tear the save that is under way.
+                // An interrupt ends the training loop at its next step. It must not abort the save in progress.
                 interrupted = true;
             } catch (ExecutionException e) {
-                // Kept in the field by the save itself.
+                // The save has stored the error in failure.
                 break;
             }
         }
@@ -281,15 +305,15 @@ public final class CheckpointStore implements AutoCloseable {
     }
 
     /**
-     * The newest checkpoint that is whole, every byte verified; the caller closes it. Torn and edited ones are passed
-     * over, each with a warning that says why.
+     * Opens the newest valid checkpoint after verifying every byte. Damaged ones are skipped with a warning that
+     * contains the reason. The caller closes the result.
      */
     public synchronized Optional<Checkpoint> newestGood() {
         awaitFlight();
         Optional<Checkpoint> found = folder.newestGood();
         long good = found.map(checkpoint -> checkpoint.state().step()).orElse(-1L);
         folder.steps().stream().filter(step -> step > good).forEach(broken::add);
-        // A kill between the renaming of a checkpoint and the naming of the best leaves the older name.
+        // A process killed after renaming a checkpoint leaves the previous name in the file best.
         if (writes() && found.isPresent() && found.get().state().isBest()
                 && !folder.pointed().equals(Optional.of(RunFiles.checkpoint(good)))) {
             folder.point(good);
@@ -298,23 +322,24 @@ public final class CheckpointStore implements AutoCloseable {
     }
 
     /**
-     * The newest whole checkpoint after at most so many steps, or where there is none the oldest; the caller closes it.
+     * Opens the newest valid checkpoint up to a step, or the oldest valid one if all are later. The caller closes the
+     * result.
      */
     public synchronized Optional<Checkpoint> goodUpTo(long step) {
         awaitFlight();
         return folder.goodUpTo(step);
     }
 
-    /** The best checkpoint; see {@link CheckpointFolder#best}. */
+    /** Opens the best checkpoint; see {@link CheckpointFolder#best}. */
     public synchronized Optional<Checkpoint> best() {
         awaitFlight();
         return folder.best();
     }
 
     /**
-     * Waits for the save under way and lets the folder go.
+     * Waits for a save in progress and releases the folder.
      *
-     * @throws CheckpointException when a save failed and that was not told yet
+     * @throws CheckpointException if a save failed and the error was not yet thrown
      */
     @Override public synchronized void close() {
         if (closed) { return; }

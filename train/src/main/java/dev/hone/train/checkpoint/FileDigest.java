@@ -3,17 +3,17 @@ package dev.hone.train.checkpoint;
 import module java.base;
 
 /**
- * What a data file was when the run read it.
+ * Size and digest of a data file when the run read it.
  *
- * @param path the file as it was given
- * @param bytes its size
- * @param sha256 its SHA-256 in lower-case hexadecimal digits
+ * @param path the path as the user specified it
+ * @param bytes file size
+ * @param sha256 SHA-256 in lower-case hexadecimal digits
  */
 public record FileDigest(String path, long bytes, String sha256) {
     /**
-     * Reads a file once and digests it.
+     * Reads a file once and computes its digest.
      *
-     * @throws java.io.UncheckedIOException when it cannot be read
+     * @throws java.io.UncheckedIOException if the file cannot be read
      */
     public static FileDigest of(Path path) {
         try (InputStream raw = Files.newInputStream(path);
@@ -26,7 +26,7 @@ public record FileDigest(String path, long bytes, String sha256) {
         }
     }
 
-    /** The SHA-256 of content that is at hand, in lower-case hexadecimal digits. */
+    /** Returns the SHA-256 of a byte array in lower-case hexadecimal digits. */
     public static String sha256(byte[] content) { return HexFormat.of().formatHex(newSha256().digest(content)); }
 
     public static MessageDigest newSha256() {

@@ -11,8 +11,8 @@ import dev.hone.text.encode.Packed;
 import dev.hone.text.tokenizer.TokenSet;
 
 /**
- * Checkpoints of format 1 in the terms of today's: names of tensors, values of the state, and the rows of a generation
- * that the run was in the middle of, which format 1 keeps as JSON.
+ * Converts checkpoints of format 1 to the current format: tensor names, state values, and the rows of an unfinished
+ * generation, which format 1 stores as JSON.
  */
 final class FirstFormat {
     static final long FORMAT = 1;
@@ -23,12 +23,12 @@ final class FirstFormat {
     private static final String MOMENTS = "reward_moments";
     private static final String GOOD_STEP = "kl_good_step";
     private static final String ENDED = "kl_ended_generation";
-    /** Copies of the policy that a step keeps, by their names in front of the tensors'. */
+    /** Names of policy copies. Format 1 uses them as prefixes of tensor names. */
     private static final List<String> COPIES = List.of("reference", "mask_policy");
 
     private FirstFormat() {}
 
-    /** An answer that a selection may still keep, as the maker of such rows reads it. */
+    /** A completion that can still be selected, with the components of the record that reads it. */
     private record Answer(int prompt, int[] promptIds, int[] ids, double score) {}
 
     static String name(String tensor) {
@@ -64,7 +64,7 @@ final class FirstFormat {
                 values);
     }
 
-    /** What format 1 has in the state and today's has as tensors. */
+    /** Converts state values of format 1 that the current format stores as tensors. */
     static Map<String, Tensor> records(CheckpointState stored) {
         StateDict source = stored.dict().part(SOURCE);
         Map<String, Tensor> tensors = new LinkedHashMap<>();
@@ -85,7 +85,7 @@ final class FirstFormat {
         return Tensors.copyOf(MemorySegment.ofArray(bytes), DType.UINT8, bytes.length);
     }
 
-    /** Rows are of three kinds: answers with advantages, pairs of answers with a margin, and plain tokens. */
+    /** Reads a row: completions with advantages, a preference pair with a margin, or plain tokens. */
     private static Example example(StateDict row) {
         Packed packed = new Packed(ints(row, "ids"), ints(row, "starts"), floats(row, "weight"), ints(row, "parents"),
                 ints(row, "shared"));
@@ -135,7 +135,10 @@ final class FirstFormat {
         return floats;
     }
 
-    /** Sets of tokens in base 64, deflated: a count, or -1 for all tokens, and the gaps between ids, seven bits a byte. */
+    /**
+     * Decodes token sets from deflated base 64. Each set has a count, or -1 for all tokens, followed by the gaps
+     * between ids with 7 bits per byte.
+     */
     private static List<TokenSet> supports(String text) {
         try (DataInputStream in = new DataInputStream(
                 new InflaterInputStream(new ByteArrayInputStream(Base64.getDecoder().decode(text))))) {
@@ -161,7 +164,10 @@ final class FirstFormat {
         }
     }
 
-    /** {@code run.json} with the keys of today. Digests of rows with labels were others: of those only the number counts. */
+    /**
+     * Converts {@code run.json} to the current keys. Format 1 used other digests for labelled rows, so only their
+     * number of rows remains.
+     */
     static byte[] run(byte[] json, Path file) {
         Run run = CheckpointJson.read(json, Run.class, file);
         Map<String, Object> settings = new LinkedHashMap<>(run.settings);

@@ -4,12 +4,13 @@ import module java.base;
 import dev.hone.model.AdapterFolder;
 
 /**
- * Models' and adapters' folders in a few words: equal exactly when configuration and weights are. Each is read once.
+ * Computes digests of model and adapter folders. Two folders have the same digest if their configuration and weights
+ * are equal. Each folder is read once.
  */
 public final class FolderDigests {
     private final Map<Path, String> known = new HashMap<>();
 
-    /** The SHA-256 of the digests of the configurations and all weights. */
+    /** Returns a SHA-256 over the digests of all configuration and weight files. */
     public String of(Path folder) {
         return known.computeIfAbsent(folder.toAbsolutePath().normalize(), FolderDigests::read);
     }

@@ -8,7 +8,7 @@ public final class HoneVersion {
 
     public static String here() { return value("version").orElse("unknown"); }
 
-    /** The commit that it was made of; empty if it was built outside of a clone. */
+    /** Returns the commit of this build; empty if it was built outside a git clone. */
     public static Optional<String> commit() { return value("commit"); }
 
     private static Optional<String> value(String key) {

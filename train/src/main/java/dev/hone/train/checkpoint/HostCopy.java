@@ -7,8 +7,8 @@ import dev.hone.tensor.Tensors;
 import dev.hone.tensor.safetensors.SafetensorsEntry;
 
 /**
- * Memory of the host for copies of tensors, from which a background thread writes while training changes the originals.
- * It is taken once and used for every later {@link #fill} that needs no more of it.
+ * Host memory for copies of tensors. A background thread writes the copies while training changes the originals. The
+ * memory is reused by later calls of {@link #fill} and grows if they need more.
  */
 final class HostCopy implements AutoCloseable {
     private static final long ALIGNMENT = 64;
@@ -17,11 +17,11 @@ final class HostCopy implements AutoCloseable {
     private MemorySegment memory = MemorySegment.NULL;
 
     /**
-     * Copies tensors of any device and with any strides, bit for bit, over those of the last call, which nobody may
-     * read any more. The order of the map is the order in the file.
+     * Copies tensors from any device and with any strides, bit for bit. Overwrites the copies of the previous call,
+     * which must no longer be in use. The file has the same order as the map.
      *
-     * @throws CheckpointException when there is not enough memory
-     * @throws dev.hone.tensor.safetensors.SafetensorsException for a name that a file of tensors cannot hold
+     * @throws CheckpointException if there is not enough memory
+     * @throws dev.hone.tensor.safetensors.SafetensorsException if a name is not valid in a safetensors file
      */
     List<SafetensorsEntry> fill(Map<String, Tensor> tensors) {
         List<SafetensorsEntry> forms = tensors.entrySet().stream().map(each -> SafetensorsEntry.of(each.getKey(),
@@ -40,7 +40,7 @@ final class HostCopy implements AutoCloseable {
 
     private static long reserved(SafetensorsEntry form) { return Math.ceilDiv(form.bytes(), ALIGNMENT) * ALIGNMENT; }
 
-    /** libtorch copies with all its threads, straight from another device, and out of strided views. */
+    /** Copies with libtorch because it uses all threads and reads strided views and other devices directly. */
     private static void copy(Tensor tensor, MemorySegment place) {
         if (place.byteSize() == 0) { return; }
         try (Scope scope = Scope.open()) {
@@ -49,8 +49,8 @@ final class HostCopy implements AutoCloseable {
     }
 
     /**
-     * The tensors themselves, which must stay as they are until they are written. Where they do not lie in memory of
-     * the host without gaps, each is copied when its turn comes.
+     * Returns entries that read the tensors directly, so do not change the tensors until they are written. Tensors on
+     * other devices or with gaps in memory are copied one at a time during writing.
      */
     static List<SafetensorsEntry> lent(Map<String, Tensor> tensors) {
         return tensors.entrySet().stream().map(each -> lent(each.getKey(), each.getValue())).toList();
@@ -66,7 +66,13 @@ final class HostCopy implements AutoCloseable {
                 });
     }
 
-    /** Bytes of memory held. */
+    /** Bytes of additional memory that {@link #fill} needs for these tensors. */
+    long missing(Map<String, Tensor> tensors) {
+        return Math.max(0, tensors.values().stream().mapToLong(each -> each.count() * each.dtype().bytes()).sum()
+                - memory.byteSize());
+    }
+
+    /** Size of the reserved memory in bytes. */
     long reservedBytes() { return memory.byteSize(); }
 
     private void reserve(long bytes) {
@@ -82,7 +88,7 @@ final class HostCopy implements AutoCloseable {
         }
     }
 
-    /** Frees the memory; the next {@link #fill} takes it anew. */
+    /** Frees the memory; the next {@link #fill} allocates it again. */
     @Override public void close() {
         memory = MemorySegment.NULL;
         arena.close();

@@ -10,25 +10,26 @@ import dev.hone.model.hub.ModelFolder;
 import dev.hone.text.DataException;
 import dev.hone.text.data.file.DataFiles;
 
-/** What a command reads must not be what it writes: whichever setting names a file, it is not written over. */
+/** Prevents a command from overwriting its own input files. */
 public final class ReadFiles {
     private static final String OUT = "out";
-    /** What commands other than trainings write into a folder. */
+    /** Files that commands other than training write to their output folder. */
     private static final List<String> RESULTS = List.of("gate.json", "scores.jsonl", "evaluation.json",
             "answers.jsonl");
 
     private ReadFiles() {}
 
-    /** @throws ConfigException with all of {@link #writtenOver} */
+    /** @throws ConfigException with all problems that {@link #writtenOver} finds */
     public static void requireApart(Map<String, Object> settings) {
         List<Problem> problems = writtenOver(settings);
         if (!problems.isEmpty()) { throw new ConfigException(problems); }
     }
 
     /**
-     * The settings that name models or data, symbolic links resolved, that the command's own {@code out} would replace.
+     * Finds settings with a model or data path that the command's {@code out} would overwrite. Symbolic links are
+     * resolved.
      *
-     * @param settings every setting of a command by its key; without {@code out} nothing is written
+     * @param settings all settings of a command by key; without {@code out} the command writes no files
      */
     public static List<Problem> writtenOver(Map<String, Object> settings) {
         List<Problem> problems = new ArrayList<>();
@@ -46,7 +47,7 @@ public final class ReadFiles {
         return problems;
     }
 
-    /** What is there and would be replaced. */
+    /** Returns the existing files that the command would replace. */
     private static List<Path> written(Path out) {
         Stream<Path> files = Files.isDirectory(out)
                 ? Stream.concat(new RunFolder(out).written(), RESULTS.stream().map(out::resolve))
@@ -54,7 +55,7 @@ public final class ReadFiles {
         return files.filter(Files::exists).map(ReadFiles::real).toList();
     }
 
-    /** The files and folders that a setting names; none where it names something else. */
+    /** Returns the files and folders that a setting refers to; empty if it is not a path. */
     private static Stream<Path> read(String key, Object value) {
         if (key.endsWith("data")) {
             List<?> given = value instanceof List<?> list ? list : List.of(value);
@@ -62,13 +63,13 @@ public final class ReadFiles {
                 return DataFiles.find(given.stream().map(each -> Described.of(String.valueOf(each)).name()).toList())
                         .stream().map(ReadFiles::real);
             } catch (DataException told) {
-                return Stream.empty(); // by whoever reads the data
+                return Stream.empty(); // reported when the data is read
             }
         }
         return path(value).filter(Files::exists).stream().flatMap(ReadFiles::model).map(ReadFiles::real);
     }
 
-    /** A model's folder with its files, and with its base where it is an adapter. */
+    /** Returns a model folder and its files, and also the base model if the folder contains an adapter. */
     private static Stream<Path> model(Path given) {
         if (!Files.isDirectory(given)) { return Stream.of(given); }
         Stream<Path> own = Stream.concat(Stream.of(given), RunFiles.names(given).stream()
@@ -78,7 +79,7 @@ public final class ReadFiles {
                     ? Stream.concat(own, Stream.of(AdapterFolder.baseFolder(given)))
                     : own;
         } catch (ModelException told) {
-            return own; // by whoever opens the adapter
+            return own; // reported when the adapter is opened
         }
     }
 

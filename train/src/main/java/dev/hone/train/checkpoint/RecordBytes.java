@@ -4,9 +4,9 @@ import module java.base;
 import dev.hone.text.tokenizer.TokenSet;
 
 /**
- * Records in few bytes and back, bit for bit. They may be made of {@code int}, {@code double} and {@code boolean},
- * strings, enum constants, arrays of {@code int} and {@code float}, sets of tokens, records, also of sealed families,
- * and lists, optionals and maps by strings or enum constants of all these.
+ * Serializes records compactly and bit for bit. Supported components are {@code int}, {@code double}, {@code boolean},
+ * strings, enum constants, arrays of {@code int} and {@code float}, token sets, and records, including those in sealed
+ * hierarchies. Lists, optionals and maps of these types are also supported; map keys are strings or enum constants.
  */
 public final class RecordBytes {
     private RecordBytes() {}
@@ -16,12 +16,12 @@ public final class RecordBytes {
         try (DataOutputStream out = new DataOutputStream(new BufferedOutputStream(new DeflaterOutputStream(bytes)))) {
             write(records, out);
         } catch (IOException e) {
-            throw new UncheckedIOException(e); // memory has no I/O to fail with
+            throw new UncheckedIOException(e); // cannot happen in memory
         }
         return bytes.toByteArray();
     }
 
-    /** @throws CheckpointException for bytes that {@link #of} did not make of such records */
+    /** @throws CheckpointException if the bytes were not written by {@link #of} for records of this type */
     public static <R> List<R> read(byte[] bytes, Class<R> type) {
         try (DataInputStream in = new DataInputStream(
                 new BufferedInputStream(new InflaterInputStream(new ByteArrayInputStream(bytes))))) {
@@ -39,7 +39,7 @@ public final class RecordBytes {
             case Boolean truth -> out.writeBoolean(truth);
             case Enum<?> constant -> out.writeInt(constant.ordinal());
             case String text -> {
-                byte[] bytes = text.getBytes(StandardCharsets.UTF_8); // writeUTF ends at 65,535
+                byte[] bytes = text.getBytes(StandardCharsets.UTF_8); // writeUTF is limited to 65,535 bytes
                 out.writeInt(bytes.length);
                 out.write(bytes);
             }
@@ -73,7 +73,9 @@ public final class RecordBytes {
         }
     }
 
-    /** The records of the sealed interface that a type is, or is one of. */
+    /**
+     * Returns all records of the sealed interface that the type is or implements; empty if there is no such interface.
+     */
     private static List<Class<?>> family(Class<?> type) {
         return Stream.concat(Stream.of(type), Arrays.stream(type.getInterfaces())).filter(Class::isSealed)
                 .flatMap(sealed -> Arrays.stream(sealed.getPermittedSubclasses())).toList();
@@ -88,7 +90,10 @@ public final class RecordBytes {
         }
     }
 
-    /** The steps from one to the next, seven bits a byte: ids of a set, or places, follow closely upon each other. */
+    /**
+     * Writes the differences between neighbours with 7 bits per byte, because sorted ids and positions have small
+     * differences.
+     */
     private static void write(int[] numbers, DataOutputStream out) throws IOException {
         out.writeInt(numbers.length);
         int before = 0;

@@ -4,47 +4,53 @@ import module java.base;
 import dev.hone.model.hub.ModelFolder;
 
 /**
- * Writing a run's files and folders: everything synced and put in place by a rename, so that it is there whole or not at
- * all, and with errors that say what to do.
+ * Writes the files and folders of a run atomically: each is written under a temporary name, synced and renamed. Error
+ * messages contain a remedy.
  */
 public final class RunFiles {
     static final String CHECKPOINT = "checkpoint-";
     private static final Pattern STEP = Pattern.compile(CHECKPOINT + "(0|[1-9][0-9]{0,17})");
-    /** What folders are called that are being written or deleted (tmp), or made room for a new one (old). */
+    /**
+     * Names of temporary folders: {@code tmp} while a folder is written or deleted, {@code old} for a folder that is
+     * being replaced.
+     */
     private static final Pattern ASIDE = Pattern
             .compile("(" + STEP.pattern() + "|[a-z_-]+)\\.(tmp|old)-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
 
     private RunFiles() {}
 
-    /** The name of a checkpoint's folder. */
+    /** Returns the folder name of a checkpoint. */
     static String checkpoint(long step) { return CHECKPOINT + step; }
 
-    /** The step of a checkpoint's folder, empty for any other name. */
+    /** Returns the step in the name of a checkpoint folder; empty for any other name. */
     static OptionalLong step(String name) {
         Matcher matcher = STEP.matcher(name);
         return matcher.matches() ? OptionalLong.of(Long.parseLong(matcher.group(1))) : OptionalLong.empty();
     }
 
-    /** A new name for a folder being written or deleted, which a killed process may leave behind. */
+    /**
+     * Returns a new temporary name for a folder that is written or deleted. A killed process can leave such a folder
+     * behind.
+     */
     static Path temporary(Path folder) {
         return folder.resolveSibling(folder.getFileName() + ".tmp-" + UUID.randomUUID());
     }
 
-    /** A new name for a whole folder that makes room for another one of the same name. */
+    /** Returns a new temporary name for a complete folder that is being replaced. */
     static Path old(Path folder) {
         return folder.resolveSibling(folder.getFileName() + ".old-" + UUID.randomUUID());
     }
 
-    /** Whether a folder is one that {@link #temporary} or {@link #old} named. */
+    /** Returns whether a name was made by {@link #temporary} or {@link #old}. */
     static boolean aside(String name) { return ASIDE.matcher(name).matches(); }
 
-    /** The folder that an {@link #old} folder was, empty for any other name. */
+    /** Returns the original name of an {@link #old} folder; empty for any other name. */
     static Optional<String> formerly(String name) {
         Matcher matcher = ASIDE.matcher(name);
         return matcher.matches() && matcher.group(3).equals("old") ? Optional.of(matcher.group(1)) : Optional.empty();
     }
 
-    /** Replaces a file in one step: a reader sees the old content or the new one, never a part. */
+    /** Replaces a file atomically: readers see either the old or the new content. */
     public static void replace(Path path, byte[] content) {
         Path target = path.toAbsolutePath();
         createFolder(folderOf(target));
@@ -62,13 +68,13 @@ public final class RunFiles {
         }
     }
 
-    /** Syncs a finished temporary file and renames it over the target. */
+    /** Syncs a complete temporary file and renames it to the target. */
     public static void install(Path aside, Path target) throws IOException {
         sync(aside, StandardOpenOption.WRITE);
         Files.move(aside, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 
-    /** Writes and syncs a file that is not there yet. */
+    /** Writes and syncs a new file. */
     static void write(Path file, byte[] content) {
         try {
             Files.write(file, content, StandardOpenOption.CREATE_NEW);
@@ -84,12 +90,12 @@ public final class RunFiles {
         }
     }
 
-    /** Makes the names in a folder survive a power cut. */
+    /** Syncs the folder's entries, so that they survive a power failure. */
     static void syncFolder(Path folder) {
         try {
             sync(folder, StandardOpenOption.READ);
         } catch (IOException ignored) {
-            // Windows does not open folders; its renamings are journalled.
+            // Windows cannot open folders, but it journals renames.
         }
     }
 
@@ -97,7 +103,7 @@ public final class RunFiles {
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
     }
 
-    /** Writes a folder aside and puts it in place by a rename: under its name it is there whole or not at all. */
+    /** Writes a folder under a temporary name and renames it, so that the target is always complete. */
     static void replace(Path target, Consumer<Path> writer) throws IOException {
         Path staging = temporary(target);
         try {
@@ -116,8 +122,8 @@ public final class RunFiles {
     }
 
     /**
-     * A folder of the same name makes room first; {@link #settle} brings it back should a kill fall between the
-     * renames.
+     * Renames an existing target first. If the process is killed between the two renames, {@link #settle} restores the
+     * previous folder.
      */
     private static void install(Path staging, Path target, Path former) throws IOException {
         boolean replaces = Files.exists(target);
@@ -132,13 +138,13 @@ public final class RunFiles {
         try {
             if (replaces) { settle(former); }
         } catch (IOException ignored) {
-            // The new folder is in place; the next store that opens the run tries again.
+            // The new folder is in place. The next store that opens the run tries again.
         }
     }
 
     /**
-     * Ends what {@link #replace(Path, Consumer)} began, wherever it was when it ended: a former folder without a new
-     * one comes back; else what others had put into it moves to the new one, and the rest is deleted.
+     * Completes an interrupted {@link #replace(Path, Consumer)}. If the new folder is missing, the previous one gets
+     * its name back. Otherwise the user's files move from the previous folder to the new one, and the rest is deleted.
      */
     static void settle(Path aside) throws IOException {
         Optional<String> formerly = formerly(String.valueOf(aside.getFileName()));
@@ -157,14 +163,17 @@ public final class RunFiles {
         removeTree(aside);
     }
 
-    /** Deletes a checkpoint: it is renamed first, so that a kill in between leaves no half of one under its name. */
+    /**
+     * Deletes a checkpoint. Renames it first, so that a killed process never leaves a partial checkpoint under its
+     * name.
+     */
     static void removeCheckpoint(Path folder) throws IOException {
         Path aside = temporary(folder);
         rename(folder, aside);
         removeTree(aside);
     }
 
-    /** Deletes a folder and what is in it; links are deleted, not followed. */
+    /** Deletes a folder with its content; links are deleted, not followed. */
     static void removeTree(Path folder) throws IOException {
         try (Stream<Path> all = Files.walk(folder)) {
             for (Path each : all.toList().reversed()) { Files.delete(each); }
@@ -179,7 +188,7 @@ public final class RunFiles {
         }
     }
 
-    /** Of what stands in a folder. */
+    /** Returns the names of the files and folders in a folder. */
     public static List<String> names(Path folder) {
         try (Stream<Path> children = Files.list(folder)) {
             return children.map(child -> String.valueOf(child.getFileName())).toList();
@@ -190,7 +199,9 @@ public final class RunFiles {
         }
     }
 
-    /** Bytes free on the disk of a folder; no limit where it does not tell. */
+    /**
+     * Returns the free bytes on the folder's disk, or {@code Long.MAX_VALUE} if the file system does not report them.
+     */
     public static long free(Path folder) {
         try {
             long free = Files.getFileStore(folder).getUsableSpace();

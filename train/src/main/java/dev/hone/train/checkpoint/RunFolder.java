@@ -6,23 +6,26 @@ import dev.hone.tensor.collective.Collective;
 import tools.jackson.core.JacksonException;
 
 /**
- * Where a run's files stand, and which of the files there are a run's: only those are ever removed or replaced.
+ * The output folder of a run: paths of its files, and rules for which files belong to a run. Only files of a run are
+ * ever removed or replaced.
  *
- * @param root the output folder of the run
+ * @param root the folder's path
  */
 public record RunFolder(Path root) {
-    /** Beside a model that an adapter was merged into. */
+    /** Suffix of the folder with an adapter whose merged model is in the folder without the suffix. */
     public static final String ADAPTER = "-adapter";
+    /** Suffix of the files in {@link #episodes}. */
+    public static final String EPISODES = ".episodes";
     private static final List<String> MODELS = Stream.of("model", "critic", "cost_critic")
             .flatMap(name -> Stream.of(name, name + ADAPTER)).toList();
     private static final String DIGEST = "[0-9a-f]{32}";
     private static final String KEPT = DIGEST + "\\.(safetensors|answers)";
 
     /**
-     * Makes the folder when it is missing and proves that it can be written, so that a run fails before it trains and
-     * not at its first checkpoint.
+     * Creates the folder if it is missing and tests that it is writable, so that a run fails before training and not at
+     * its first checkpoint.
      *
-     * @throws java.io.UncheckedIOException when it cannot
+     * @throws java.io.UncheckedIOException if the folder cannot be created or written
      */
     public static RunFolder open(Path root) {
         RunFiles.createFolder(root);
@@ -34,7 +37,7 @@ public record RunFolder(Path root) {
         return new RunFolder(root);
     }
 
-    /** @throws CheckpointException on every rank, where one of them does not see the files that the first one writes here */
+    /** @throws CheckpointException on every rank if any rank does not see files that the first rank writes here */
     public void requireShared(Collective ranks) {
         try {
             Path own = Files.createTempFile(root, ".probe", "");
@@ -60,16 +63,19 @@ public record RunFolder(Path root) {
 
     public Path rollouts() { return root.resolve("rollouts.jsonl"); }
 
-    /** What {@code optim_offload} maps while a run lasts. */
+    /** Memory-mapped file for {@code optim_offload}, deleted after the run. */
     public Path optimizerState() { return root.resolve("optimizer-state.mapped"); }
 
-    /** What {@code activation_offloading} maps while a run lasts. */
+    /** Memory-mapped file for {@code activation_offloading}, deleted after the run. */
     public Path activations() { return root.resolve("activations.mapped"); }
 
     public Path tensorBoard() { return root.resolve("tensorboard"); }
 
-    /** Where the reference's log-probs are kept, unless the run is told another folder. */
+    /** Default cache folder for the reference model's log-probs. */
     public Path reference() { return root.resolve("reference"); }
+
+    /** Episodes that cannot be played again. */
+    public Path episodes() { return root.resolve("episodes"); }
 
     private static boolean isManifest(Path file) {
         try {
@@ -91,18 +97,19 @@ public record RunFolder(Path root) {
         return checkpoints.steps().stream().map(checkpoints::path).toList();
     }
 
-    /** All that a run writes here. */
+    /** Returns all paths that a run can write here. */
     Stream<Path> written() {
-        return Stream.of(files(), models(), checkpoints(), List.of(tensorBoard(), reference())).flatMap(List::stream);
+        return Stream.of(files(), models(), checkpoints(), List.of(tensorBoard(), reference(), episodes()))
+                .flatMap(List::stream);
     }
 
-    /** The folders in which a run left a model. */
+    /** Returns the folders that contain a trained model. */
     public List<Path> finished() {
         return models().stream().filter(Files::isDirectory)
                 .filter(folder -> RunFiles.names(folder).stream().anyMatch(ModelFolder::isPart)).toList();
     }
 
-    /** @throws CheckpointException where something that no run wrote has the name of what this one will write */
+    /** @throws CheckpointException if a file or folder that was not written by a run has a name that this run needs */
     public void requireOwn() {
         boolean run = isManifest(manifest()) || checkpoints().stream().anyMatch(Checkpoint::isOne);
         Stream.concat(checkpoints().stream().filter(folder -> !Checkpoint.isOne(folder)), models().stream()
@@ -115,10 +122,7 @@ public record RunFolder(Path root) {
                 });
     }
 
-    /**
-     * Writes a model's folder aside and puts it in place, so that it is there whole or not at all; what others put into
-     * the former one moves along.
-     */
+    /** Writes a model folder atomically. The user's files in the previous folder move to the new one. */
     public void put(String name, Consumer<Path> writer) {
         Path target = root.resolve(name);
         try {
@@ -128,13 +132,14 @@ public record RunFolder(Path root) {
         }
     }
 
-    /** Removes all that runs left, and nothing else; to be called by the one that holds the folder's lock. */
+    /** Removes all files of previous runs and keeps all others. The caller must hold the folder's lock. */
     public void clear() {
         try {
             for (Path model : models()) { remove(model, ModelFolder::isPart); }
             for (Path checkpoint : checkpoints()) { RunFiles.removeCheckpoint(checkpoint); }
             for (Path cache : folders(reference())) { remove(cache, name -> name.matches(KEPT)); }
             remove(reference(), name -> false);
+            remove(episodes(), name -> name.endsWith(EPISODES));
             remove(tensorBoard(), name -> name.startsWith("events.out.tfevents."));
             for (Path file : files()) { Files.deleteIfExists(file); }
         } catch (IOException e) {
@@ -151,7 +156,7 @@ public record RunFolder(Path root) {
         try {
             Files.delete(folder);
         } catch (DirectoryNotEmptyException others) {
-            // What is left is not a run's.
+            // The remaining files do not belong to a run.
         }
     }
 
@@ -162,8 +167,8 @@ public record RunFolder(Path root) {
     }
 
     /**
-     * Clears what a killed process left half done. To be called under the folder's lock: otherwise it could be another
-     * process's work.
+     * Removes incomplete files of killed processes. The caller must hold the folder's lock, because another process
+     * could still be writing them.
      */
     void clearLeftovers(Consumer<String> warnings) {
         try {
@@ -176,7 +181,7 @@ public record RunFolder(Path root) {
             for (Path file : files()) { Files.deleteIfExists(file.resolveSibling(file.getFileName() + ".tmp")); }
             for (String name : RunFiles.names(root)) {
                 if (name.matches("(optimizer-state|activations)\\.mapped(\\.\\d+)?")) {
-                    Files.deleteIfExists(root.resolve(name)); // each rank has its own
+                    Files.deleteIfExists(root.resolve(name)); // one file per rank
                 }
             }
             for (Path cache : folders(reference())) {

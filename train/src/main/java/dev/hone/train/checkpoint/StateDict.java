@@ -7,10 +7,10 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 
 /**
- * What a {@link Stateful} remembers.
+ * State of a {@link Stateful} component.
  *
- * @param values small ones, as JSON holds them: numbers, texts, lists and maps
- * @param tensors whatever is large, by name
+ * @param values small values that JSON supports: numbers, strings, lists and maps
+ * @param tensors large values by name
  */
 public record StateDict(Map<String, Object> values, Map<String, Tensor> tensors) {
     public static final StateDict NONE = new StateDict(Map.of(), Map.of());
@@ -28,7 +28,7 @@ public record StateDict(Map<String, Object> values, Map<String, Tensor> tensors)
         return ofValues(Map.of("count", seen.count(), "mean", seen.mean(), "squares", seen.squares()));
     }
 
-    /** What {@link #of} was given; of no values where it is new to the run. */
+    /** Reads the statistics that {@link #of} stored; returns empty statistics if the checkpoint has none. */
     public RunningMeanStd runningMeanStd() {
         return has("count")
                 ? new RunningMeanStd(number("count"), number("mean"), number("squares"))
@@ -37,7 +37,16 @@ public record StateDict(Map<String, Object> values, Map<String, Tensor> tensors)
 
     public static StateDict ofTensors(Map<String, Tensor> tensors) { return new StateDict(Map.of(), tensors); }
 
-    /** With the state of another one, to be had back by {@link #part}. */
+    /** Merges two states without common names. */
+    public StateDict and(StateDict other) {
+        Map<String, Object> allValues = new LinkedHashMap<>(values);
+        allValues.putAll(other.values);
+        Map<String, Tensor> allTensors = new LinkedHashMap<>(tensors);
+        allTensors.putAll(other.tensors);
+        return new StateDict(allValues, allTensors);
+    }
+
+    /** Adds another state under a name; {@link #part} returns it. */
     public StateDict with(String name, StateDict part) {
         Map<String, Object> allValues = new LinkedHashMap<>(values);
         if (!part.values.isEmpty()) { allValues.put(name, part.values); }
@@ -46,7 +55,7 @@ public record StateDict(Map<String, Object> values, Map<String, Tensor> tensors)
         return new StateDict(allValues, allTensors);
     }
 
-    /** What {@link #with} added under this name; nothing where it was never called. */
+    /** Returns the state that {@link #with} added under this name, or an empty state. */
     public StateDict part(String name) {
         Map<String, Object> own = new LinkedHashMap<>();
         if (values.get(name) instanceof Map<?, ?> map) {
@@ -59,7 +68,7 @@ public record StateDict(Map<String, Object> values, Map<String, Tensor> tensors)
         return new StateDict(own, ownTensors);
     }
 
-    /** With records, bit for bit; see {@link RecordBytes} for what they may be made of. */
+    /** Adds records, bit for bit; see {@link RecordBytes} for the supported types. */
     public StateDict withRecords(String name, List<?> records) {
         byte[] bytes = RecordBytes.of(records);
         Map<String, Tensor> all = new LinkedHashMap<>(tensors);
@@ -67,7 +76,7 @@ public record StateDict(Map<String, Object> values, Map<String, Tensor> tensors)
         return new StateDict(values, all);
     }
 
-    /** What {@link #withRecords} added. */
+    /** Returns the records that {@link #withRecords} added. */
     public <R> List<R> records(String name, Class<R> type) {
         return RecordBytes.read(tensor(name).memory().toArray(ValueLayout.JAVA_BYTE), type);
     }
@@ -82,20 +91,20 @@ public record StateDict(Map<String, Object> values, Map<String, Tensor> tensors)
         return number(value);
     }
 
-    /** All values, which are numbers. */
+    /** Returns all values as numbers. */
     public Map<String, Double> numbers() {
         Map<String, Double> numbers = new LinkedHashMap<>();
         values.forEach((name, value) -> numbers.put(name, number(value)));
         return numbers;
     }
 
-    /** The numbers of a list. */
+    /** Returns a list of numbers. */
     public double[] numbers(String name) {
         if (values.get(name) instanceof List<?> list) { return list.stream().mapToDouble(StateDict::number).toArray(); }
         throw missing("no numbers " + name);
     }
 
-    /** The maps of a list. */
+    /** Returns a list of maps. */
     Stream<StateDict> parts(String name) {
         return list(name).map(each -> {
             if (!(each instanceof Map<?, ?> map)) { throw missing("'" + each + "' for a map in " + name); }
@@ -103,7 +112,7 @@ public record StateDict(Map<String, Object> values, Map<String, Tensor> tensors)
         });
     }
 
-    /** The lists of numbers in a list. */
+    /** Returns a list of number lists. */
     Stream<double[]> lists(String name) {
         return list(name).map(each -> ofValues(Map.of(name, each)).numbers(name));
     }
@@ -115,7 +124,7 @@ public record StateDict(Map<String, Object> values, Map<String, Tensor> tensors)
 
     String text(String name) { return String.valueOf(values.get(name)); }
 
-    /** JSON has NaN and infinities as texts. */
+    /** Converts a value to a number. NaN and infinities are strings in JSON. */
     private static double number(Object value) {
         try {
             return value instanceof Number number ? number.doubleValue() : Double.parseDouble(String.valueOf(value));
@@ -124,7 +133,7 @@ public record StateDict(Map<String, Object> values, Map<String, Tensor> tensors)
         }
     }
 
-    /** Fills tensors with those of their names here. */
+    /** Copies the tensors of this state into the given tensors with the same names. */
     public void copyTo(Map<String, Tensor> own) { own.forEach((name, tensor) -> tensor.copyFrom(tensor(name))); }
 
     private Tensor tensor(String name) {

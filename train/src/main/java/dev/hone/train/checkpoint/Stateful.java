@@ -1,20 +1,18 @@
 package dev.hone.train.checkpoint;
 
-/**
- * Who has something to remember from step to step: a checkpoint keeps it, and a run that goes on hands it back.
- * Nothing, unless it says otherwise.
- */
+/** State that is saved in checkpoints and restored on resume. By default a component has no state. */
 public interface Stateful {
     /**
-     * What has to be known to go on. Tensors may be one's own: they are copied before the next step. Those that are
-     * made for it belong to the scope that is open.
+     * Returns the state to save. It may contain the component's own tensors, which are copied before the next step. New
+     * tensors belong to the open scope.
      */
     default StateDict stateDict() { return StateDict.NONE; }
 
     /**
-     * Goes on from what {@link #stateDict} said; the tensors are copied, not kept.
+     * Restores the state that {@link #stateDict} returned. Implementations copy the tensors and do not keep references
+     * to them.
      *
-     * @throws CheckpointException when something is missing, or is not of this kind
+     * @throws CheckpointException if a value is missing or has the wrong type
      */
     default void loadStateDict(StateDict state) {}
 }

@@ -1,4 +1,4 @@
-/** State on disk, which a killed run goes on from. */
+/** Checkpoints and other files of a run, and the state to resume from. */
 @NullMarked
 package dev.hone.train.checkpoint;
 

@@ -7,26 +7,25 @@ import dev.hone.text.encode.Example;
 import dev.hone.train.optim.GradientSum;
 
 /**
- * What one optimizer step learns from. How it is cut into micro-batches, and how many ranks take them, changes memory
- * and time, never the result.
+ * The rows of one optimizer step. The division into micro-batches and ranks affects memory and time, not the result.
  *
- * @param microbatches rows that go through the model together; as many for each rank, one after the other, of which some
- *        may be empty
- * @param epoch how much of the data was seen when this batch is done, 1.0 = all of it once
- * @param names of the rows, told when a step goes wrong
- * @param metrics what making it showed, by name
- * @param ranks who learn from it together
- * @param context those of them who take the same rows as this one, each a part of their tokens
- * @param gradients adds up what they learn
+ * @param microbatches rows that pass through the model together. Each rank has the same number of micro-batches, in the
+ *         order of ranks; some can be empty.
+ * @param epoch passes over the data after this batch
+ * @param names of the rows, for messages
+ * @param metrics recorded while the batch was created
+ * @param ranks that train on this batch
+ * @param context ranks that process the same rows as this one, each a part of the tokens
+ * @param gradients sums the gradients of the ranks
  */
 public record Batch(List<List<Example>> microbatches, double epoch, List<String> names, Map<String, Double> metrics,
         Collective ranks, Collective context, GradientSum gradients) {
-    /** One that files gave. */
+    /** A batch without metrics, for one rank. */
     public Batch(List<List<Example>> microbatches, double epoch, List<String> names) {
         this(microbatches, epoch, names, Map.of());
     }
 
-    /** For one rank. */
+    /** A batch for one rank. */
     public Batch(List<List<Example>> microbatches, double epoch, List<String> names, Map<String, Double> metrics) {
         this(microbatches, epoch, names, metrics, Collective.ALONE, Collective.ALONE, GradientSum.NONE);
     }
@@ -40,34 +39,34 @@ public record Batch(List<List<Example>> microbatches, double epoch, List<String>
     /** All rows, in the order of the micro-batches. */
     public List<Example> rows() { return microbatches.stream().flatMap(List::stream).toList(); }
 
-    /** All tokens that go through the model. */
+    /** Number of tokens in all rows. */
     public long tokens() { return tokens(rows()); }
 
     private static long tokens(List<Example> rows) {
         return rows.stream().mapToLong(row -> row.packed().tokens()).sum();
     }
 
-    /** The places of the micro-batches that this rank takes; none where there are fewer rows than ranks. */
+    /** The indexes of the micro-batches of this rank; empty if there are fewer rows than ranks. */
     public List<Integer> own() {
         int share = ranks.rank() / context.size();
         return IntStream.range(share * rounds(), (share + 1) * rounds())
                 .filter(i -> !microbatches.get(i).isEmpty()).boxed().toList();
     }
 
-    /** Micro-batches of each rank. */
+    /** Number of micro-batches per rank. */
     private int rounds() { return microbatches.size() / shares(ranks, context); }
 
     private static int shares(Collective ranks, Collective context) { return ranks.size() / context.size(); }
 
-    /** From what dropout and noise of a micro-batch are drawn. */
+    /** The random source of dropout and noise in a micro-batch. */
     public RandomKey randomness(long seed, long step, int microbatch) {
         return RandomKey.of(seed, step, (long) microbatch * context.size() + context.rank());
     }
 
     /**
-     * Learns from the micro-batches that this rank takes.
+     * Runs the forward and backward pass for the micro-batches of this rank.
      *
-     * @param pass takes the one of a place forward and backward
+     * @param pass processes the micro-batch with the given index
      */
     public void learn(IntConsumer pass) {
         List<Integer> own = own();
@@ -78,16 +77,16 @@ public record Batch(List<List<Example>> microbatches, double epoch, List<String>
         }
     }
 
-    /** As {@link #among(Collective, GradientSum)} where gradients are nobody's or stay apart. */
+    /** As {@link #among(Collective, GradientSum)}, for batches without gradients. */
     public Batch among(Collective others) { return among(others, GradientSum.NONE); }
 
     /**
-     * The same rows for several ranks, each with about as many tokens, in micro-batches that are no longer than the
-     * longest of these.
+     * Distributes the rows over several ranks, each with about the same number of tokens. The new micro-batches are not
+     * longer than the longest one of this batch.
      */
     public Batch among(Collective others, GradientSum together) { return among(others, others.context(), together); }
 
-    /** @param context those of the others who take the same rows as this one */
+    /** @param context ranks that process the same rows as this one */
     public Batch among(Collective others, Collective context, GradientSum together) {
         if (others.size() == 1) { return this; }
         int longest = Math.toIntExact(microbatches.stream().mapToLong(Batch::tokens).max().orElse(1));

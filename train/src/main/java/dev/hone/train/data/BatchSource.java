@@ -3,15 +3,18 @@ package dev.hone.train.data;
 import dev.hone.train.checkpoint.Stateful;
 
 /**
- * Where batches come from: files, or a policy that generates. A source is a function of its place, so a run that
- * resumes at a step sees the batches that the unbroken run would have seen.
+ * Provides the batch of each step, from files or from completions that the policy generates. A resumed run sees the
+ * same batches as an uninterrupted one.
  */
 public interface BatchSource extends Stateful {
     /** The batch of a step, counted from 0. */
     Batch batch(long step);
 
-    /** The rows of a step for their lengths alone: they may lack what is computed for it. */
+    /** The batch of a step without computed columns, which is enough to determine its size. */
     default Batch unprepared(long step) { return batch(step); }
+
+    /** Whether a batch can be loaded before the previous steps are done. */
+    default boolean readsAhead() { return false; }
 
     /** Steps in one pass over the data. */
     long stepsPerEpoch();

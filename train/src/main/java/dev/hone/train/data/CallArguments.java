@@ -12,15 +12,15 @@ import dev.hone.text.template.ChatTemplate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The arguments of tool calls in the form that a chat template can write. Samples have them as objects; some templates, such
- * as DeepSeek's, join JSON text.
+ * Converts the arguments of tool calls to the type that a chat template supports. Samples contain objects, but some
+ * templates, such as DeepSeek's, concatenate JSON text.
  */
 final class CallArguments {
     private static final Map<String, Object> ARGUMENTS = Map.of("city", "Rome");
 
     private CallArguments() {}
 
-    /** The samples as they are, or with their arguments as JSON text if the template takes nothing else. */
+    /** Returns the samples unchanged, or with arguments as JSON text if the template supports only text. */
     static Dataset fit(Dataset dataset, Optional<ChatTemplate> template) {
         boolean calls = dataset.samples().stream().flatMap(CallArguments::turns)
                 .anyMatch(turn -> turn.extras().containsKey("tool_calls"));
@@ -58,7 +58,7 @@ final class CallArguments {
                 : passage;
     }
 
-    /** The same fields with objects below {@code arguments} as text. */
+    /** Copies the fields and converts {@code arguments} to text at any depth. */
     private static Map<String, Object> changed(Map<?, ?> fields) {
         Map<String, Object> changed = new LinkedHashMap<>();
         fields.forEach((name, value) -> {
@@ -73,7 +73,7 @@ final class CallArguments {
         return value instanceof List<?> list ? list.stream().map(each -> changed("", each)).toList() : value;
     }
 
-    /** A value as OpenAI and Python write it, with blanks after commas and colons. */
+    /** JSON with spaces after commas and colons, as OpenAI and Python write it. */
     private static String text(@Nullable Object value) {
         return switch (value) {
             case Map<?, ?> fields -> fields.entrySet().stream().map(field -> text(field.getKey()) + ": "

@@ -8,14 +8,14 @@ import dev.hone.text.data.file.DataFolder;
 import dev.hone.train.settings.DataSettings;
 
 /**
- * Samples to learn from and samples held out: the files of {@code eval_data}, or the last {@code eval_split} of the
- * data.
+ * Training samples and held-out samples. The held-out samples are the files of {@code eval_data} or the last
+ * {@code eval_split} of the data.
  *
- * @param training to learn from
- * @param evaluation held out; empty where nothing is
+ * @param training samples to train on
+ * @param evaluation held-out samples; empty if there is no evaluation
  */
 record DataSplit(Dataset training, Optional<Dataset> evaluation) {
-    /** The last samples are held out. */
+    /** Holds out the last samples. */
     static DataSplit byRow(DataSettings settings, ReadOptions options) {
         Dataset whole = Dataset.read(DataFolder.forTraining(settings.inputs()), options);
         boolean[] out = new boolean[whole.size()];
@@ -24,9 +24,9 @@ record DataSplit(Dataset training, Optional<Dataset> evaluation) {
     }
 
     /**
-     * The last samples are held out, but those of one prompt, or of one row of a file, stay on one side: an answer
-     * to a prompt
-     * that was learned from is not new. Where a prompt has more samples than are wanted, an earlier one is held out.
+     * Holds out the last samples, but never separates samples with the same prompt or from the same row of a file: a
+     * different completion of a training prompt is not new data. If the last prompt has more samples than needed, an
+     * earlier prompt is held out instead.
      */
     static DataSplit byPrompt(DataSettings settings, ReadOptions options) {
         Dataset whole = Dataset.read(DataFolder.forTraining(settings.inputs()), options);

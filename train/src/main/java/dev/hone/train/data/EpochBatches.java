@@ -4,24 +4,30 @@ import module java.base;
 import dev.hone.text.encode.Example;
 
 /**
- * Batches of rows: shuffled anew each epoch from the seed, the same number of rows in each step, the last batch of an
- * epoch smaller, or joined to the one before where a step needs more rows than are left. The rows of a step are laid
- * end to end, longest first, and cut into micro-batches of a bounded number of tokens.
+ * Batches of rows from files. The order of each epoch depends only on the seed. All steps have the same number of rows,
+ * but the last one of an epoch can have fewer, or more if the remaining rows are too few for a separate step. Rows are
+ * sorted by length and divided into micro-batches.
  */
 public final class EpochBatches implements BatchSource {
-    private final List<Example> rows;
+    /** Number of steps whose columns are computed together, because a model processes many rows faster. */
+    private static final int STRETCH = 16;
+
+    private final Example[] rows;
     private final SampleOrder samples;
     private final Plan plan;
+    private final RowColumns columns;
+    private final BitSet filled = new BitSet();
+    private final long end;
     private long orderedEpoch = -1;
     private int[] order = {};
 
     /**
-     * How rows become batches.
+     * How rows are grouped into batches.
      *
-     * @param rowsPerStep rows of one optimizer step
-     * @param leastRows without which no step can be made
-     * @param microbatchTokens tokens that go through the model together; a longer row goes alone
-     * @param shuffle whether each epoch has an order of its own
+     * @param rowsPerStep rows per optimizer step
+     * @param leastRows minimum rows per step
+     * @param microbatchTokens maximum tokens per forward pass; a longer row has a separate one
+     * @param shuffle whether to shuffle the rows in each epoch
      * @param seed of the order
      */
     public record Plan(int rowsPerStep, int leastRows, int microbatchTokens, boolean shuffle, long seed) {
@@ -35,12 +41,22 @@ public final class EpochBatches implements BatchSource {
 
     public EpochBatches(List<Example> rows, Plan plan) { this(rows, SampleOrder.of(rows.size()), plan); }
 
-    /** @param samples of which the rows were made */
+    /** @param samples the samples from which the rows were encoded */
     public EpochBatches(List<Example> rows, SampleOrder samples, Plan plan) {
+        this(rows, samples, plan, RowColumns.NONE, Long.MAX_VALUE);
+    }
+
+    /**
+     * @param columns added to the rows before their first step
+     * @param end the step before which the run ends
+     */
+    public EpochBatches(List<Example> rows, SampleOrder samples, Plan plan, RowColumns columns, long end) {
         if (rows.isEmpty()) { throw new IllegalArgumentException("no rows to train on"); }
-        this.rows = List.copyOf(rows);
+        this.rows = rows.toArray(Example[]::new);
         this.samples = samples;
         this.plan = plan;
+        this.columns = columns;
+        this.end = end;
     }
 
     @Override public long stepsPerEpoch() {
@@ -48,28 +64,68 @@ public final class EpochBatches implements BatchSource {
         return Math.max(1, samples.size() / plan.rowsPerStep() + (left >= plan.leastRows() ? 1 : 0));
     }
 
+    @Override public boolean readsAhead() { return true; }
+
     @Override public Batch batch(long step) {
+        if (!chosen(step).allMatch(filled::get)) {
+            fill(read(step, Math.max(step + 1, Math.min(end, (step / STRETCH + 1) * STRETCH))));
+        }
+        return unprepared(step);
+    }
+
+    @Override public Batch unprepared(long step) {
+        int[] chosen = chosen(step).toArray();
+        double seen = step / stepsPerEpoch() + last(step) / (double) samples.size();
+        return new Batch(inOrder(IntStream.of(chosen).mapToObj(row -> rows[row]).toList(), plan.microbatchTokens()),
+                seen, IntStream.of(chosen).mapToObj(row -> "row " + (samples.places()[row] + 1)).toList());
+    }
+
+    /** The position in the epoch after a step's last row. */
+    private int last(long step) {
+        return (step + 1) % stepsPerEpoch() == 0
+                ? samples.size()
+                : (Math.toIntExact(step % stepsPerEpoch()) + 1) * plan.rowsPerStep();
+    }
+
+    /** The rows of a step, the longest first. */
+    private IntStream chosen(long step) {
         long epoch = step / stepsPerEpoch();
         if (epoch != orderedEpoch) {
             order = samples.rows(plan.shuffle(), plan.seed(), epoch);
             orderedEpoch = epoch;
         }
         int first = Math.toIntExact(step % stepsPerEpoch()) * plan.rowsPerStep();
-        int last = (step + 1) % stepsPerEpoch() == 0 ? samples.size() : first + plan.rowsPerStep();
-        List<Integer> chosen = new ArrayList<>();
-        for (int i = first; i < last; i++) { chosen.add(order[i]); }
-        chosen.sort(Comparator.comparingInt((Integer row) -> -tokens(rows.get(row))).thenComparing(row -> row));
-        double seen = epoch + last / (double) samples.size();
-        return new Batch(inOrder(chosen.stream().map(rows::get).toList(), plan.microbatchTokens()), seen,
-                chosen.stream().map(row -> "row " + (samples.places()[row] + 1)).toList());
+        return IntStream.range(first, last(step)).map(place -> order[place]).boxed()
+                .sorted(Comparator.comparingInt((Integer row) -> -tokens(rows[row])).thenComparing(row -> row))
+                .mapToInt(row -> row);
     }
 
-    /** The rows that a run reads first, at most so many. */
+    /** Adds the columns to all rows that the run reads from the given step on. */
+    public void fillFrom(long step) {
+        fill(samples.mixture().isPresent() ? IntStream.range(0, rows.length) : read(step, end));
+    }
+
+    private IntStream read(long from, long to) {
+        return LongStream.range(from, to).limit(2 * stepsPerEpoch()).boxed().flatMapToInt(this::chosen);
+    }
+
+    private void fill(IntStream read) {
+        List<Integer> missing = read.filter(row -> !filled.get(row)).distinct().boxed()
+                .sorted(Comparator.comparingInt(row -> -tokens(rows[row]))).toList();
+        List<Example> made = columns.fill(missing.stream().map(row -> rows[row]).toList());
+        for (int i = 0; i < made.size(); i++) {
+            rows[missing.get(i)] = made.get(i);
+            filled.set(missing.get(i));
+        }
+    }
+
+    /** The first rows of a run, at most {@code count}. */
     public List<Example> first(int count) {
-        return IntStream.of(samples.rows(plan.shuffle(), plan.seed(), 0)).limit(count).mapToObj(rows::get).toList();
+        return IntStream.of(samples.rows(plan.shuffle(), plan.seed(), 0)).limit(count).mapToObj(row -> rows[row])
+                .toList();
     }
 
-    /** Rows in the order given, cut into micro-batches. */
+    /** Divides rows into micro-batches without changing their order. */
     public static List<List<Example>> inOrder(List<Example> rows, int microbatchTokens) {
         List<List<Example>> microbatches = new ArrayList<>();
         List<Example> open = new ArrayList<>();
@@ -87,9 +143,10 @@ public final class EpochBatches implements BatchSource {
         return microbatches;
     }
 
-    /** All rows in one batch, like lengths together, as an evaluation reads them. */
-    public static EpochBatches whole(List<Example> rows, int microbatchTokens) {
-        return new EpochBatches(rows, new Plan(rows.size(), 1, microbatchTokens, false, 0));
+    /** One batch of all rows for an evaluation, sorted by length. */
+    public static EpochBatches whole(List<Example> rows, int microbatchTokens, RowColumns columns) {
+        return new EpochBatches(rows, SampleOrder.of(rows.size()),
+                new Plan(rows.size(), 1, microbatchTokens, false, 0), columns, 1);
     }
 
     private static int tokens(Example row) { return row.packed().tokens(); }

@@ -6,41 +6,41 @@ import dev.hone.text.encode.Example;
 import dev.hone.train.checkpoint.RecordBytes;
 
 /**
- * How rows go through a model.
+ * Runs a model on rows in micro-batches.
  *
- * @param tokens that go through together; a longer row goes alone
- * @param ranks who read rows together, each a part of them
+ * @param tokens maximum per forward pass; a longer row has a separate one
+ * @param ranks that share the rows
  */
 public record Microbatches(int tokens, Collective ranks) {
-    /** On one rank. */
+    /** For one rank. */
     public Microbatches(int tokens) { this(tokens, Collective.ALONE); }
 
     /**
-     * What a model says of each row, in their order, the same on every rank.
+     * Computes a result for each row, in their order. Every rank gets all results.
      *
-     * @param type of what is said, as {@link RecordBytes} can write it
-     * @param read gives one for each row of a micro-batch
+     * @param type of the results; {@link RecordBytes} must be able to write it
+     * @param read computes the results of a micro-batch
      */
     public <R> List<R> read(List<Example> rows, Class<R> type, Function<List<Example>, List<R>> read) {
         List<List<Example>> parts = EpochBatches.inOrder(rows, share(rows));
         if (ranks.size() == 1) { return parts.stream().flatMap(part -> read.apply(part).stream()).toList(); }
         List<R> own = new ArrayList<>();
         for (int i = ranks.rank(); i < parts.size(); i += ranks.size()) { own.addAll(read.apply(parts.get(i))); }
-        List<Iterator<R>> said = gather(ranks, own, type).stream().map(List::iterator).toList();
+        List<Iterator<R>> results = gather(ranks, own, type).stream().map(List::iterator).toList();
         List<R> all = new ArrayList<>();
         for (int i = 0; i < parts.size(); i++) {
-            for (int row = 0; row < parts.get(i).size(); row++) { all.add(said.get(i % ranks.size()).next()); }
+            for (int row = 0; row < parts.get(i).size(); row++) { all.add(results.get(i % ranks.size()).next()); }
         }
         return all;
     }
 
-    /** Short enough that each rank has a part. */
+    /** Maximum tokens per forward pass, reduced if necessary so that each rank has rows. */
     private int share(List<Example> rows) {
         long all = rows.stream().mapToLong(row -> row.packed().tokens()).sum();
         return ranks.size() == 1 ? tokens : (int) Math.clamp(all / ranks.size(), 1, tokens);
     }
 
-    /** The records of every rank, in the order of ranks. */
+    /** The records of all ranks, in the order of ranks. */
     public static <R> List<List<R>> gather(Collective ranks, List<R> own, Class<R> type) {
         return ranks.size() == 1
                 ? List.of(own)

@@ -7,9 +7,9 @@ import dev.hone.text.data.file.DataFiles;
 import dev.hone.train.settings.DataPart;
 
 /**
- * What an epoch has of several sets of rows, where that is not simply each row once. It is drawn anew for each epoch, as
- * a pure function of seed and epoch. A row comes as often as its priority says, rounded up or down at random (systematic
- * sampling): where all are alike, none comes twice before every other has come once.
+ * Samples the rows of an epoch from several data sets. The result depends only on the seed and the epoch. The frequency
+ * of a row is proportional to its priority and is rounded up or down at random (systematic sampling). With equal
+ * priorities, no row occurs twice before every other row has occurred once.
  */
 public final class Mixture {
     private static final int STARTS = 1 << 20;
@@ -19,9 +19,11 @@ public final class Mixture {
     private Mixture(List<Part> parts) { this.parts = List.copyOf(parts); }
 
     /**
-     * @param rows their numbers among those of all sets, ascending
-     * @param priorities of the rows, the largest 1
-     * @param count rows that an epoch has of it
+     * A data set.
+     *
+     * @param rows indices among the rows of all data sets, ascending
+     * @param priorities of the rows; the maximum is 1
+     * @param count rows per epoch
      */
     private record Part(String name, int[] rows, double[] priorities, int count) {
         Part only(IntPredicate wanted) {
@@ -50,9 +52,9 @@ public final class Mixture {
     }
 
     /**
-     * What the settings say of some rows; empty where an epoch has each of them once.
+     * Creates the mixture; empty if an epoch has each row once.
      *
-     * @throws DataException for a set without rows, or a priority that is no number
+     * @throws DataException if a data set has no rows or a priority is not a number
      */
     static Optional<Mixture> of(List<DataPart> settings, List<Sample> rows) {
         if (settings.stream().noneMatch(DataPart::draws)) { return Optional.empty(); }
@@ -69,7 +71,7 @@ public final class Mixture {
                 counts[set])).toList()));
     }
 
-    /** Which of the rows held out are wanted, always the same. */
+    /** Samples the held-out rows. The result is always the same. */
     static int[] heldOut(List<DataPart> settings, List<Sample> rows) {
         return of(settings, rows).map(mixture -> mixture.rows(false, 0, 0))
                 .orElseGet(() -> IntStream.range(0, rows.size()).toArray());
@@ -121,16 +123,16 @@ public final class Mixture {
         return Arrays.stream(priorities).map(each -> Math.pow(each / largest, part.priorityScale())).toArray();
     }
 
-    /** The same with some of its rows alone; a set of which no row is left that would ever be drawn is left out. */
+    /** The same mixture with only the matching rows. Data sets without any row to sample are removed. */
     Mixture only(IntPredicate wanted) {
         return new Mixture(parts.stream().map(part -> part.only(wanted))
                 .filter(part -> DoubleStream.of(part.priorities()).sum() > 0).toList());
     }
 
-    /** Rows of an epoch. */
+    /** Number of rows in an epoch. */
     int size() { return parts.stream().mapToInt(Part::count).sum(); }
 
-    /** The rows of an epoch, in an order of its own or in that of the files. */
+    /** The rows of an epoch, shuffled or in the order of the files. */
     int[] rows(boolean shuffle, long seed, long epoch) {
         int[] drawn = IntStream.range(0, parts.size()).boxed()
                 .flatMapToInt(set -> parts.get(set).drawn(seed + 7919L * (set + 1), epoch)).sorted().toArray();
@@ -139,7 +141,7 @@ public final class Mixture {
                 : drawn;
     }
 
-    /** What decides the draws, beside the seed. */
+    /** A text that identifies the mixture: equal mixtures with the same seed sample the same rows. */
     public String identity() {
         return parts.stream().map(part -> part.count() + "/" + part.rows().length + "/"
                 + Integer.toHexString(Arrays.hashCode(part.priorities()))).collect(Collectors.joining(" "));

@@ -6,13 +6,13 @@ import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.Origin;
 
-/** Which samples belong together: those with the same prompt, and those made of one row of a file. */
+/** Groups samples that have the same prompt or come from the same row of a file. */
 final class PromptGroups {
     private final int[] first;
 
     private PromptGroups(int samples) { first = IntStream.range(0, samples).toArray(); }
 
-    /** [samples] the number of the first sample of the group that each belongs to. */
+    /** [samples] for each sample, the index of the first sample in its group. */
     static int[] of(Dataset dataset) {
         PromptGroups groups = new PromptGroups(dataset.size());
         Map<Object, Integer> seen = new HashMap<>();
@@ -30,7 +30,8 @@ final class PromptGroups {
     }
 
     /**
-     * The prompt; where there is none the text itself, of which there may be copies. Empty where samples stand alone.
+     * The text by which samples are grouped: the prompt, or the only answer if there is no prompt. Empty if there is no
+     * prompt and not exactly one answer.
      */
     static Optional<Passage> key(Sample sample) {
         return !sample.prompt().isBlank()

@@ -3,8 +3,8 @@ package dev.hone.train.data;
 import module java.base;
 
 /**
- * The prompts of a run without end: all of them once an epoch, or what a mixture draws of them, each epoch in an order of
- * its own that follows from the seed.
+ * The endless sequence of prompts for a run. Each epoch has all prompts once, or a sample from the mixture, in an order
+ * that depends only on the seed.
  */
 public final class PromptOrder {
     private final List<PromptRow> prompts;
@@ -21,7 +21,7 @@ public final class PromptOrder {
         this.seed = seed;
     }
 
-    /** Of some prompts alone, which in a mixture take the place of the others. */
+    /** The same order with only the matching prompts. In a mixture they replace the other prompts. */
     public PromptOrder only(Predicate<PromptRow> wanted) {
         return mixture.isPresent()
                 ? new PromptOrder(prompts, mixture.map(each -> each.only(row -> wanted.test(prompts.get(row)))),
@@ -29,13 +29,19 @@ public final class PromptOrder {
                 : new PromptOrder(prompts.stream().filter(wanted).toList(), mixture, shuffle, seed);
     }
 
-    /** Prompts of an epoch. */
+    /** Number of prompts in an epoch. */
     public int size() { return mixture.map(Mixture::size).orElse(prompts.size()); }
 
     public long seed() { return seed; }
 
-    /** The prompts at some places, counted from the beginning of the run. */
-    public List<PromptRow> at(long from, int count) {
+    /** The prompt with this {@link PromptRow#index}. */
+    public PromptRow prompt(int index) {
+        return prompts.stream().filter(row -> row.index() == index).findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("no prompt " + index));
+    }
+
+    /** Returns {@code count} prompts from a position that is counted from the start of the run. Thread-safe. */
+    public synchronized List<PromptRow> at(long from, int count) {
         List<PromptRow> chosen = new ArrayList<>();
         for (long place = from; place < from + count; place++) {
             chosen.add(prompts.get(order(place / size())[(int) (place % size())]));
@@ -54,7 +60,7 @@ public final class PromptOrder {
 
     private static int[] plain(int size) { return java.util.stream.IntStream.range(0, size).toArray(); }
 
-    /** The numbers below {@code size} in an order that follows from seed and epoch. */
+    /** The numbers below {@code size} in an order that depends only on seed and epoch. */
     public static int[] shuffled(int size, long seed, long epoch) {
         int[] fresh = plain(size);
         SplittableRandom random = new SplittableRandom(seed * 0x9E3779B97F4A7C15L + epoch);

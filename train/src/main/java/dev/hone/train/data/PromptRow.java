@@ -3,16 +3,16 @@ package dev.hone.train.data;
 import dev.hone.text.data.Sample;
 
 /**
- * A prompt as the policy reads it.
+ * A prompt in text and tokens.
  *
- * @param index its number among the prompts of the run
- * @param ids its tokens
- * @param opening tags that it opens for the completion, see {@link dev.hone.reward.RewardInput#opening}
+ * @param index among the prompts of the run
+ * @param ids token ids
+ * @param opening tags that the prompt opens for the completion, see {@link dev.hone.reward.RewardInput#opening}
  */
 public record PromptRow(int index, Sample prompt, int[] ids, String opening) {
-    /** A prompt that opens no tag. */
+    /** A prompt that does not open a tag. */
     public PromptRow(int index, Sample prompt, int[] ids) { this(index, prompt, ids, ""); }
 
-    /** The prompt in words. */
+    /** The text of the prompt's last message. */
     public String text() { return prompt.messages().getLast().content(); }
 }

@@ -4,16 +4,13 @@ import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.reward.RewardInput;
 import dev.hone.rollout.sampling.TokenText;
-import dev.hone.text.data.Columns;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
-import dev.hone.text.data.ReadOptions;
+import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.DataFolder;
 import dev.hone.text.encode.EncodeOptions;
 import dev.hone.text.encode.EncodedDataset;
 import dev.hone.text.encode.ExampleEncoder;
-import dev.hone.text.encode.LostWords;
-import dev.hone.text.encode.RewrittenSamples;
 import dev.hone.text.encode.Truncation;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.tokenizer.Tokenizer;
@@ -21,21 +18,19 @@ import dev.hone.train.checkpoint.FileDigest;
 import dev.hone.train.settings.DataSettings;
 
 /**
- * The text side of a run that learns from rewards: prompts, with what their rows say beside them.
+ * Training and evaluation prompts for RL methods.
  *
  * @param tokenizer of the policy
- * @param template that writes turns; empty where texts are continued as they are
- * @param training prompts to learn from
- * @param evaluation prompts held out
- * @param mixture of the prompts to learn from, where an epoch does not simply have each of them once
- * @param warnings for the user
+ * @param template chat template; empty for plain text
+ * @param evaluation held-out prompts
+ * @param mixture of the training prompts, if an epoch does not have each prompt once
  */
 public record PromptText(Tokenizer tokenizer, Optional<ChatTemplate> template, List<PromptRow> training,
         List<PromptRow> evaluation, Optional<Mixture> mixture, List<String> warnings) {
-    /** Tokens at the end of a prompt that may spell tags. */
+    /** Number of tokens at the end of a prompt in which open tags are detected. */
     private static final int OPENING = 24;
 
-    /** Reads and encodes the prompts that the settings name. */
+    /** Reads and encodes the prompts. */
     public static PromptText load(Path model, DataSettings data) {
         Tokenizer tokenizer = Tokenizer.load(model);
         Optional<ChatTemplate> template = ChatTemplate.of(model, tokenizer.vocabulary(), data.chatTemplate());
@@ -50,27 +45,30 @@ public record PromptText(Tokenizer tokenizer, Optional<ChatTemplate> template, L
                 : heldOut(data, rows(DataFolder.forEvaluation(data.evalInputs()), data, encoder, tokenizer, template,
                         warnings));
         List<PromptRow> training = List.copyOf(whole.subList(0, whole.size() - held));
+        DataWarnings.seen(samples(training), samples(evaluation)).ifPresent(warnings::add);
         return new PromptText(tokenizer, template, training, List.copyOf(evaluation),
-                Mixture.of(data.parts(), training.stream().map(PromptRow::prompt).toList()), List.copyOf(warnings));
+                Mixture.of(data.parts(), samples(training)), List.copyOf(warnings));
     }
 
     private static List<PromptRow> heldOut(DataSettings data, List<PromptRow> rows) {
-        return IntStream.of(Mixture.heldOut(data.evalParts(), rows.stream().map(PromptRow::prompt).toList()))
+        return IntStream.of(Mixture.heldOut(data.evalParts(), samples(rows)))
                 .mapToObj(rows::get).toList();
     }
 
-    /** The prompts that a run reads, one epoch after the other. */
+    private static List<Sample> samples(List<PromptRow> rows) { return rows.stream().map(PromptRow::prompt).toList(); }
+
+    /** The order in which a run reads the training prompts. */
     public PromptOrder order(boolean shuffle, long seed) {
         return new PromptOrder(training, mixture, shuffle, seed);
     }
 
-    /** What an epoch reads, in a few words. */
+    /** A short description of the training prompts. */
     public String describe() {
         return String.format(Locale.ROOT, "%,d prompts", training.size())
                 + mixture.map(each -> "; " + each).orElse("");
     }
 
-    /** @throws dev.hone.config.ConfigException for settings that are about other data */
+    /** @throws dev.hone.config.ConfigException if a setting does not apply to prompts */
     public static void require(DataSettings data) {
         String answers = "The policy writes the answers.";
         new Checks().require(!data.packing(), "packing", true, "false", answers)
@@ -87,14 +85,9 @@ public record PromptText(Tokenizer tokenizer, Optional<ChatTemplate> template, L
 
     private static List<PromptRow> rows(List<String> files, DataSettings data, ExampleEncoder encoder,
             Tokenizer tokenizer, Optional<ChatTemplate> template, List<String> warnings) {
-        String column = !data.promptField().isEmpty()
-                ? data.promptField()
-                : !data.messagesField().isEmpty() ? data.messagesField() : data.datasetTextField();
-        Dataset read = CallArguments.fit(data.told(Dataset.read(files,
-                DataSettings.marked(new ReadOptions(
-                        column.isEmpty() ? Columns.detected() : Columns.ofParts(Map.of("prompt", column)),
-                        data.dialogueFormat(), data.skipBadRows(), DataKind.PROMPTS), template)),
-                template), template);
+        Dataset read = CallArguments.fit(
+                data.told(Dataset.read(files, DataSettings.marked(data.promptOptions(), template)), template),
+                template);
         warnings.addAll(read.schema().warnings());
         EncodedDataset encoded = encoder.encode(read, DataKind.PROMPTS);
         if (encoded.counts().tooLong() + read.skipped().rows() > 0) {
@@ -102,8 +95,7 @@ public record PromptText(Tokenizer tokenizer, Optional<ChatTemplate> template, L
                     encoded.counts().tooLong() + read.skipped().rows(), read.skipped().rows(),
                     encoded.counts().tooLong()));
         }
-        LostWords.warning(read, template).ifPresent(warnings::add);
-        RewrittenSamples.warning(read, template).ifPresent(warnings::add);
+        warnings.addAll(DataWarnings.of(read, Optional.empty(), DataKind.PROMPTS, template));
         return IntStream.range(0, encoded.size()).mapToObj(i -> {
             int[] ids = encoded.examples().get(i).packed().ids();
             String end = tokenizer.decode(Arrays.copyOfRange(ids, Math.max(0, ids.length - OPENING), ids.length));
@@ -111,16 +103,13 @@ public record PromptText(Tokenizer tokenizer, Optional<ChatTemplate> template, L
         }).toList();
     }
 
-    /**
-     * Answers in words; rows of an embedding that stand for no token, of which an untrained policy may draw some,
-     * say nothing.
-     */
+    /** Decodes completions. An untrained policy can sample ids that the vocabulary does not have; they are ignored. */
     public TokenText words() {
         int known = tokenizer.vocabulary().size();
         return ids -> tokenizer.decodeWithoutSpecialTokens(Arrays.stream(ids).filter(id -> id < known).toArray());
     }
 
-    /** Prompts and what stands beside them, in a few words: equal exactly when they are. */
+    /** A digest of the prompts and their fields. */
     public static String digest(List<PromptRow> rows) {
         MessageDigest digest = FileDigest.newSha256();
         for (PromptRow row : rows) {

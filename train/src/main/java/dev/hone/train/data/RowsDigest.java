@@ -5,13 +5,13 @@ import dev.hone.text.encode.Example;
 import dev.hone.text.encode.Packed;
 import dev.hone.train.checkpoint.FileDigest;
 
-/** Rows of tokens in a few words: equal exactly when ids, weights, borders and labels are. */
+/** A short text that identifies rows of tokens. It changes with ids, weights, sequence boundaries and labels. */
 public final class RowsDigest {
     private static final int DIGITS = 16;
 
     private RowsDigest() {}
 
-    /** Count, and the beginning of the SHA-256: {@code 7,473 rows (sha256 0123456789abcdef)}. */
+    /** The number of rows and the start of the SHA-256 digest: {@code 7,473 rows (sha256 0123456789abcdef)}. */
     public static String of(List<Example> rows) {
         MessageDigest digest = FileDigest.newSha256();
         for (Example unit : rows) {
@@ -22,7 +22,7 @@ public final class RowsDigest {
                 HexFormat.of().formatHex(digest.digest()).substring(0, DIGITS));
     }
 
-    /** What is known of the sequences beside their tokens: two rows with the same tokens and words teach the same. */
+    /** The labels and columns of a row; empty for rows without them. */
     private static String labels(Example row) {
         return row.numbers().isEmpty() && row.columns().isEmpty()
                 ? ""
@@ -31,7 +31,7 @@ public final class RowsDigest {
                         + row.columns().values().stream().map(Arrays::toString).toList();
     }
 
-    /** Of one row without its labels. */
+    /** The digest of a row without its labels. */
     public static byte[] sha256(Packed row) {
         MessageDigest digest = FileDigest.newSha256();
         digest.update(bytes(row));

@@ -9,31 +9,31 @@ import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.TrainingSettings;
 
 /**
- * The order in which a run reads the samples of its data: each epoch in one of its own, which follows from the seed. A
- * sample of which no row was made is passed over.
+ * The order in which a run reads the samples of its data. Each epoch has a different order, which depends only on the
+ * seed. Samples that were not encoded as a row are skipped.
  *
- * @param samples how many there are
- * @param places which of them each row was made of, ascending
- * @param whole whether all samples were looked at; a run that ends within its first epoch needs no others than those it
- *         reads
- * @param mixture of the rows, where an epoch does not simply have each of them once
+ * @param samples number of samples
+ * @param places the index of each row's sample, ascending
+ * @param whole whether all samples were encoded. A run that ends within its first epoch needs only the samples that it
+ *         reads.
+ * @param mixture of the rows, if an epoch does not have each row once
  */
 public record SampleOrder(int samples, int[] places, boolean whole, Optional<Mixture> mixture) {
-    /** Beyond so many of all samples nothing is gained by leaving some out. */
+    /** If a run reads more than this share of the samples, all are encoded. */
     private static final double MOST = 0.8;
-    /** More than are read, for some may make no row. */
+    /** Additional samples to encode, because some may not produce a row. */
     private static final int SPARE = 64;
 
-    /** Every sample is a row. */
+    /** An order in which every sample is a row. */
     public static SampleOrder of(int rows) {
         return new SampleOrder(rows, IntStream.range(0, rows).toArray(), true, Optional.empty());
     }
 
     /**
-     * How much of the data a run reads.
+     * The part of the data that a run reads.
      *
-     * @param rows at most; 0 = all
-     * @param shuffle whether each epoch has an order of its own
+     * @param rows maximum number; 0 = all
+     * @param shuffle whether to shuffle the rows in each epoch
      * @param seed of the order
      */
     public record Reads(long rows, boolean shuffle, long seed) {
@@ -46,15 +46,14 @@ public record SampleOrder(int samples, int[] places, boolean whole, Optional<Mix
         }
     }
 
-    /** Samples that were made rows. */
+    /** Encoded rows and their order. */
     public record Encoded(EncodedDataset rows, SampleOrder order) {}
 
     /**
-     * Makes rows of the samples that a run will read, or of all where it reads most of them.
+     * Encodes the samples that a run will read, or all samples if it reads most of them.
      *
-     * @param parts that the data consists of
-     * @param encode of samples
-     * @param places which of the samples each row was made of
+     * @param parts the data sets
+     * @param encode converts samples to rows
      */
     public static Encoded encode(Dataset data, List<DataPart> parts, Reads reads,
             Function<Dataset, EncodedDataset> encode) {
@@ -78,7 +77,7 @@ public record SampleOrder(int samples, int[] places, boolean whole, Optional<Mix
         return shuffle ? PromptOrder.shuffled(samples, seed, epoch) : IntStream.range(0, samples).toArray();
     }
 
-    /** The rows of an epoch in their order. */
+    /** The rows of an epoch, in order. */
     int[] rows(boolean shuffle, long seed, long epoch) {
         if (mixture.isPresent()) { return mixture.get().rows(shuffle, seed, epoch); }
         int[] rowOf = new int[samples];
@@ -88,6 +87,6 @@ public record SampleOrder(int samples, int[] places, boolean whole, Optional<Mix
                 .toArray();
     }
 
-    /** Rows of an epoch; of those that nobody looked at, as many as there may be. */
+    /** Number of rows in an epoch; the maximum if not all samples were encoded. */
     int size() { return mixture.map(Mixture::size).orElse(whole ? places.length : samples); }
 }

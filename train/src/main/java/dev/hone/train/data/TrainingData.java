@@ -6,71 +6,67 @@ import dev.hone.text.DataException;
 import dev.hone.text.data.AnswerChoice;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
-import dev.hone.text.data.DialogueFormat;
-import dev.hone.text.data.Passage;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Sample;
-import dev.hone.text.data.Seams;
 import dev.hone.text.encode.DataReport;
 import dev.hone.text.encode.EncodeOptions;
 import dev.hone.text.encode.EncodedDataset;
 import dev.hone.text.encode.ExampleEncoder;
 import dev.hone.text.encode.Example;
 import dev.hone.text.encode.LossMode;
-import dev.hone.text.encode.LostWords;
 import dev.hone.text.encode.Packer;
-import dev.hone.text.encode.RewrittenSamples;
-import dev.hone.text.encode.UnwrittenCalls;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.LabelledSettings;
 
 /**
- * The data of a run that learns from files, as tokens.
+ * The encoded data of a run that trains on files.
  *
- * @param kind what it was asked for
+ * @param kind of training examples
  * @param tokenizer of the model
- * @param template that writes turns; empty where texts are joined as they are
- * @param training examples to learn from
- * @param order in which a run reads them, where they are not packed
- * @param evaluation examples held out
- * @param report what {@code hone data} shows of the training examples, with its warnings
- * @param shown samples to show before and after: held-out ones where there are any
- * @param learned which tokens of demonstrations are learned
+ * @param template chat template; empty if texts are joined without one
+ * @param training examples to train on
+ * @param order in which a run reads the examples, if they are not packed
+ * @param evaluation held-out examples
+ * @param report the output of {@code hone data} for the training examples, with warnings
+ * @param shown samples for comparing completions before and after training; held-out samples if available
+ * @param learned the tokens of demonstrations that have a loss
  */
 public record TrainingData(DataKind kind, Tokenizer tokenizer, Optional<ChatTemplate> template, EncodedDataset training,
         SampleOrder order, Optional<EncodedDataset> evaluation, DataReport report, List<Sample> shown,
         LossMode learned) {
-    /** Which part of the memory the texts take in a look, in characters to bytes; their tokens take several times as much. */
+    /**
+     * Bytes of heap per character of text in {@link #look}. The tokens take several times as much memory as the text.
+     */
     private static final int LOOK = 48;
 
     public TrainingData { shown = List.copyOf(shown); }
 
-    /** Reads and encodes everything that the settings name. */
+    /** Reads and encodes all data in the settings. */
     public static TrainingData load(DataKind kind, Path model, DataSettings data, LabelledSettings labelled) {
         return load(kind, model, data, labelled, SampleOrder.Reads.ALL);
     }
 
     /**
-     * The same data for a look at them before a training. All rows are read once, and of more text than a part of the memory
-     * holds, evenly spread rows are kept.
+     * Loads the data to inspect it before training. All rows are read once. If the text is too large for the memory,
+     * only evenly spaced rows remain.
      */
     public static TrainingData look(DataKind kind, Path model, DataSettings data, LabelledSettings labelled) {
         return load(kind, model, data, labelled, SampleOrder.Reads.ALL, Runtime.getRuntime().maxMemory() / LOOK);
     }
 
-    /** Demonstrations to imitate. */
+    /** Loads demonstrations for supervised fine-tuning. */
     public static TrainingData demonstrations(Path model, DataSettings data, SampleOrder.Reads reads) {
         return load(DataKind.DEMONSTRATIONS, model, data, LabelledSettings.defaults(), reads);
     }
 
     /**
-     * As {@link #load(DataKind, Path, DataSettings, LabelledSettings)} for a run that may read only a part of the data;
-     * packing looks at all of it.
+     * As {@link #load(DataKind, Path, DataSettings, LabelledSettings)}, for a run that may read only a part of the
+     * data. Packing always encodes all of it.
      *
-     * @throws dev.hone.config.ConfigException for settings that mean nothing for the kind
-     * @throws DataException for data that cannot be read as this kind, or teaches nothing
+     * @throws dev.hone.config.ConfigException if a setting does not apply to the kind of data
+     * @throws DataException if the data cannot be read as this kind or gives no training signal
      */
     public static TrainingData load(DataKind kind, Path model, DataSettings data, LabelledSettings labelled,
             SampleOrder.Reads reads) {
@@ -86,7 +82,9 @@ public record TrainingData(DataKind kind, Tokenizer tokenizer, Optional<ChatTemp
         ReadOptions reading = DataSettings.marked(
                 demonstrations ? data.readOptions() : labelled.readOptions(data, kind), template)
                 .withFields(data.fields()).withCharacters(characters);
-        DataSplit split = demonstrations ? DataSplit.byRow(data, reading) : DataSplit.byPrompt(data, reading);
+        DataSplit split = demonstrations || kind == DataKind.PROMPTS
+                ? DataSplit.byRow(data, reading)
+                : DataSplit.byPrompt(data, reading);
         if (!demonstrations) { requireColumns(split.training(), reading); }
         int window = Families.window(model, data.maxLength());
         EncodeOptions options = demonstrations
@@ -101,7 +99,9 @@ public record TrainingData(DataKind kind, Tokenizer tokenizer, Optional<ChatTemp
         DataReport report = DataReport.of(training, encoded.rows(), kind, tokenizer, options);
         Optional<Mixture> mixture = encoded.order().mixture();
         if (mixture.isPresent()) { report = report.fact("mixture", mixture.get().toString()); }
-        for (String warning : warnings(split, kind, template)) { report = report.warning(warning); }
+        for (String warning : DataWarnings.of(split.training(), split.evaluation(), kind, template)) {
+            report = report.warning(warning);
+        }
         Optional<Dataset> held = split.evaluation()
                 .map(samples -> held(() -> CallArguments
                         .fit(data.told(changed(samples, kind, labelled), template), template)));
@@ -110,7 +110,7 @@ public record TrainingData(DataKind kind, Tokenizer tokenizer, Optional<ChatTemp
                 held.orElse(training).samples(), demonstrations ? lossMode(data, split.training()) : LossMode.ALL);
     }
 
-    /** Samples of other shapes as those of the kind. */
+    /** Converts samples from other formats to the kind. */
     private static Dataset changed(Dataset samples, DataKind kind, LabelledSettings labelled) {
         return switch (kind) {
             case PREFERENCES -> AnswerChoice.pairs(samples, labelled.pairOptions());
@@ -120,7 +120,7 @@ public record TrainingData(DataKind kind, Tokenizer tokenizer, Optional<ChatTemp
         };
     }
 
-    /** What is wrong with held-out rows is said of them. */
+    /** Marks errors as errors in held-out rows. */
     private static <T> T held(Supplier<T> work) {
         try {
             return work.get();
@@ -136,7 +136,7 @@ public record TrainingData(DataKind kind, Tokenizer tokenizer, Optional<ChatTemp
         return refused ? LossMode.ALL : LossMode.defaultFor(dataset);
     }
 
-    /** Named columns must be read: a margin that nobody looks at would be missed later. */
+    /** Checks that all named columns are used. Otherwise a missing margin, for example, would be noticed too late. */
     private static void requireColumns(Dataset dataset, ReadOptions options) {
         options.columns().parts().forEach((part, column) -> {
             if (!dataset.schema().reads(part, column)) {
@@ -147,60 +147,10 @@ public record TrainingData(DataKind kind, Tokenizer tokenizer, Optional<ChatTemp
         });
     }
 
-    /** What deserves a look besides what the report counts. */
-    private static List<String> warnings(DataSplit split, DataKind kind, Optional<ChatTemplate> template) {
-        Dataset training = split.training();
-        boolean demonstrations = kind == DataKind.DEMONSTRATIONS;
-        Optional<String> form = template.isEmpty()
-                ? Seams.warning(training)
-                : demonstrations ? unwrittenTools(training, template.get()) : unmarked(training);
-        return Stream.of(form, UnwrittenCalls.warning(training, template), LostWords.warning(training, template),
-                RewrittenSamples.warning(training, template),
-                split.evaluation().filter(held -> !demonstrations).flatMap(held -> seen(training, held)))
-                .flatMap(Optional::stream).toList();
-    }
-
-    private static Optional<String> unwrittenTools(Dataset dataset, ChatTemplate template) {
-        boolean tools = dataset.samples().stream()
-                .anyMatch(sample -> sample.prompt() instanceof Passage.Dialogue prompt && !prompt.tools().isEmpty());
-        return tools && !template.writesTools()
-                ? Optional.of("the rows have tools, and the chat template does not write them: choose one that does,"
-                        + " or take the column out")
-                : Optional.empty();
-    }
-
-    /** Turns that stand inside of texts, although a template is there to write them. */
-    private static Optional<String> unmarked(Dataset dataset) {
-        for (DialogueFormat format : List.of(DialogueFormat.HH, DialogueFormat.HASHES)) {
-            long found = dataset.samples().stream().filter(sample -> sample.prompt() instanceof Passage.Plain plain
-                    && format.split(plain.text()).isPresent()).count();
-            if (found > 0) {
-                return Optional.of(String.format(Locale.ROOT,
-                        "%,d prompts are dialogues written as text and are read as they are, without the chat template:"
-                                + " give dialogue_format: %s, or chat_template: none where that is meant",
-                        found, format.name().toLowerCase(Locale.ROOT)));
-            }
-        }
-        return Optional.empty();
-    }
-
-    private static Optional<String> seen(Dataset training, Dataset held) {
-        Set<Passage> prompts = new HashSet<>();
-        training.samples().forEach(sample -> PromptGroups.key(sample).ifPresent(prompts::add));
-        long both = held.samples().stream()
-                .filter(sample -> PromptGroups.key(sample).filter(prompts::contains).isPresent()).count();
-        return both == 0
-                ? Optional.empty()
-                : Optional.of(String.format(Locale.ROOT,
-                        "%,d of %,d held-out rows have a prompt of the training rows: what is measured on them is"
-                                + " better than on new prompts; take them out of eval_data",
-                        both, held.size()));
-    }
-
-    /** What the examples of a step are drawn from: those of the data, or bins of several when packing. */
+    /** The training examples for batches, or packed sequences if packing is enabled. */
     public List<Example> units(DataSettings settings) {
         if (!settings.packing()) { return training.examples(); }
-        List<Example> rows = order.mixture().isPresent() // drawn once: the bins are the same in each epoch
+        List<Example> rows = order.mixture().isPresent() // drawn once: all epochs have the same bins
                 ? IntStream.of(order.rows(false, 0, 0)).mapToObj(training.examples()::get).toList()
                 : training.examples();
         return new Packer(settings.maxLength(), settings.packingStrategy())

@@ -2,7 +2,10 @@ package dev.hone.train.data;
 
 import dev.hone.text.DataException;
 
-/** Something that a step needs is away, such as a server; the run is sound, and can go on when it is back. */
+/**
+ * A resource that a step needs is unavailable, such as a server. The run is intact and can resume when the resource is
+ * available again.
+ */
 public final class UnavailableException extends DataException {
     public UnavailableException(String message) { super(message); }
 }

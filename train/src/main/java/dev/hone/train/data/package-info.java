@@ -1,4 +1,4 @@
-/** Encoded rows to batches. */
+/** Splits, mixes and orders the training data and groups it into batches. */
 @NullMarked
 package dev.hone.train.data;
 

@@ -22,33 +22,36 @@ import dev.hone.text.tokenizer.Vocabulary;
 import dev.hone.train.offline.ReferenceModel;
 
 /**
- * A teacher with another tokenizer: it reads the text of each row as its own tokens, and what both say is compared where
- * both cut the text.
+ * A teacher with another tokenizer, which reads the text of each row as different tokens. Student and teacher are
+ * compared on spans of text that begin and end at a token boundary of both.
  *
- * @param alignment of a row's tokens with the teacher's
- * @param joining what a stretch of several tokens says
+ * @param alignment aligns a row's tokens with the teacher's
+ * @param joining combines the probabilities of a span with several tokens
  */
 record AlignedTeacher(ReferenceModel model, CommonTokens common, Function<int[], TokenAlignment> alignment,
         Joining joining) implements Teacher<AlignedInputs> {
-    /** How much of a token must be another for the two to be compared as one, as in TRL. */
+    /** Minimum weight in the token map at which two tokens count as the same one, as in TRL. */
     private static final double PAIRED = 0.6;
 
     /**
-     * A stretch of text, by the places of its scores among those of the tokens that carry loss.
+     * A span of text, with its positions among the trained tokens.
      *
-     * @param own the student's
-     * @param other the teacher's
-     * @param weight its share in the loss of the step
+     * @param own positions of the student
+     * @param other positions of the teacher
+     * @param weight share in the loss of the step
      */
     private record Stretch(Places own, Places other, double weight) {}
 
-    /** @param to behind the last one */
+    /** @param to exclusive */
     record Places(int from, int to) {}
 
-    /** Whether the scores at each token are asked for, instead of those that predict it. */
+    /** Whether to compare the scores at each token instead of the scores that predict it. */
     private boolean late() { return joining == Joining.FIRST_LATE; }
 
-    /** Whether all stretches of a step have the same weight, as in X-Token; else all rows have, as in ULD. */
+    /**
+     * Whether all spans of a step have the same weight, as in X-Token. Otherwise all rows have the same weight, as in
+     * ULD.
+     */
     private boolean weighsStretchesAlike() { return joining == Joining.MEAN || joining == Joining.MAPPED_MEAN; }
 
     @Override public OptionalLong compared(List<Example> rows) {
@@ -93,19 +96,19 @@ record AlignedTeacher(ReferenceModel model, CommonTokens common, Function<int[],
                 tokens(tokens, rows), tokens(otherTokens, read), step.tokens());
     }
 
-    /** [R] the tokens that stretches are made of; what fills up the shape is asked for by nobody. */
+    /** [R] tokens of the spans. Padding is never read. */
     private static Tensor tokens(List<int[]> parts, TokenBatch rows) {
         return TokenBatch.index(Arrays.copyOf(parts.stream().flatMapToInt(Arrays::stream).toArray(),
                 Math.toIntExact(rows.predicted())), rows.weights().device());
     }
 
-    /** The stretches of a row that are compared. */
+    /** The spans of a row that are compared. */
     private List<TokenAlignment.Span> spans(Example row, TokenAlignment aligned) {
         return aligned.spans().stream()
                 .filter(span -> span.otherFrom() > 0 && learned(row.packed(), aligned, span)).toList();
     }
 
-    /** Whether all tokens of a stretch are trained on and stand for text, and its scores are there. */
+    /** Whether all tokens of a span are trained, represent text and have scores. */
     private boolean learned(Packed row, TokenAlignment aligned, TokenAlignment.Span span) {
         boolean followed = span.to() < row.tokens() && row.weight()[span.to()] != 0
                 && span.otherTo() < aligned.ids().length;
@@ -113,7 +116,7 @@ record AlignedTeacher(ReferenceModel model, CommonTokens common, Function<int[],
                 .allMatch(i -> row.weight()[i] != 0 && !common.special().contains(row.ids()[i]));
     }
 
-    /** [T] the place of each token among those that carry loss. */
+    /** [T] index of each token among the trained tokens. */
     private static int[] places(Packed row, int first) {
         int[] places = new int[row.tokens()];
         int next = first;
@@ -122,11 +125,11 @@ record AlignedTeacher(ReferenceModel model, CommonTokens common, Function<int[],
     }
 
     /**
-     * [G, V] what stretches say.
+     * [G, V] combined probabilities of each span.
      *
      * @param logProbs [R, V]
-     * @param targets [R] the tokens that stand there
-     * @param stretches in rows of the scores
+     * @param targets [R] the actual tokens
+     * @param stretches positions of each span in {@code logProbs}
      */
     static Tensor joined(Tensor logProbs, Tensor targets, List<Places> stretches, Joining joining) {
         return switch (joining) {
@@ -135,7 +138,7 @@ record AlignedTeacher(ReferenceModel model, CommonTokens common, Function<int[],
         };
     }
 
-    /** [G, V] the mean over the places of each stretch. */
+    /** [G, V] mean over the positions of each span. */
     static Tensor mean(Tensor perPlace, List<Places> stretches) {
         float[] shares = new float[Math.toIntExact(stretches.size() * perPlace.size(0))];
         for (int g = 0; g < stretches.size(); g++) {
@@ -159,11 +162,11 @@ record AlignedTeacher(ReferenceModel model, CommonTokens common, Function<int[],
         return logProbs.indexSelect(0, TokenBatch.index(whole, logProbs.device())).add(chain).exp();
     }
 
-    /** What both say of the stretches in some rows of scores. */
+    /** The probabilities of student and teacher for the spans of a micro-batch. */
     private record Beside(AlignedTeacher teacher, List<Stretch> stretches, TokenBatch rows, TokenBatch read,
             Tensor hidden, AlignedInputs.Common common, Tensor tokens, Tensor otherTokens,
             double tokensInStep) implements Opinion<AlignedInputs> {
-        /** A stretch is never cut in two. */
+        /** Keeps each span in one chunk. */
         @Override public long together(long first, long most) {
             long end = first + most;
             return stretches.stream().map(Stretch::own).filter(own -> own.from() < end && own.to() > end).findFirst()
@@ -203,10 +206,10 @@ record AlignedTeacher(ReferenceModel model, CommonTokens common, Function<int[],
     }
 
     /**
-     * Which tokens two vocabularies write alike, by their ids in each, and which are left.
+     * The ids of tokens that two vocabularies share, and the ids of all others.
      *
-     * @param special ids of the student's that stand for no text
-     * @param projection where the student's probabilities are given to the teacher's tokens
+     * @param special ids of the student's special tokens
+     * @param projection maps the student's probabilities to the teacher's tokens
      */
     record CommonTokens(int[] student, int[] teacher, int[] studentRest, int[] teacherRest, Set<Integer> special,
             Optional<Projection> projection) {
@@ -214,7 +217,12 @@ record AlignedTeacher(ReferenceModel model, CommonTokens common, Function<int[],
             this(student, teacher, studentRest, teacherRest, special, Optional.empty());
         }
 
-        /** With the tokens that a map pairs, of vocabularies of these sizes. */
+        /**
+         * A copy with the token pairs of a map.
+         *
+         * @param students size of the student's vocabulary
+         * @param teachers size of the teacher's vocabulary
+         */
         CommonTokens paired(TokenMap map, int students, int teachers) {
             int[][] pairs = map.pairs(PAIRED);
             return new CommonTokens(pairs[0], pairs[1], rest(pairs[0], students), rest(pairs[1], teachers), special);
@@ -228,8 +236,8 @@ record AlignedTeacher(ReferenceModel model, CommonTokens common, Function<int[],
         /**
          * Compares the vocabularies of two tokenizers.
          *
-         * @param students rows of the student's embedding, which may be more than it has tokens
-         * @param teachers the same of the teacher's
+         * @param students rows of the student's embedding, which can be more than its tokens
+         * @param teachers rows of the teacher's embedding
          */
         static CommonTokens of(Vocabulary student, int students, Vocabulary teacher, int teachers) {
             Map<String, Integer> ids = new HashMap<>();
@@ -258,12 +266,12 @@ record AlignedTeacher(ReferenceModel model, CommonTokens common, Function<int[],
     }
 
     /**
-     * A map of the vocabularies, to be applied to probabilities.
+     * Projects probabilities of the student's vocabulary to the teacher's.
      *
-     * @param teachers [U] the teacher's tokens that it reaches, ascending
-     * @param from [E] the student's
-     * @param to [E] places among the reached ones
-     * @param weight [E]
+     * @param teachers [U] ids of the teacher's mapped tokens, ascending
+     * @param from [E] student token of each map entry
+     * @param to [E] index in {@code teachers} of each map entry
+     * @param weight [E] weight of each map entry
      */
     record Projection(int[] teachers, int[] from, int[] to, float[] weight) {
         private static final double ABSENT = 1e-10;
@@ -274,10 +282,10 @@ record AlignedTeacher(ReferenceModel model, CommonTokens common, Function<int[],
                     IntStream.of(map.to()).map(id -> Arrays.binarySearch(teachers, id)).toArray(), map.weight());
         }
 
-        /** [R, U] of [R, W]. */
+        /** [R, U] from [R, W]: the scores of the teacher's mapped tokens. */
         Tensor reached(Tensor scores) { return scores.indexSelect(1, TokenBatch.index(teachers, scores.device())); }
 
-        /** [G, U] from [G, V]: what the student thinks of the teacher's tokens; adds up to 1. */
+        /** [G, U] from [G, V]: the student's probabilities of the teacher's mapped tokens, with a sum of 1. */
         Tensor of(Tensor probabilities) {
             Device device = probabilities.device();
             Tensor shares = probabilities.indexSelect(1, TokenBatch.index(from, device))

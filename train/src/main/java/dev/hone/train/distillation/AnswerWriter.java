@@ -15,18 +15,18 @@ import dev.hone.train.settings.TeacherSettings;
 import dev.hone.train.offline.ReferenceModel;
 
 /**
- * Lets student or teacher answer the prompts of given rows anew. Draws follow from the seed and the step alone, so a run
- * that goes on writes what the unbroken one would have written.
+ * Generates new completions for the prompts of given rows. The random draws depend only on seed and step, so a resumed
+ * run generates the same completions.
  *
  * @param seed of the run
  */
 record AnswerWriter(TeacherSettings settings, StoppingCriteria stop, long seed) {
     private static final long STEP = 1_000_003;
 
-    /** The tokens before the last stretch that is trained on: what the last reply answers. */
+    /** The tokens before the last trained span: the prompt of the last reply. */
     static int[] prompt(Example row) { return Arrays.copyOf(row.packed().ids(), start(row.packed())); }
 
-    /** The tokens of the last stretch that is trained on. */
+    /** The tokens of the last trained span. */
     static int[] answer(Example row) {
         return Arrays.copyOfRange(row.packed().ids(), start(row.packed()), end(row.packed()));
     }
@@ -43,12 +43,12 @@ record AnswerWriter(TeacherSettings settings, StoppingCriteria stop, long seed) 
         return start;
     }
 
-    /** A row in which the last reply alone is trained on. */
+    /** The row with a loss only on its last reply. */
     static Example lastReply(Example row) {
         return new Example(Example.of(prompt(row), List.of(answer(row))).packed());
     }
 
-    /** The rows with answers of the writer's, on which alone there is loss. */
+    /** Replaces the replies of the rows with completions of the model. Only the completions have a loss. */
     List<Example> answered(ReferenceModel writer, List<Example> rows, long step, Collective ranks) {
         List<int[]> prompts = rows.stream().map(AnswerWriter::prompt).toList();
         List<PromptTokens> own = ranks.share(PromptTokens.of(prompts));

@@ -19,18 +19,18 @@ import dev.hone.train.data.Microbatches;
 import dev.hone.train.offline.ReferenceReader;
 
 /**
- * A teacher of which only the log-probs of its best tokens are known, read once. All other tokens count as one event: a
- * divergence over these events is at most that over the vocabulary, and the same where nothing is left out.
+ * A teacher with known log-probs only for its most probable tokens. All other tokens count as one event. A divergence
+ * over these events is at most the divergence over the vocabulary; both are equal if no token is omitted.
  *
- * @param count how many tokens are known
- * @param vocabulary tokens that student and teacher have in common
- * @param standing whether the first known token is the one that stands there; others may be none, with −∞
+ * @param count number of known tokens
+ * @param vocabulary number of tokens that student and teacher have in common
+ * @param standing whether the first known token is the trained token; others can be missing, with −∞
  */
 record BestTokens(int count, int vocabulary,
         boolean standing) implements Teacher<TeacherInputs>, ReferenceReader.Reading {
     private static final double LEAST = -1e30;
 
-    /** The best of a model that can be asked for all. */
+    /** For a model in this process. */
     BestTokens(int count, int vocabulary) { this(Math.min(count, vocabulary), vocabulary, false); }
 
     @Override public Column column() { return Column.TEACHER; }
@@ -49,7 +49,7 @@ record BestTokens(int count, int vocabulary,
         return Example.with(rows, Column.TEACHER, all);
     }
 
-    /** Ids and log-probs of each trained token in turn; float32 has every id up to 16 million. */
+    /** Ids, then log-probs, for each trained token. Ids up to 16 million are exact in float32. */
     private float[] best(Decoder model, List<Example> rows) {
         try (Scope scope = Scope.open()) {
             TokenBatch batch = TokenBatch.rounded(Packer.join(rows.stream().map(Example::packed).toList()),
@@ -70,7 +70,7 @@ record BestTokens(int count, int vocabulary,
         float[] given = Example.concat(microbatch.stream().map(row -> row.column(Column.TEACHER)).toList());
         int read = given.length / 2 / count;
         float[] filled = Arrays.copyOf(given, 2 * count * Math.toIntExact(rows.predicted()));
-        for (int token = read; token < rows.predicted(); token++) { // what fills up the shape has no weight
+        for (int token = read; token < rows.predicted(); token++) { // padding has no weight
             System.arraycopy(given, 0, filled, 2 * count * token, 2 * count);
         }
         Tensor both = Tensors.of(filled, rows.predicted(), 2L * count).to(rows.weights().device());
@@ -91,7 +91,7 @@ record BestTokens(int count, int vocabulary,
         };
     }
 
-    /** The share of its probability that a teacher gives to all other tokens, on average. */
+    /** The mean probability that the teacher gives to all other tokens. */
     double leftOut(List<Example> rows) {
         double sum = 0;
         long tokens = 0;

@@ -6,7 +6,6 @@ import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubConfig;
 import dev.hone.model.ModelException;
 import dev.hone.model.backbone.Decoder;
-import dev.hone.model.backbone.ForwardOptions;
 import dev.hone.model.hub.Models;
 import dev.hone.model.hub.ParameterCount;
 import dev.hone.model.layer.Quantisation;
@@ -15,9 +14,8 @@ import dev.hone.objective.AlignedInputs;
 import dev.hone.objective.LossInputs;
 import dev.hone.objective.Need;
 import dev.hone.objective.Objective;
-import dev.hone.objective.TeacherInputs;
-import dev.hone.objective.distillation.AlignedObjective;
 import dev.hone.objective.distillation.AlignedObjective.Joining;
+import dev.hone.objective.distillation.AlignedObjective;
 import dev.hone.objective.distillation.AnswerObjective;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.rollout.EndTokens;
@@ -33,28 +31,35 @@ import dev.hone.text.encode.TokenAlignment;
 import dev.hone.text.encode.TokenMap;
 import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.text.tokenizer.Vocabulary;
-import dev.hone.train.data.SampleOrder;
 import dev.hone.train.checkpoint.RunFolder;
+import dev.hone.train.data.BatchSource;
+import dev.hone.train.data.EpochBatches;
 import dev.hone.train.data.Microbatches;
+import dev.hone.train.data.RowColumns;
+import dev.hone.train.data.SampleOrder;
 import dev.hone.train.data.TrainingData;
-import dev.hone.train.loop.Preparation;
-import dev.hone.train.loop.OwningStep;
-import dev.hone.train.loop.RowSupply;
-import dev.hone.train.loop.Supply;
+import dev.hone.train.loop.Run;
+import dev.hone.train.loop.StepPlan;
+import dev.hone.train.loop.StepSize;
 import dev.hone.train.loop.TokenLoss;
 import dev.hone.train.loop.TokenStep;
 import dev.hone.train.loop.TrainStep;
-import dev.hone.train.settings.JobSettings;
-import dev.hone.train.settings.TeacherServer;
-import dev.hone.train.settings.TeacherSettings;
+import dev.hone.train.loop.Training;
+import dev.hone.train.loop.TrainingRows;
+import dev.hone.train.offline.FollowingCopy;
 import dev.hone.train.offline.ModelOpening;
 import dev.hone.train.offline.OfflineRecipe;
-import dev.hone.train.offline.PolicyCopy;
 import dev.hone.train.offline.ReferenceModel;
 import dev.hone.train.offline.ReferenceReader;
 import dev.hone.train.offline.ReferenceStore;
+import dev.hone.train.report.RunListener;
+import dev.hone.train.settings.JobSettings;
+import dev.hone.train.settings.TeacherServer;
+import dev.hone.train.settings.TeacherSettings;
 
-/** A teacher's probabilities, to a student: of the data's answers, and of answers that either of them writes. */
+/**
+ * Distillation: trains a student on the probabilities of a teacher, with completions from the data or generated ones.
+ */
 public final class DistillationRecipe extends OfflineRecipe<Decoder> {
     private final Objective<?> objective;
     private final boolean aligned;
@@ -63,9 +68,8 @@ public final class DistillationRecipe extends OfflineRecipe<Decoder> {
     private final List<String> warnings;
     private final Optional<ServedTeacher> served;
     private final Optional<TeacherPrompts> prompts;
-    private Optional<ReferenceModel> teacher = Optional.empty();
 
-    /** @param objective on the probabilities of the same tokens, or of the same stretches of text */
+    /** @param objective compares probabilities of the same tokens, or of the same spans of text */
     public DistillationRecipe(JobSettings settings, Objective<?> objective) {
         boolean aligned = Objectives.inputs(objective.getClass()) == AlignedInputs.class;
         TeacherSettings named = settings.own(TeacherSettings.class);
@@ -120,9 +124,9 @@ public final class DistillationRecipe extends OfflineRecipe<Decoder> {
     }
 
     /**
-     * Looks at the teacher's files before any data is read.
+     * Checks the teacher's files before any data is read.
      *
-     * @throws ModelException where there is no model, or one that reads other tokens than the student
+     * @throws ModelException if there is no model, or its vocabulary differs from that of the student
      */
     private static List<String> warnings(JobSettings settings, Path folder, boolean aligned) {
         StoredTensors.ofModel(AdapterFolder.weights(folder)).close();
@@ -146,12 +150,13 @@ public final class DistillationRecipe extends OfflineRecipe<Decoder> {
     }
 
     /**
-     * The first id that means another token to the teacher than to the student; empty where they read the same.
+     * The first id with different tokens in both vocabularies; empty if there is none.
      *
-     * @param student where its tokenizer lies, as the teacher's in {@code teacher}
+     * @param student folder of the student's tokenizer
+     * @param teacher folder of the teacher's tokenizer
      */
     public static OptionalInt otherToken(Path student, Path teacher) {
-        if (Tokenizer.file(teacher).isEmpty()) { return OptionalInt.empty(); } // it was saved without: the student's
+        if (Tokenizer.file(teacher).isEmpty()) { return OptionalInt.empty(); } // uses the student's tokenizer
         Vocabulary own = Vocabulary.read(student);
         Vocabulary others = Vocabulary.read(teacher);
         return IntStream.range(0, Math.min(own.size(), others.size()))
@@ -177,26 +182,71 @@ public final class DistillationRecipe extends OfflineRecipe<Decoder> {
     @Override
     public Decoder open(DType dtype, Device device) { return opening.policy(dtype, device, data.tokenizer()); }
 
-    @Override protected List<Example> rows(List<Example> examples, Decoder model) {
-        return prompts.isEmpty() ? examples : examples.stream().map(AnswerWriter::lastReply).toList();
+    @Override public Training prepare(Run run, Decoder student) {
+        TrainingRows rows = rows(examples -> prompts.isEmpty()
+                ? examples
+                : examples.stream().map(AnswerWriter::lastReply).toList());
+        served.ifPresent(run::own);
+        boolean inAdvance = served.isPresent() || named.teacherTopK() > 0; // its probabilities are columns of the rows
+        Optional<FollowingCopy> moving = inAdvance || named.teacherUpdateRate() == 0
+                ? Optional.empty()
+                : Optional.of(run.own(new FollowingCopy("teacher",
+                        opening.policy(dtype(student), student.device(), data.tokenizer()), student,
+                        named.teacherUpdateRate(), named.teacherSyncSteps())));
+        Optional<ReferenceModel> teacher = inAdvance
+                ? Optional.empty()
+                : Optional.of(moving.map(copy -> ReferenceModel.itself(copy.decoder()))
+                        .orElseGet(() -> run.frozen(() -> teacher(student))));
+        StepSize size = rows.size(digestsSeparate(student));
+        StepPlan plan = run.plan(named.writes()
+                ? size.withCompletions(longestPrompt(rows) + named.maxNewTokens(), settings.training().rowsPerStep(),
+                        named.numIterations())
+                : size);
+        RowColumns columns = columns(student, plan, run);
+        TrainStep step = new TokenStep(student, loss(student, teacher), plan.options());
+        EpochBatches given = rows.batches(plan, columns);
+        return new Training(named.writes() ? answered(given, student, teacher, plan, run) : given, step,
+                rows.evaluation(step, plan, columns), samples(student)).with(moving);
     }
 
-    @Override protected Preparation preparation(Decoder model, Supply.Way way) {
-        if (served.isPresent()) { return asked(model, served.get(), way); }
-        if (named.teacherTopK() == 0) { return Preparation.none(); }
-        BestTokens best = best(model);
-        List<Path> folders = Stream.of(AdapterFolder.weights(folder()), folder()).distinct()
-                .toList();
-        String form = best + " " + dtype(model) + " " + named.codes() + " "
-                + folders.stream().map(way.weights()::of).toList();
-        ReferenceReader reader = new ReferenceReader(best, new ReferenceStore(
-                named.teacherCache().orElse(new RunFolder(settings.run().out()).reference()), form),
-                () -> teacher(model), way);
-        return new Preparation() {
-            @Override public List<Example> of(List<Example> rows) {
-                List<Example> read = reader.of(rows);
-                way.log().accept(String.format(Locale.ROOT, "the teacher's best %,d of %,d tokens hold %.2f %% of its"
-                        + " probability; the others count as one", best.count(), best.vocabulary(),
+    private static int longestPrompt(TrainingRows rows) {
+        return rows.training().stream().mapToInt(row -> AnswerWriter.prompt(row).length).max().orElse(0);
+    }
+
+    /** Batches with completions that student or teacher generate. */
+    private BatchSource answered(EpochBatches given, Decoder student, Optional<ReferenceModel> teacher, StepPlan plan,
+            Run run) {
+        StoppingCriteria stop = StoppingCriteria.at(EndTokens.of(GenerationDefaults.read(settings.model().text()),
+                data.tokenizer(), data.template()));
+        ReferenceModel writer = ReferenceModel.itself(student);
+        TeacherReturns returns = new TeacherReturns(writer, teacher, served,
+                Optional.of(objective).filter(AnswerObjective.class::isInstance).map(AnswerObjective.class::cast),
+                named.numIterations() > 1, plan.microbatches(), run.listener());
+        return new AnsweredBatches(given, new AnswerWriter(named, stop, settings.training().seed()), writer, teacher,
+                returns, plan.microbatches());
+    }
+
+    /** Computes the teacher's columns in advance and stores them on disk. */
+    private RowColumns columns(Decoder student, StepPlan plan, Run run) {
+        Path cache = named.teacherCache().orElse(new RunFolder(settings.run().out()).reference());
+        if (served.isPresent()) {
+            TeacherServer server = served.get().settings();
+            String form = server.teacherUrl() + " " + server.teacherName() + " " + served.get().best();
+            return new ReferenceReader(reading(served.get(), run.listener()), new ReferenceStore(cache, form),
+                    () -> ReferenceModel.itself(student), plan.microbatches(), run.listener(), true);
+        }
+        if (named.teacherTopK() == 0) { return RowColumns.NONE; }
+        BestTokens best = best(student);
+        List<Path> folders = Stream.of(AdapterFolder.weights(folder()), folder()).distinct().toList();
+        String form = best + " " + dtype(student) + " " + named.codes() + " "
+                + folders.stream().map(plan.weights()::of).toList();
+        ReferenceReader reader = new ReferenceReader(best, new ReferenceStore(cache, form), () -> teacher(student),
+                plan.microbatches(), run.listener(), false);
+        return new RowColumns() {
+            @Override public List<Example> fill(List<Example> rows) {
+                List<Example> read = reader.fill(rows);
+                run.listener().message(String.format(Locale.ROOT, "the teacher's best %,d of %,d tokens hold %.2f %% of"
+                        + " its probability; the others count as one", best.count(), best.vocabulary(),
                         100 * (1 - best.leftOut(read))));
                 return read;
             }
@@ -205,19 +255,14 @@ public final class DistillationRecipe extends OfflineRecipe<Decoder> {
         };
     }
 
-    /** Rows of the data are sent to a server once, and what it said is kept by its address and name. */
-    private Preparation asked(Decoder model, ServedTeacher teacher, Supply.Way way) {
-        ReferenceReader.Reading reading = new ReferenceReader.Reading() {
+    private static ReferenceReader.Reading reading(ServedTeacher teacher, RunListener listener) {
+        return new ReferenceReader.Reading() {
             @Override public Column column() { return Column.TEACHER; }
 
-            @Override public List<Example> of(Decoder nobody, List<Example> rows, Microbatches microbatches) {
-                return teacher.of(rows, microbatches.ranks(), way.log());
+            @Override public List<Example> of(Decoder student, List<Example> rows, Microbatches microbatches) {
+                return teacher.of(rows, microbatches.ranks(), listener::message);
             }
         };
-        String form = teacher.settings().teacherUrl() + " " + teacher.settings().teacherName() + " " + teacher.best();
-        return new ReferenceReader(reading, new ReferenceStore(
-                named.teacherCache().orElse(new RunFolder(settings.run().out()).reference()), form),
-                () -> ReferenceModel.itself(model), way)::of;
     }
 
     private BestTokens best(Decoder student) {
@@ -225,32 +270,18 @@ public final class DistillationRecipe extends OfflineRecipe<Decoder> {
         return new BestTokens(named.teacherTopK(), Math.min(student.vocabulary(), others));
     }
 
-    @Override public TrainStep trainStep(Decoder model, ForwardOptions options) {
-        if (served.isPresent()) {
-            return new OwningStep(new TokenStep(model,
-                    loss(new BestTokens(served.get().events(), model.vocabulary(), true)), options),
-                    List.of(served.get()));
-        }
-        if (named.teacherTopK() > 0) { return new TokenStep(model, loss(best(model)), options); }
-        Optional<PolicyCopy> moving = Optional.of(named.teacherUpdateRate()).filter(rate -> rate > 0).map(
-                rate -> new PolicyCopy(opening.policy(dtype(model), model.device(), data.tokenizer()), model));
-        ReferenceModel opened = moving.map(copy -> ReferenceModel.itself(copy.decoder()))
-                .orElseGet(() -> teacher(model));
-        teacher = Optional.of(opened);
-        TrainStep steps = new TokenStep(model, aligned ? loss(aligned(model, opened)) : loss(beside(opened)), options);
-        return moving.<TrainStep>map(copy -> new FollowingTeacher(steps, copy, named.teacherUpdateRate(),
-                named.teacherSyncSteps())).orElseGet(() -> new OwningStep(steps, List.of(opened)));
-    }
-
-    private Teacher<TeacherInputs> beside(ReferenceModel opened) {
+    private TokenLoss loss(Decoder student, Optional<ReferenceModel> teacher) {
+        if (served.isPresent()) { return loss(new BestTokens(served.get().events(), student.vocabulary(), true)); }
+        if (teacher.isEmpty()) { return loss(best(student)); }
+        if (aligned) { return loss(aligned(student, teacher.get())); }
         return objective instanceof AnswerObjective own && !own.compares()
-                ? WrittenTokens.alone()
-                : new TeacherModel(opened, prompts);
+                ? loss(WrittenTokens.alone())
+                : loss(new TeacherModel(teacher.get(), prompts));
     }
 
     private Path folder() { return named.teacherModel().orElse(settings.model().model()); }
 
-    @SuppressWarnings("unchecked") // the class of the inputs is the objective's own type argument
+    @SuppressWarnings("unchecked") // the input class is the type argument of the objective
     private <S extends LossInputs> TokenLoss loss(Teacher<S> from) {
         return new TeacherLoss<>(from, (Objective<S>) objective);
     }
@@ -270,26 +301,13 @@ public final class DistillationRecipe extends OfflineRecipe<Decoder> {
                 compares.joining());
     }
 
-    @Override public long besideBytes(Decoder student) {
-        boolean away = served.isPresent() || named.teacherTopK() > 0;
-        if (away || named.teacherUpdateRate() == 0 && shared(student)) { return 0; }
-        ParameterCount teacher = ParameterCount.of(HubConfig.read(AdapterFolder.weights(folder())));
-        double wide = dtype(student).bytes();
-        double matrices = switch (named.teacherQuantisation()) {
-            case NONE -> wide;
-            case NF4 -> 0.53; // 4 bits, and a scale for each 64 numbers
-            case INT8, STORED -> 1;
-        };
-        return (long) (teacher.projected() * matrices + (teacher.parameters() - teacher.projected()) * wide);
-    }
-
     private boolean shared(Decoder student) {
         return student.adapter().isPresent() && named.codes().equals(Quantisation.NONE)
                 && named.teacherDtype() == ComputeDType.AUTO
                 && same(AdapterFolder.weights(folder()), opening.weights());
     }
 
-    /** A model of its own, or the student's frozen base where that is the teacher's, too. */
+    /** A separate model, or the student's frozen base if the teacher is the same model. */
     private ReferenceModel teacher(Decoder student) {
         Path folder = folder();
         if (shared(student)) {
@@ -307,20 +325,4 @@ public final class DistillationRecipe extends OfflineRecipe<Decoder> {
     private static boolean same(Path one, Path other) {
         return one.toAbsolutePath().normalize().equals(other.toAbsolutePath().normalize());
     }
-
-    @Override public Supply supply(Decoder model) {
-        RowSupply given = given(model);
-        StoppingCriteria stop = StoppingCriteria.at(EndTokens.of(GenerationDefaults.read(settings.model().text()),
-                data.tokenizer(), data.template()));
-        return named.writes()
-                ? new AnswerSupply(given, new AnswerWriter(named, stop, settings.training().seed()),
-                        ReferenceModel.itself(model), () -> teacher.orElseThrow(),
-                        new TeacherReturns(ReferenceModel.itself(model), () -> teacher.orElseThrow(), served,
-                                Optional.of(objective).filter(AnswerObjective.class::isInstance)
-                                        .map(AnswerObjective.class::cast),
-                                named.numIterations() > 1))
-                : given;
-    }
-
-    @Override public Samples<Decoder> samples(int count) { return texts(count).by(model -> model); }
 }

@@ -16,18 +16,18 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * A teacher behind an OpenAI-compatible endpoint. It is sent rows as tokens, and says of each token that is trained on how
- * probable it finds that one and its best ones: as {@code prompt_logprobs} (vLLM), or as the {@code logprobs} of an echoed
- * prompt.
+ * A teacher behind an OpenAI-compatible endpoint. It receives rows as token ids and returns the log-probs of each
+ * trained token and of the most probable tokens. They come as {@code prompt_logprobs} (vLLM), or as the
+ * {@code logprobs} of an echoed prompt.
  *
- * @param best how many of its best tokens are asked for
+ * @param best number of most probable tokens
  */
 record ServedTeacher(TeacherServer settings, int best, Tokenizer tokenizer, HttpService service,
         Map<String, Integer> texts) implements AutoCloseable {
     private static final JsonMapper JSON = new JsonMapper();
     private static final String NUMBERED = "token_id:";
 
-    /** @throws dev.hone.config.ConfigException where the key is not in the environment */
+    /** @throws dev.hone.config.ConfigException if the key is not in the environment */
     static ServedTeacher open(TeacherServer settings, int best, Tokenizer tokenizer) {
         URI address = URI.create(settings.teacherUrl().replaceAll("/+$", "") + "/completions");
         return new ServedTeacher(settings, best, tokenizer, new HttpService(address,
@@ -35,28 +35,28 @@ record ServedTeacher(TeacherServer settings, int best, Tokenizer tokenizer, Http
                 new ConcurrentHashMap<>());
     }
 
-    /** Events of each place: the token that stands there, and the best ones. */
+    /** Events per token: the trained token and the most probable ones. */
     int events() { return best + 1; }
 
     /**
-     * The rows with what the teacher says of their tokens.
+     * Adds the log-probs of the teacher.
      *
-     * @param told hears when the server is waited for
-     * @throws UnavailableException where it does not answer
-     * @throws DataException where its answer has no log-probs of these tokens
+     * @param log receives messages while the server is unavailable
+     * @throws UnavailableException if the server does not respond
+     * @throws DataException if the response lacks log-probs of these tokens
      */
-    List<Example> of(List<Example> rows, Collective ranks, Consumer<String> told) {
+    List<Example> of(List<Example> rows, Collective ranks, Consumer<String> log) {
         List<Callable<float[]>> requests = ranks.share(rows).stream()
-                .<Callable<float[]>>map(row -> () -> said(row, told)).toList();
+                .<Callable<float[]>>map(row -> () -> value(row, log)).toList();
         List<float[]> own = HttpService.together(requests, settings.teacherConcurrency());
         List<float[]> all = Microbatches.gather(ranks, own, float[].class).stream().flatMap(List::stream).toList();
         return Example.with(rows, Column.TEACHER, all);
     }
 
-    private float[] said(Example row, Consumer<String> told) throws InterruptedException {
+    private float[] value(Example row, Consumer<String> log) throws InterruptedException {
         int[] ids = row.packed().ids();
         HttpService.Reply reply = service.post(request(ids),
-                failure -> told.accept("waiting for the teacher: " + failure));
+                failure -> log.accept("waiting for the teacher: " + failure));
         if (reply.body().isEmpty()) {
             throw new UnavailableException("the teacher at " + settings.teacherUrl() + " does not answer: "
                     + reply.failure() + ", in " + (settings.teacherRetries() + 1) + " attempts where that may pass");
@@ -92,17 +92,17 @@ record ServedTeacher(TeacherServer settings, int best, Tokenizer tokenizer, Http
                         + " each token of the prompt, as vLLM gives them for /v1/completions with prompt_logprobs");
     }
 
-    /** [2·events] ids, then log-probs; an event that is none has −∞. */
+    /** [2·events] ids, then log-probs; missing events have −∞. */
     private float[] place(JsonNode choice, int token, int at) {
         Map<Integer, Float> known = new HashMap<>();
         JsonNode exact = choice.path("prompt_logprobs").path(at);
         JsonNode echoed = choice.path("logprobs");
         if (exact.isObject()) {
-            exact.forEachEntry((id, said) -> known.put(Integer.valueOf(id), said.path("logprob").floatValue()));
+            exact.forEachEntry((id, value) -> known.put(Integer.valueOf(id), value.path("logprob").floatValue()));
             requireSameToken(exact.path(String.valueOf(token)), token);
         } else {
             echoed.path("top_logprobs").path(at)
-                    .forEachEntry((text, said) -> id(text).ifPresent(id -> known.put(id, said.floatValue())));
+                    .forEachEntry((text, value) -> id(text).ifPresent(id -> known.put(id, value.floatValue())));
             JsonNode own = echoed.path("token_logprobs").path(at);
             if (own.isNumber()) { known.put(token, own.floatValue()); }
         }
@@ -121,9 +121,9 @@ record ServedTeacher(TeacherServer settings, int best, Tokenizer tokenizer, Http
         return place;
     }
 
-    /** Servers may say how they write a token; another vocabulary shows in that. */
-    private void requireSameToken(JsonNode said, int token) {
-        String theirs = said.path("decoded_token").asString("").strip();
+    /** Detects a different vocabulary if the server returns the text of the token. */
+    private void requireSameToken(JsonNode value, int token) {
+        String theirs = value.path("decoded_token").asString("").strip();
         String own = tokenizer.decode(new int[]{token}).strip();
         if (theirs.matches("\\w+") && own.matches("\\w+") && !theirs.equals(own)) {
             throw new DataException(
@@ -133,7 +133,7 @@ record ServedTeacher(TeacherServer settings, int best, Tokenizer tokenizer, Http
         }
     }
 
-    /** Which token a text is; none where several are written alike, or none is. */
+    /** The token with this text; empty if there is none or more than one. */
     private Optional<Integer> id(String text) {
         if (text.startsWith(NUMBERED)) { return Optional.of(Integer.valueOf(text.substring(NUMBERED.length()))); }
         synchronized (texts) {

@@ -8,31 +8,34 @@ import dev.hone.tensor.Tensor;
 import dev.hone.text.encode.Example;
 
 /**
- * Says how probable it thinks what could follow, at the places of the tokens that a student learns.
+ * Provides the probabilities of a teacher at the trained tokens of a student.
  *
- * @param <S> student and teacher side by side
+ * @param <S> loss inputs with the probabilities of both models
  */
 interface Teacher<S extends LossInputs> {
-    /** What the loss of a step is divided by instead of its rows; empty = its rows. */
+    /**
+     * The number of compared parts, which replaces the number of rows in the divisor of the loss; empty to use the
+     * rows.
+     */
     default OptionalLong compared(List<Example> rows) { return OptionalLong.empty(); }
 
     /**
-     * Reads a micro-batch before the student does; what it keeps belongs to the open scope.
+     * Runs the teacher on a micro-batch before the student. Tensors belong to the open scope.
      *
-     * @param rows the same, as the student reads them
-     * @param step of the whole step: {@link #compared} parts, else rows, and tokens
+     * @param rows the micro-batch as the student reads it
+     * @param step divisors of the whole step: {@link #compared} parts or rows, and tokens
      */
     Opinion<S> read(List<Example> microbatch, TokenBatch rows, LossDivisors step);
 
-    /** What it said of a micro-batch, asked for some tokens after the other, so that no more is made than is compared. */
+    /** The probabilities for a micro-batch, computed for a few tokens at a time to save memory. */
     @FunctionalInterface
     interface Opinion<S extends LossInputs> {
-        /** How many tokens are asked for together from one on, where there should be so many at most. */
+        /** The number of tokens to compare together, starting at {@code first}; at most {@code most}. */
         default long together(long first, long most) { return most; }
 
         /**
-         * @param scores [R, V] the student's, float32, to be differentiated
-         * @param first the place of the first row among the tokens that carry loss
+         * @param scores [R, V] scores of the student in float32, with a gradient
+         * @param first index of the first row among the trained tokens
          */
         S beside(Tensor scores, long first);
     }

@@ -14,11 +14,13 @@ import dev.hone.tensor.kernel.Kernels;
 import dev.hone.text.encode.Example;
 import dev.hone.train.loop.TokenLoss;
 
-/** A loss on whole distributions: a few rows of scores at a time meet the teacher's and become their own gradient. */
+/**
+ * A loss on whole distributions. It compares a few rows of scores at a time and overwrites them with their gradient.
+ */
 record TeacherLoss<S extends LossInputs>(Teacher<S> teacher, Objective<S> objective) implements TokenLoss {
     /**
-     * Scores that are differentiated together at most; libtorch keeps about ten numbers for each. A processor takes
-     * fewer, which stay in its caches.
+     * Maximum number of scores per backward pass; libtorch stores about ten numbers for each. CPUs use fewer, so that
+     * they fit into the caches.
      */
     private static final long TOGETHER = 4L << 20;
 

@@ -12,14 +12,14 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.text.encode.Example;
 import dev.hone.text.encode.Packer;
-import dev.hone.train.data.ReadTokens;
+import dev.hone.train.loop.ReadTokens;
 import dev.hone.train.offline.ReferenceModel;
 
 /**
- * A teacher with the student's tokenizer that reads beside it. Rows of an embedding that stand for no token may be more
- * in one than in the other; they are left out of both.
+ * A teacher with the tokenizer of the student. If one embedding has more rows than the other, the additional rows are
+ * ignored.
  *
- * @param prompts what it reads instead of the rows' own, where that differs
+ * @param prompts separate prompts for the teacher, if it has any
  */
 record TeacherModel(ReferenceModel model, Optional<TeacherPrompts> prompts) implements Teacher<TeacherInputs> {
     @Override public Opinion<TeacherInputs> read(List<Example> microbatch, TokenBatch rows, LossDivisors step) {
@@ -39,7 +39,7 @@ record TeacherModel(ReferenceModel model, Optional<TeacherPrompts> prompts) impl
         Tensor places = prompts.isEmpty()
                 ? rows.predictors()
                 : TokenBatch.index(Arrays.copyOf(new ReadTokens(read).predictors(), (int) rows.predicted()),
-                        decoder.device()); // what fills up the shape has no weight
+                        decoder.device()); // padding has no weight
         WrittenTokens written = WrittenTokens.of(microbatch, rows, step);
         return (scores, first) -> {
             Tensor predictors = places.narrow(0, first, scores.size(0));

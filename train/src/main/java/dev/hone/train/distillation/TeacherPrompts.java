@@ -16,12 +16,13 @@ import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.TeacherSettings;
 
 /**
- * Prompts that say more to a teacher than to its student, so that a model can teach itself (SDFT, arXiv 2601.19897).
+ * Prompts with more information for the teacher than for the student, so that a model can teach itself (SDFT, arXiv
+ * 2601.19897).
  *
- * @param longer the teacher's tokens by the student's
+ * @param longer maps the student's prompt tokens to the teacher's
  */
 public record TeacherPrompts(Map<IntBuffer, int[]> longer) {
-    /** @throws DataException where a row lacks the column with what the teacher reads */
+    /** @throws DataException if a row lacks the {@code privileged_context} column */
     static TeacherPrompts read(JobSettings settings, TeacherSettings named) {
         PromptText text = PromptText.load(settings.model().text(), settings.data());
         ExampleEncoder encoder = ExampleEncoder.of(text.tokenizer(), text.template(),
@@ -41,7 +42,7 @@ public record TeacherPrompts(Map<IntBuffer, int[]> longer) {
         return new TeacherPrompts(longer);
     }
 
-    /** A prompt whose last turn of the user says more. */
+    /** A copy of a prompt with a changed last user turn. */
     public static Sample asking(Sample sample, UnaryOperator<String> more) {
         List<Message> turns = new ArrayList<>(sample.prompt().messages());
         int last = IntStream.range(0, turns.size()).filter(i -> turns.get(i).role() == Role.USER).max()
@@ -52,7 +53,7 @@ public record TeacherPrompts(Map<IntBuffer, int[]> longer) {
         return new Sample(new Passage.Dialogue(turns, tools), List.of(), Map.of());
     }
 
-    /** A row as the teacher reads it: the same answer to its own prompt. */
+    /** The row with the teacher's prompt and the same completion. */
     Example of(Example row) {
         int[] prompt = AnswerWriter.prompt(row);
         int[] other = Optional.ofNullable(longer.get(IntBuffer.wrap(prompt))).orElseThrow(() -> new DataException(

@@ -5,37 +5,37 @@ import dev.hone.objective.distillation.AnswerObjective;
 import dev.hone.text.encode.Column;
 import dev.hone.text.encode.Example;
 import dev.hone.train.data.Microbatches;
-import dev.hone.train.loop.Supply;
 import dev.hone.train.offline.CompletionReader;
 import dev.hone.train.offline.ReferenceModel;
+import dev.hone.train.report.RunListener;
 
 /**
- * What must be known of answers that the student has just written, before it learns from them.
+ * Adds the columns that a loss needs to completions of the student.
  *
- * @param served is asked instead of the teacher, where there is one
- * @param objective whose tokens count by what the teacher thinks of the answer, if they do
- * @param again whether several steps learn from them
+ * @param served replaces {@code teacher} if it is present
+ * @param objective computes returns from the log-probs of student and teacher; empty if the loss needs none
+ * @param again whether several steps use the completions
  */
-record TeacherReturns(ReferenceModel student, Supplier<ReferenceModel> teacher, Optional<ServedTeacher> served,
-        Optional<AnswerObjective> objective, boolean again) {
-    /** The rows with what each token is worth, and with the student's log-probs where later steps compare with them. */
-    List<Example> of(List<Example> written, Supply.Way way) {
-        Microbatches microbatches = way.microbatches();
-        List<Example> rows = served.map(each -> each.of(written, microbatches.ranks(), way.log())).orElse(written);
+record TeacherReturns(ReferenceModel student, Optional<ReferenceModel> teacher, Optional<ServedTeacher> served,
+        Optional<AnswerObjective> objective, boolean again, Microbatches microbatches, RunListener listener) {
+    /** Adds the return of each token, and the log-probs of the student if later steps compare with them. */
+    List<Example> of(List<Example> written) {
+        List<Example> rows = served.map(each -> each.of(written, microbatches.ranks(), listener::message))
+                .orElse(written);
         if (objective.isEmpty() && !again) { return rows; }
-        List<Example> own = said(student, rows, microbatches);
+        List<Example> own = logProbs(student, rows);
         List<Example> known = again
                 ? each(rows, i -> rows.get(i).with(Column.BEHAVIOUR, own.get(i).column(Column.REFERENCE)))
                 : rows;
         if (objective.isEmpty()) { return known; }
         List<float[]> others = served.map(each -> rows.stream().map(row -> standing(row, each.events())).toList())
-                .orElseGet(() -> said(teacher.get(), rows, microbatches).stream()
+                .orElseGet(() -> logProbs(teacher.orElseThrow(), rows).stream()
                         .map(row -> row.column(Column.REFERENCE)).toList());
         return each(rows, i -> known.get(i).with(Column.ADVANTAGE,
-                worth(own.get(i).column(Column.REFERENCE), others.get(i), objective.get())));
+                returns(own.get(i).column(Column.REFERENCE), others.get(i), objective.get())));
     }
 
-    /** The log-probs of the tokens that stand there, which are the first of the known events. */
+    /** The log-probs of the trained tokens, which are the first known events. */
     private static float[] standing(Example row, int events) {
         float[] known = row.column(Column.TEACHER);
         float[] own = new float[known.length / 2 / events];
@@ -47,15 +47,15 @@ record TeacherReturns(ReferenceModel student, Supplier<ReferenceModel> teacher, 
         return IntStream.range(0, rows.size()).mapToObj(made).toList();
     }
 
-    private static List<Example> said(ReferenceModel model, List<Example> rows, Microbatches microbatches) {
+    private List<Example> logProbs(ReferenceModel model, List<Example> rows) {
         return model.reading(() -> new CompletionReader(model.decoder(), 1).withReference(rows, microbatches));
     }
 
-    private static float[] worth(float[] student, float[] teacher, AnswerObjective objective) {
-        double[] worth = objective
+    private static float[] returns(float[] student, float[] teacher, AnswerObjective objective) {
+        double[] returns = objective
                 .returns(IntStream.range(0, student.length).mapToDouble(t -> teacher[t] - student[t]).toArray());
-        float[] narrow = new float[worth.length];
-        for (int t = 0; t < narrow.length; t++) { narrow[t] = (float) worth[t]; }
+        float[] narrow = new float[returns.length];
+        for (int t = 0; t < narrow.length; t++) { narrow[t] = (float) returns[t]; }
         return narrow;
     }
 }

@@ -9,7 +9,7 @@ import dev.hone.tensor.Tensors;
 import dev.hone.text.encode.Column;
 import dev.hone.text.encode.Example;
 
-/** The tokens of a micro-batch that stand there, in the order in which the head sees them. */
+/** The trained tokens of a micro-batch, in the order of the model's output. */
 record WrittenTokens(TokenBatch rows, Tensor shares, Optional<Tensor> returns, Optional<Tensor> behaviour) {
     static WrittenTokens of(List<Example> microbatch, TokenBatch rows, LossDivisors step) {
         Tensor shares = filled(microbatch.stream().map(row -> {
@@ -27,16 +27,16 @@ record WrittenTokens(TokenBatch rows, Tensor shares, Optional<Tensor> returns, O
                 : Optional.empty();
     }
 
-    /** What fills up the shape has no weight. */
+    /** Joins the values of all rows. Padding gets 0 and has no weight. */
     private static Tensor filled(List<float[]> parts, TokenBatch rows) {
         return Tensors.of(Arrays.copyOf(Example.concat(parts), Math.toIntExact(rows.predicted())))
                 .to(rows.weights().device());
     }
 
     /**
-     * @param first the place of the first row among the tokens that carry loss
-     * @param student [R] log-probs of the tokens
-     * @param teacher [R]
+     * @param first index of the first row among the trained tokens
+     * @param student [R] log-probs of the trained tokens
+     * @param teacher [R] log-probs of the trained tokens
      */
     TeacherInputs.Written at(long first, Tensor student, Tensor teacher) {
         long count = student.size(0);
@@ -45,12 +45,12 @@ record WrittenTokens(TokenBatch rows, Tensor shares, Optional<Tensor> returns, O
                 behaviour.map(all -> all.narrow(0, first, count)));
     }
 
-    /** [R] from [R, V]: the log-probs of the tokens that stand there. */
+    /** [R] from [R, V]: the log-probs of the trained tokens. */
     Tensor chosen(long first, Tensor logProbs) {
         return logProbs.gather(1, rows.targets().narrow(0, first, logProbs.size(0)).unsqueeze(1)).squeeze(1);
     }
 
-    /** A teacher that was asked when the answers were written, and is not asked again. */
+    /** A teacher whose log-probs were computed when the completions were generated. */
     static Teacher<TeacherInputs> alone() {
         return (microbatch, rows, step) -> {
             WrittenTokens written = of(microbatch, rows, step);

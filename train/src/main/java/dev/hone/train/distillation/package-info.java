@@ -1,4 +1,4 @@
-/** Learning from a teacher: what it says of answers, whoever wrote them. */
+/** Distillation from a teacher. */
 @NullMarked
 package dev.hone.train.distillation;
 

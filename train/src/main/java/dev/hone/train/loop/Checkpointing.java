@@ -20,9 +20,7 @@ import dev.hone.train.checkpoint.StateDict;
 import dev.hone.train.checkpoint.Stateful;
 import dev.hone.train.optim.Optimizer;
 
-/**
- * Moves a run's weights and optimizer state into checkpoints and back; the store itself stays its opener's to close.
- */
+/** Saves a run's weights and state in checkpoints and restores them. The caller closes the checkpoint store. */
 public final class Checkpointing implements AutoCloseable {
     private static final String BESIDE = "beside";
     private static final String OPTIMIZER = "optimizer";
@@ -37,10 +35,9 @@ public final class Checkpointing implements AutoCloseable {
     private final LongConsumer steps;
 
     /**
-     * @param companions small files that make each checkpoint a model folder (config.json, tokenizer …)
-     * @param others who has state beside the model and the optimizer, by the names that it has in checkpoints
-     * @param steps is told the steps of a checkpoint before its state is given to the optimizer, which must then
-     *     expect it
+     * @param companions small files that make each checkpoint a model folder, such as config.json and the tokenizer
+     * @param others other components with state, by name in checkpoints
+     * @param steps receives the step number of a checkpoint before the optimizer loads its state
      */
     public Checkpointing(Model policy, Optimizer optimizer, CheckpointStore store, Map<String, byte[]> companions,
             Map<String, Stateful> others, LongConsumer steps) {
@@ -50,7 +47,7 @@ public final class Checkpointing implements AutoCloseable {
         this.optimizer = optimizer;
         this.store = store;
         this.companions = Map.copyOf(companions);
-        this.others = new TreeMap<>(others); // in one order, whatever the process
+        this.others = new TreeMap<>(others); // the same order in every process
         Set<Parameter> own = Set.copyOf(this.policy.parameters());
         Set<Parameter> followers = Set.copyOf(whole.followers());
         whole.parameters().stream().filter(parameter -> !own.contains(parameter)).filter(
@@ -59,12 +56,12 @@ public final class Checkpointing implements AutoCloseable {
     }
 
     /**
-     * Copies everything to host memory and lets a background thread write it; the last one, which no step follows, is
-     * written from the tensors themselves, and waited for.
+     * Saves a checkpoint. Copies all tensors to host memory, which a background thread then writes. The last checkpoint
+     * is written without copies, and this method waits for it.
      */
     void save(CheckpointState state, boolean last) {
-        store.awaitIdle(); // before ranks have to do anything together
-        optimizer.finished(true); // a checkpoint is a model folder as well
+        store.awaitIdle(); // before any communication between ranks
+        optimizer.finished(true); // because a checkpoint is also a model folder
         try (Scope scope = Scope.open()) {
             write(state, last);
         } finally {
@@ -82,7 +79,7 @@ public final class Checkpointing implements AutoCloseable {
         }
     }
 
-    /** Bytes of the tensors that this rank adds to a checkpoint. */
+    /** Returns the size in bytes of the tensors that this rank adds to a checkpoint. */
     public long bytes() {
         try (Scope scope = Scope.open()) {
             return Stream.of(store.writes() ? weights() : Map.<String, Tensor>of(), stateDict().tensors())
@@ -91,7 +88,7 @@ public final class Checkpointing implements AutoCloseable {
         }
     }
 
-    /** All but what is saved as the model. */
+    /** Returns all state except the saved model. */
     private StateDict stateDict() {
         StateDict all = StateDict.NONE.with(OPTIMIZER, optimizer.stateDict());
         if (!store.writes()) { return all; }
@@ -102,7 +99,7 @@ public final class Checkpointing implements AutoCloseable {
         return all;
     }
 
-    /** What trains: the adapter where the model has one, as it is stored, else the whole model. */
+    /** Returns the tensors of the adapter, or of the model if it has no adapter. */
     private Map<String, Tensor> weights() {
         return Adapter.of(policy).map(Adapter::tensors).orElseGet(() -> {
             Map<String, Tensor> weights = new LinkedHashMap<>();
@@ -113,7 +110,7 @@ public final class Checkpointing implements AutoCloseable {
         });
     }
 
-    /** The rows of a slice; those of a sharded parameter are fetched when they are needed. */
+    /** Returns the rows of a slice. The rows of a sharded parameter are only fetched when they are used. */
     private static Tensor view(Parameter parameter, Parameter.Slice slice) {
         Tensor rows = parameter.view(slice);
         if (parameter.value().isSharded()) {
@@ -124,8 +121,7 @@ public final class Checkpointing implements AutoCloseable {
     }
 
     /**
-     * Gives the optimizer the weights in full width, which a narrower model only holds rounded: the first step then
-     * starts from what the files say.
+     * Initializes the optimizer's master weights in float32 from the model files, if the model has a narrower type.
      *
      * @param wide opens the same model in float32 on the CPU
      */
@@ -144,7 +140,7 @@ public final class Checkpointing implements AutoCloseable {
     }
 
     /**
-     * Puts back weights and optimizer state: bit for bit, or in another number type from what was kept in full width.
+     * Restores weights and state from a checkpoint. Values are identical, or converted if the data type has changed.
      */
     public CheckpointState restore(Checkpoint checkpoint) {
         steps.accept(checkpoint.state().step());
@@ -163,8 +159,8 @@ public final class Checkpointing implements AutoCloseable {
     }
 
     /**
-     * A run that computed in float32 kept no master weights: for one that goes on in a narrower type they are its
-     * weights.
+     * Adds missing master weights. A run in float32 stores none, so if it resumes in a narrower type, its weights are
+     * used.
      */
     private StateDict withMasters(StateDict all, Checkpoint checkpoint) {
         Map<String, Tensor> state = new LinkedHashMap<>(all.part(OPTIMIZER).tensors());
@@ -179,7 +175,7 @@ public final class Checkpointing implements AutoCloseable {
         return StateDict.ofTensors(state);
     }
 
-    /** As the checkpoint has them, in full width. */
+    /** Reads a parameter from the checkpoint in float32. */
     private Tensor weights(Parameter parameter, Checkpoint checkpoint) {
         Tensor wide = Tensors.zeros(DType.FLOAT32, parameter.value().shape());
         parameter.slices().forEach(slice -> copy(checkpoint, slice.name(), parameter.part(wide, slice)));
@@ -187,9 +183,9 @@ public final class Checkpointing implements AutoCloseable {
     }
 
     /**
-     * Puts back the newest checkpoint after at most so many steps; where none is kept, the oldest one.
+     * Restores the newest valid checkpoint up to a step, or the oldest valid one if all are later.
      *
-     * @throws CheckpointException when no checkpoint is whole
+     * @throws CheckpointException if no checkpoint is valid
      */
     CheckpointState rollBack(long lastGood) {
         store.awaitFlight();
@@ -200,10 +196,10 @@ public final class Checkpointing implements AutoCloseable {
         }
     }
 
-    /** Whether this rank has a part in what the run ends with. */
+    /** Whether this rank needs the final weights. */
     boolean restores() { return store.writes() || optimizer.shards().split(); }
 
-    /** Puts back the best checkpoint of the run, where there is one. */
+    /** Restores the best checkpoint of the run, if there is one. */
     public Optional<CheckpointState> best() { return store.best().map(this::restoreAndClose); }
 
     private CheckpointState restoreAndClose(Checkpoint checkpoint) {
@@ -214,7 +210,7 @@ public final class Checkpointing implements AutoCloseable {
 
     private void weights(Checkpoint checkpoint) {
         for (Parameter parameter : policy.adapter().map(ActiveAdapter::parameters).orElseGet(policy::parameters)) {
-            if (parameter.value().isSharded()) { continue; } // another rank, whose it is, puts it back
+            if (parameter.value().isSharded()) { continue; } // loaded by the rank that owns it
             for (Parameter.Slice slice : parameter.slices()) {
                 try (Scope scope = Scope.open()) {
                     copy(checkpoint, slice.name(), parameter.view(slice));
@@ -236,7 +232,10 @@ public final class Checkpointing implements AutoCloseable {
         place.copyFrom(stored);
     }
 
-    /** PiSSA's factors are stored with those of their start behind them, which the seed gives again. */
+    /**
+     * Selects the trained factors of a PiSSA adapter. The file also contains the initial factors, which are not needed
+     * because they follow from the seed.
+     */
     private Tensor leading(Tensor stored, Tensor like) {
         boolean behind = Adapter.of(policy).map(Adapter::spec)
                 .filter(spec -> spec instanceof LoraSpec lora && lora.start() instanceof LoraSpec.Pissa).isPresent();
@@ -252,7 +251,11 @@ public final class Checkpointing implements AutoCloseable {
         return Tensors.copyOf(file.data(name), info.dtype(), info.shape());
     }
 
-    /** Waits for the background thread and tells whether its last save failed. */
+    /**
+     * Waits for the background thread.
+     *
+     * @throws CheckpointException if the last save failed
+     */
     public void awaitIdle() { store.awaitIdle(); }
 
     @Override public void close() { store.awaitIdle(); }

@@ -2,34 +2,31 @@ package dev.hone.train.loop;
 
 import module java.base;
 import dev.hone.text.encode.Example;
-import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.train.data.Batch;
 import dev.hone.train.data.BatchSource;
 import dev.hone.train.optim.GradientSum;
 
 /**
- * The longest micro-batch of the first epoch goes forward and backward before the first step, so that a run that has
- * too little memory for it ends in its first minute and not when the row's turn comes. No step is made of it, random
- * numbers are functions of the step, and gradients are cleared: the run is the same, bit for bit.
+ * Runs forward and backward on the longest micro-batch of the first epoch before training starts, so that a run with
+ * too little memory fails in its first minute. This does not change the result: the weights are not updated, and random
+ * numbers depend only on the step.
  *
- * @param batch what goes through
- * @param tokens of its longest micro-batch
+ * @param tokens number of tokens of the longest micro-batch
  */
 public record DryRun(Batch batch, long tokens) {
-    /** Below it no run has met the limits of its memory; a dry run would only cost time. */
-    private static final long WORTH = 512;
+    /** Minimum number of tokens for a dry run; shorter micro-batches need little memory. */
+    private static final long LEAST = 512;
 
     /**
-     * What to try; empty where the first step has a micro-batch as long, or none is long.
+     * Creates a dry run. Empty if the first step has an equally long micro-batch, or if all micro-batches are short.
      *
-     * @param from the first step of the run
-     * @param whole whether the rows of a step are compared and so have to stay together
-     * @param gradients of those who learn from such a step together
+     * @param from first step of the run
+     * @param whole whether the rows of a step must stay together
      */
     public static Optional<DryRun> of(BatchSource source, long from, long total, boolean whole,
             GradientSum gradients) {
-        if (from >= total) { return Optional.empty(); }
+        if (from >= total || !source.readsAhead()) { return Optional.empty(); }
         Collective ranks = gradients.peers();
         long first = longest(source.unprepared(from).among(ranks));
         long last = Math.min(total, from + source.stepsPerEpoch());
@@ -37,14 +34,17 @@ public record DryRun(Batch batch, long tokens) {
                 .map(step -> new Candidate(step, longest(source.unprepared(step).among(ranks))))
                 .max(Comparator.comparingLong(Candidate::tokens).thenComparing(Candidate::step,
                         Comparator.reverseOrder()))
-                .filter(candidate -> candidate.tokens() > first && candidate.tokens() >= WORTH)
+                .filter(candidate -> candidate.tokens() > first && candidate.tokens() >= LEAST)
                 .map(candidate -> new DryRun(cut(source.batch(candidate.step()).among(ranks, gradients), whole),
                         candidate.tokens()));
     }
 
     private record Candidate(long step, long tokens) {}
 
-    /** Every rank takes the longest, and sends what it learns as in a step: that needs memory, too. */
+    /**
+     * Reduces the batch to its longest micro-batch on every rank. Each rank also exchanges gradients, because this
+     * needs memory too.
+     */
     private static Batch cut(Batch batch, boolean whole) {
         if (whole) { return batch; }
         List<Example> longest = batch.microbatches().stream().max(Comparator.comparingLong(DryRun::tokens))
@@ -61,9 +61,6 @@ public record DryRun(Batch batch, long tokens) {
         return rows.stream().mapToLong(row -> row.packed().tokens()).sum();
     }
 
-    /** Goes forward and backward, and forgets. */
-    public void run(TrainStep trainStep, List<Parameter> parameters, long seed) {
-        trainStep.train(batch, seed, 0);
-        batch.gradients().forget(parameters);
-    }
+    /** Runs forward and backward without updating the weights. */
+    public void run(Trainer trainer) { trainer.rehearse(batch); }
 }

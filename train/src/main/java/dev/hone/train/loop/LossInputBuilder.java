@@ -7,29 +7,28 @@ import dev.hone.tensor.RunningMeanStd;
 import dev.hone.objective.LossInputs;
 import dev.hone.objective.LossDivisors;
 import dev.hone.tensor.autograd.Tape;
-import dev.hone.train.checkpoint.Stateful;
 
 /**
- * Makes the inputs of an objective from examples and what the model says about them.
+ * Creates the inputs of an objective from examples and model outputs.
  *
- * @param <S> the inputs
+ * @param <S> type of the inputs
  */
-public interface LossInputBuilder<S extends LossInputs> extends Stateful {
-    /** The model's forward over a micro-batch. */
+public interface LossInputBuilder<S extends LossInputs> {
+    /** Runs the forward pass for a micro-batch. */
     Outputs outputs(Tape tape, List<Example> microbatch);
 
-    /** Inputs from rows whose outputs lie end to end in the order of the rows. */
+    /**
+     * Creates the inputs of the objective.
+     *
+     * @param outputs concatenated outputs for the rows
+     * @param totals divisors of the step's loss
+     * @param history reward statistics of previous steps
+     */
     S inputs(Outputs outputs, List<Example> rows, LossDivisors totals, RunningMeanStd history);
 
-    /** What a row adds to the divisors of the step's loss. */
+    /** Returns the row's contribution to the divisors of the step's loss. */
     LossDivisors counts(Example row);
 
-    /** What the model itself tells, beside the objective's metrics. */
+    /** Returns metrics of the model, in addition to the metrics of the objective. */
     default Metrics metrics(Outputs outputs, List<Example> rows) { return new Metrics(); }
-
-    /** Lets go of what it alone holds. */
-    default void close() {}
-
-    /** Is told that the weights have changed. */
-    default void stepped(long steps) {}
 }

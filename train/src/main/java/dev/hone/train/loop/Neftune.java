@@ -9,8 +9,8 @@ import dev.hone.tensor.autograd.Ops;
 import dev.hone.tensor.autograd.Tape;
 
 /**
- * Noise on embeddings while training (NEFTune, arXiv 2310.05914, algorithm 1): uniform in ±α/√(L·D), where L is the
- * length of the sequence itself; padding does not exist here, so it cannot count.
+ * Adds uniform noise in ±α/√(L·D) to embeddings during training, where L is the length of the sequence and D the size
+ * of the embeddings (NEFTune, arXiv 2310.05914, algorithm 1).
  *
  * @param alpha α
  */

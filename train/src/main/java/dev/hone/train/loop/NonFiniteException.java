@@ -1,6 +1,6 @@
 package dev.hone.train.loop;
 
-/** A loss or gradient that is not a number, often enough that going on would only waste time. */
+/** Thrown if the loss or the gradient was not finite in too many successive steps. */
 public final class NonFiniteException extends RuntimeException {
     public NonFiniteException(String message) { super(message); }
 }

@@ -1,41 +1,35 @@
 package dev.hone.train.loop;
 
 import module java.base;
-import dev.hone.tensor.collective.Collective;
-import dev.hone.train.data.Batch;
+import dev.hone.tensor.Device;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.Tape;
+import dev.hone.tensor.collective.Collective;
+import dev.hone.train.data.Batch;
 
-/**
- * What models made of some rows.
- *
- * @param recorded what a loss is differentiated by, as it stands on the tape: log-probs or scores first, then values
- * @param observed what is only looked at, each with as many entries as it has
- */
-public record Outputs(List<Recorded> recorded, List<Tensor> observed) {
-    public Outputs {
-        recorded = List.copyOf(recorded);
-        observed = List.copyOf(observed);
-    }
+/** Outputs of models for some rows, by name. Gradients are computed for recorded outputs only. */
+public record Outputs(Map<Signal, Part> parts) {
+    public static final Outputs NONE = new Outputs(Map.of());
 
-    /** One tensor on a tape. */
-    public Outputs(Tensor recorded, long count, List<Tensor> observed) {
-        this(List.of(new Recorded(recorded, count)), observed);
-    }
+    public Outputs { parts = Collections.unmodifiableMap(new TreeMap<>(parts)); }
 
     /**
-     * A tensor on a tape.
-     *
-     * @param tensor [C, …]; what fills up a shape comes last
-     * @param count how many of its first entries are real
+     * @param tensor [C, …], with padding at the end
+     * @param count number of entries without padding
+     * @param recorded whether the tensor is on a tape
      */
-    public record Recorded(Tensor tensor, long count) {
-        private Recorded real() { return new Recorded(tensor.narrow(0, 0, count), count); }
+    public record Part(Tensor tensor, long count, boolean recorded) {
+        private Part real() { return new Part(tensor.narrow(0, 0, count), count, recorded); }
 
-        private Recorded leaf() { return new Recorded(real().tensor().leaf(), count); }
+        private Part leaf() { return recorded ? new Part(real().tensor().leaf(), count, true) : real(); }
 
-        /** A gradient by the real entries as one by all of them. */
+        private Part map(UnaryOperator<Tensor> change) {
+            Tensor changed = change.apply(real().tensor());
+            return new Part(changed, changed.size(0), recorded);
+        }
+
+        /** Pads a gradient with zeros to the size of the tensor. */
         private Tensor padded(Tensor gradient) {
             if (tensor.size(0) == count) { return gradient; }
             Tensor whole = Tensors.zerosLike(tensor);
@@ -44,88 +38,115 @@ public record Outputs(List<Recorded> recorded, List<Tensor> observed) {
         }
     }
 
-    /**
-     * Where the entries of a part stand among those of all parts.
-     *
-     * @param from the first entry of each recorded tensor
-     */
+    /** Offsets of these outputs in concatenated outputs, one for each recorded part. */
     record Place(long[] from) {
         static final Place START = new Place(new long[0]);
 
         long of(int index) { return index < from.length ? from[index] : 0; }
     }
 
-    /** Log-probs or scores. */
-    public Tensor first() { return recorded.getFirst().tensor(); }
+    private Outputs with(Signal name, Part part) {
+        Map<Signal, Part> all = new HashMap<>(parts);
+        all.put(name, part);
+        return new Outputs(all);
+    }
 
-    /** Without what fills up shapes. */
-    Outputs real() { return new Outputs(recorded.stream().map(Recorded::real).toList(), observed); }
+    public Outputs recorded(Signal name, Tensor tensor, long count) {
+        return with(name, new Part(tensor, count, true));
+    }
 
-    /** The real entries as leaves for libtorch's differentiation. */
-    Outputs leaf() { return new Outputs(recorded.stream().map(Recorded::leaf).toList(), observed); }
+    public Outputs observed(Signal name, Tensor tensor, long count) {
+        return with(name, new Part(tensor, count, false));
+    }
 
-    /** Whether leaves have collected any gradient but 0. */
+    public Optional<Tensor> find(Signal name) { return Optional.ofNullable(parts.get(name)).map(Part::tensor); }
+
+    public Tensor get(Signal name) {
+        return find(name).orElseThrow(() -> new IllegalArgumentException("no " + name + " in " + parts.keySet()));
+    }
+
+    public Device device() { return parts.values().iterator().next().tensor().device(); }
+
+    private List<Part> recorded() { return parts.values().stream().filter(Part::recorded).toList(); }
+
+    private Outputs map(UnaryOperator<Part> change) {
+        Map<Signal, Part> all = new HashMap<>(parts);
+        all.replaceAll((name, part) -> change.apply(part));
+        return new Outputs(all);
+    }
+
+    /** Returns the outputs without padding. */
+    Outputs real() { return map(Part::real); }
+
+    /** Returns a copy in which the recorded parts are leaves for libtorch's autograd. */
+    Outputs leaf() { return map(Part::leaf); }
+
+    /** Returns whether the leaves have any gradient other than 0. */
     boolean hasGradient() {
-        return recorded.stream().anyMatch(each -> each.tensor().gradOrZeros().abs().max().item() != 0);
+        return recorded().stream().anyMatch(each -> each.tensor().gradOrZeros().abs().max().item() != 0);
     }
 
     /**
-     * Gives the tape the gradients that leaves have collected.
+     * Adds the gradients of the leaves to the tape.
      *
-     * @param leaf of these outputs, or of several among which they stand
-     * @param place where they stand
-     * @return the place of the outputs behind them
+     * @param leaf the leaves of these outputs, or of concatenated outputs that include them
+     * @param place offsets of these outputs in {@code leaf}
+     * @return offsets of the next outputs
      */
     Place give(Tape tape, Outputs leaf, Place place) {
-        long[] next = new long[recorded.size()];
+        List<Part> own = recorded();
+        List<Part> leaves = leaf.recorded();
+        long[] next = new long[own.size()];
         for (int i = 0; i < next.length; i++) {
-            Recorded own = recorded.get(i);
-            Tensor gradient = leaf.recorded().get(i).tensor().gradOrZeros(); // a loss may leave some out
-            boolean whole = gradient.size(0) == own.count();
-            tape.addGradient(own.tensor(),
-                    own.padded(whole ? gradient : gradient.narrow(0, place.of(i), own.count()).copy()));
-            next[i] = place.of(i) + own.count();
+            Part part = own.get(i);
+            Tensor gradient = leaves.get(i).tensor().gradOrZeros(); // a loss may not use all outputs
+            boolean whole = gradient.size(0) == part.count();
+            tape.addGradient(part.tensor(),
+                    part.padded(whole ? gradient : gradient.narrow(0, place.of(i), part.count()).copy()));
+            next[i] = place.of(i) + part.count();
         }
         return new Place(next);
     }
 
-    /** Those of all rows of a batch, end to end; ranks that took the same rows have the same. */
+    /**
+     * Gathers the outputs of all rows of a batch from all ranks. Outputs of ranks that process the same rows are
+     * included once.
+     */
     Outputs over(Batch batch) {
         if (batch.ranks().size() == 1) { return this; }
-        return (batch.context().isFirst() ? this : none()).map(batch.ranks()::gather);
+        Outputs own = batch.context().isFirst() ? this : none();
+        Map<Signal, Part> all = new TreeMap<>(own.parts); // all ranks gather in the same order
+        all.replaceAll((name, part) -> part.map(batch.ranks()::gather));
+        return new Outputs(all);
     }
 
-    /** As if of no rows. */
-    Outputs none() { return map(tensor -> tensor.narrow(0, 0, 0)); }
+    /** Returns outputs of the same types for zero rows. */
+    Outputs none() { return map(part -> part.map(tensor -> tensor.narrow(0, 0, 0))); }
 
-    private Outputs map(UnaryOperator<Tensor> change) {
-        return new Outputs(recorded.stream().map(each -> change.apply(each.real().tensor()))
-                .map(each -> new Recorded(each, each.size(0))).toList(), observed.stream().map(change).toList());
-    }
-
-    /** Where these stand among those of all rows of a batch. */
+    /** Returns the offsets of these outputs in the outputs of the whole batch. */
     Place place(Batch batch) {
         Collective ranks = batch.ranks();
         if (ranks.size() == 1) { return Place.START; }
+        List<Part> own = recorded();
         int first = ranks.rank() - batch.context().rank();
-        double[] before = new double[recorded.size()];
-        double[] counts = new double[recorded.size() * ranks.size()];
+        double[] before = new double[own.size()];
+        double[] counts = new double[own.size() * ranks.size()];
         for (int i = 0; i < before.length && batch.context().isFirst(); i++) {
-            counts[first * before.length + i] = recorded.get(i).count();
+            counts[first * before.length + i] = own.get(i).count();
         }
         double[] all = ranks.sum(counts);
         for (int i = 0; i < first * before.length; i++) { before[i % before.length] += all[i]; }
         return new Place(Arrays.stream(before).mapToLong(Math::round).toArray());
     }
 
-    /** Outputs of several micro-batches, end to end. */
-    static Outputs joined(List<Outputs> parts) {
-        List<Recorded> whole = IntStream.range(0, parts.getFirst().recorded().size()).mapToObj(i -> {
-            Tensor all = Tensors.cat(parts.stream().map(part -> part.recorded().get(i).real().tensor()).toList(), 0);
-            return new Recorded(all, all.size(0));
-        }).toList();
-        List<Tensor> seen = IntStream.range(0, parts.getFirst().observed().size())
-                .mapToObj(i -> Tensors.cat(parts.stream().map(part -> part.observed().get(i)).toList(), 0)).toList();
-        return new Outputs(whole, seen);
+    /** Concatenates the outputs of several micro-batches. */
+    static Outputs joined(List<Outputs> several) {
+        Map<Signal, Part> all = new HashMap<>();
+        several.getFirst().parts.forEach((name, first) -> {
+            Tensor whole = Tensors.cat(several.stream()
+                    .map(each -> Objects.requireNonNull(each.parts.get(name)).real().tensor()).toList(), 0);
+            all.put(name, new Part(whole, whole.size(0), first.recorded()));
+        });
+        return new Outputs(all);
     }
 }

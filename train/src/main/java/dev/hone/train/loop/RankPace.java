@@ -3,9 +3,9 @@ package dev.hone.train.loop;
 import module java.base;
 import dev.hone.tensor.collective.Collective;
 
-/** Which rank keeps the others waiting: the slowest one is who waits least. */
+/** Finds the slowest rank, which is the one with the shortest waiting time. */
 final class RankPace {
-    /** How much longer than usual a rank may take before the user is told. */
+    /** Minimum ratio of a rank's working time to the median for a warning. */
     private static final double NOTABLE = 1.3;
 
     private final Collective ranks;
@@ -15,7 +15,7 @@ final class RankPace {
     private int slowest;
     private double slowdown = 1;
     private double waiting;
-    private final Set<Integer> told = new HashSet<>();
+    private final Set<Integer> reported = new HashSet<>();
 
     RankPace(Collective ranks) {
         this.ranks = ranks;
@@ -23,9 +23,9 @@ final class RankPace {
     }
 
     /**
-     * What was seen since the last call, the same on all ranks, who call it after the same step: {@code ranks/slowest}, the
-     * one that worked longest; {@code ranks/slowdown}, its work as a multiple of the median; {@code ranks/waiting}, the share
-     * of the time that ranks waited, on average. None where there is one rank.
+     * Returns metrics since the last call: {@code ranks/slowest} is the rank with the longest working time,
+     * {@code ranks/slowdown} the ratio of this time to the median, and {@code ranks/waiting} the average share of time
+     * that ranks waited. All ranks must call this method after the same step. Empty if there is only one rank.
      */
     Map<String, Double> lap() {
         if (ranks.size() == 1) { return Map.of(); }
@@ -43,9 +43,12 @@ final class RankPace {
         return Map.of("ranks/slowest", (double) slowest, "ranks/slowdown", slowdown, "ranks/waiting", waiting);
     }
 
-    /** A rank that the user should look at; each is named once, and none for the first steps, in which all warm up. */
+    /**
+     * Returns a warning about a slow rank, once for each rank. The first interval is ignored because all ranks are
+     * warming up.
+     */
     Optional<String> news() {
-        return laps > 1 && slowdown > NOTABLE && told.add(slowest)
+        return laps > 1 && slowdown > NOTABLE && reported.add(slowest)
                 ? Optional.of(String.format(Locale.ROOT, "rank %d takes %.1f times as long as the others, and all ranks"
                         + " wait %.0f %% of their time: see what else its host or device is doing, or leave it out",
                         slowest, slowdown, 100 * waiting))

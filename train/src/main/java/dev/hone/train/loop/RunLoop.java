@@ -7,13 +7,12 @@ import dev.hone.train.checkpoint.StateDict;
 import dev.hone.train.data.Batch;
 import dev.hone.train.data.BatchSource;
 import dev.hone.train.data.UnavailableException;
-import dev.hone.train.report.MetricSink;
 import dev.hone.train.report.MetricWindow;
 import dev.hone.train.report.Phases;
-import dev.hone.train.report.ProgressLine;
+import dev.hone.train.report.RunListener;
 import dev.hone.train.settings.RunSettings;
 
-/** The steps of a run and what happens between them: metrics, evaluation, checkpoints, an early or requested end. */
+/** Runs the training steps, and reports metrics, evaluates and saves checkpoints between them. */
 public final class RunLoop {
     private static final String PHASES = "phases";
     private static final String SECONDS = "seconds";
@@ -36,22 +35,14 @@ public final class RunLoop {
     private long savedAt = -1;
     private long begun = System.nanoTime();
 
-    /**
-     * What looks at a run.
-     *
-     * @param evaluator the held-out rows, if there are any
-     * @param checkpointing where the run is kept
-     * @param metrics every row of metrics
-     * @param progress every step, and messages
-     * @param stop whether the run shall end after this step
-     */
-    public record Watch(Optional<Supply.Evaluation> evaluator, Checkpointing checkpointing, MetricSink metrics,
-            ProgressLine progress, BooleanSupplier stop) {}
+    /** @param stop returns whether to end the run after the current step */
+    public record Watch(Optional<ModelEvaluation> evaluation, Checkpointing checkpointing, RunListener listener,
+            BooleanSupplier stop) {}
 
-    /** Why a run ended. */
+    /** Reason for the end of a run. */
     public enum End {
         FINISHED, EARLY_STOPPED, INTERRUPTED,
-        /** It went too far, and ended with the weights of its last good checkpoint. */
+        /** The run was stopped by a {@link StepCallback} and has the weights of an earlier checkpoint. */
         ROLLED_BACK
     }
 
@@ -63,7 +54,7 @@ public final class RunLoop {
         this.settings = settings;
     }
 
-    /** Goes on where a checkpoint ended. */
+    /** Resumes from a checkpoint. */
     public void resume(CheckpointState state) {
         trainer.resumeAt(state);
         best = state.bestMetric();
@@ -75,27 +66,30 @@ public final class RunLoop {
         phases.loadStateDict(own.part(PHASES));
     }
 
-    /** What the user was warned of on the way. */
+    /** Returns the warnings of the run. */
     public List<String> warnings() { return List.copyOf(warnings); }
 
     /**
-     * The shares of rollouts, rewards, experience and optimisation in the time of all steps; none where steps are
-     * one phase.
+     * Returns the share of time for rollouts, rewards, experience and optimisation; empty if the steps have only one
+     * phase.
      */
     public Map<String, Double> phases() { return phases.shares(); }
 
-    /** How long the run has taken, pauses between its parts left out. */
+    /** Returns the duration of the run, without the time between an interruption and a resume. */
     public Duration time() { return Duration.ofNanos(System.nanoTime() - begun); }
 
-    /** Why the state after the last step is in no checkpoint; empty where it is in one. */
+    /** Returns the error if the last checkpoint could not be saved. */
     public Optional<CheckpointException> unsaved() { return unsaved; }
 
-    /** Whether the best weights are in a checkpoint; else they are those after the last step. */
-    public boolean keepsBest() {
-        return best.isPresent() && (unsaved.isEmpty() || bestStep != trainer.stepsDone());
-    }
+    /**
+     * Returns whether a checkpoint contains the best weights. If not, the run ends with the weights of the last step.
+     */
+    public boolean keepsBest() { return best.isPresent() && (unsaved.isEmpty() || bestStep != trainer.stepsDone()); }
 
-    /** Where the last checkpoint finds no room, the run still ends well enough to save its model, which needs less. */
+    /**
+     * Waits for the last checkpoint. If saving fails, for example because the disk is full, the run can still save its
+     * model, which needs less space.
+     */
     private void settle() {
         try {
             watch.checkpointing().awaitIdle();
@@ -105,8 +99,8 @@ public final class RunLoop {
     }
 
     /**
-     * Steps until {@code total}, or until something ends the run; the last state is in a checkpoint when it returns,
-     * or {@link #unsaved} says why not.
+     * Runs steps until {@code total} or until the run is stopped, and saves a final checkpoint. If that fails,
+     * {@link #unsaved} returns the error.
      */
     public End run(long total) {
         try {
@@ -119,16 +113,18 @@ public final class RunLoop {
     }
 
     private End steps(long total) {
-        if (trainer.mayRefuse() && trainer.stepsDone() == 0) { save(0, OptionalDouble.empty(), false); }
-        if (trainer.stepsDone() == 0 && settings.evalOnStart() && evaluates()) { measure(0); }
+        if (trainer.canRollBack() && trainer.stepsDone() == 0) { save(0, OptionalDouble.empty(), false); }
+        // Evaluating first also reports an unknown metric early.
+        boolean evaluatesFirst = settings.evalOnStart() || settings.metricForBestModel().isPresent();
+        if (trainer.stepsDone() == 0 && evaluatesFirst && evaluates()) { measure(0); }
         long savesEvery = settings.savesEvery(total, source.stepsPerEpoch());
         logsEvery = settings.logsEvery(total, source.stepsPerEpoch());
         long until = settings.stopsAt(total);
         while (trainer.stepsDone() < until) {
             Batch batch = source.batch(trainer.stepsDone());
-            Optional<TrainStep.Refusal> refusal = trainer.refuses(batch);
-            if (refusal.isPresent()) {
-                rollBack(refusal.get());
+            Optional<StepCallback.RollBack> rollBack = trainer.rollBack(batch);
+            if (rollBack.isPresent()) {
+                rollBack(rollBack.get());
                 return End.ROLLED_BACK;
             }
             Trainer.Outcome outcome = trainer.step(batch);
@@ -138,7 +134,8 @@ public final class RunLoop {
             OptionalDouble evaluated = evaluatesAt(step, total) ? evaluate(step) : OptionalDouble.empty();
             boolean exhausted = settings.earlyStoppingPatience() > 0 && withoutGain >= settings.earlyStoppingPatience();
             boolean ends = step == until && until < total;
-            if (ends && evaluated.isEmpty() && evaluates()) { measure(step); } // it tells, and decides nothing
+            // This evaluation is only reported and does not affect the best checkpoint.
+            if (ends && evaluated.isEmpty() && evaluates()) { measure(step); }
             boolean stopped = watch.stop().getAsBoolean() || ends && !exhausted;
             boolean isBest = evaluated.isPresent() && evaluated.equals(best);
             if (step % savesEvery == 0 || isBest || exhausted || stopped || step == total) {
@@ -153,7 +150,7 @@ public final class RunLoop {
         return trainer.stepsDone() < total ? End.INTERRUPTED : End.FINISHED;
     }
 
-    /** Where something is away that the next step needs, what was learned so far is kept before the run ends. */
+    /** Saves a checkpoint before the run ends because a service is unavailable. */
     private UnavailableException kept(UnavailableException away) {
         if (trainer.stepsDone() == 0) { return away; }
         if (savedAt != trainer.stepsDone()) { save(trainer.stepsDone(), OptionalDouble.empty(), true); }
@@ -162,33 +159,33 @@ public final class RunLoop {
                 + " steps is kept: go on with --resume true");
     }
 
-    private void rollBack(TrainStep.Refusal refusal) {
+    private void rollBack(StepCallback.RollBack wanted) {
         row();
         if (!watch.checkpointing().restores()) { return; }
-        CheckpointState state = watch.checkpointing().rollBack(refusal.lastGood());
+        CheckpointState state = watch.checkpointing().rollBack(wanted.lastGoodStep());
         trainer.resumeAt(state);
-        String back = state.step() <= refusal.lastGood()
+        String back = state.step() <= wanted.lastGoodStep()
                 ? "back to the weights after step " + state.step() + ", which were near"
                 : "back to the oldest weights that are kept, those after step " + state.step()
                         + ", which nobody has measured: raise save_total_limit";
-        String told = "the run ends: " + refusal.reason() + "; " + back;
-        warnings.add(told);
-        watch.progress().message(told);
+        String message = "the run ends: " + wanted.reason() + "; " + back;
+        warnings.add(message);
+        watch.listener().message(message);
     }
 
     private void tell(Trainer.Outcome outcome) {
         StepReport report = outcome.report();
-        outcome.skipped().ifPresent(watch.progress()::message);
-        outcome.alarm().ifPresent(alarm -> {
-            warnings.add(alarm);
-            watch.progress().message(alarm);
+        outcome.skipped().ifPresent(watch.listener()::message);
+        outcome.warnings().forEach(warning -> {
+            warnings.add(warning);
+            watch.listener().message(warning);
         });
         Map<String, Double> metrics = report.metrics(trainer.tokensSeen());
         phases.add(metrics);
         if (outcome.skipped().isPresent()) {
-            row(); // what is not finite stands alone, it would spoil a mean
-            watch.metrics().record(report.step(), metrics);
-            watch.progress().record(report.step(), metrics);
+            row(); // separate row, because it would distort the mean
+            watch.listener().metrics(report.step(), metrics);
+            watch.listener().step(report.step(), metrics);
             return;
         }
         window.add(report.step(), metrics);
@@ -196,25 +193,24 @@ public final class RunLoop {
             window.add(report.step(), pace.lap());
             pace.news().ifPresent(news -> {
                 warnings.add(news);
-                watch.progress().message("warning: " + news);
+                watch.listener().message("warning: " + news);
             });
             row();
         }
-        watch.progress().record(report.step(), window.recent());
+        watch.listener().step(report.step(), window.recent());
     }
 
-    private void row() { window.close().ifPresent(metrics -> watch.metrics().record(window.step(), metrics)); }
+    private void row() { window.close().ifPresent(metrics -> watch.listener().metrics(window.step(), metrics)); }
 
     private boolean evaluatesAt(long step, long total) {
         return evaluates() && (step == total || step % settings.evaluatesEvery(total, source.stepsPerEpoch()) == 0);
     }
 
-    private boolean evaluates() { return settings.evaluates() && watch.evaluator().isPresent(); }
+    private boolean evaluates() { return settings.evaluates() && watch.evaluation().isPresent(); }
 
     private double measure(long step) {
-        Supply.Evaluation.Result result = trainer.evaluating(() -> watch.evaluator().orElseThrow().evaluate());
-        watch.metrics().record(step, result.metrics());
-        watch.progress().record(step, result.metrics());
+        ModelEvaluation.Result result = trainer.evaluating(() -> watch.evaluation().orElseThrow().evaluate());
+        watch.listener().metrics(step, result.metrics());
         return result.loss();
     }
 
@@ -237,8 +233,8 @@ public final class RunLoop {
             watch.checkpointing().save(state, last);
             savedAt = step;
         } catch (CheckpointException lastOneFailed) {
-            // the disk may have room again: what was learned counts more than one missed checkpoint
-            watch.progress().message("warning: " + lastOneFailed.getMessage() + " Training goes on.");
+            // Try again, because the disk may have free space now.
+            watch.listener().message("warning: " + lastOneFailed.getMessage() + " Training goes on.");
             watch.checkpointing().save(state, last);
         }
     }

@@ -18,9 +18,9 @@ import dev.hone.train.checkpoint.StateDict;
 import dev.hone.train.data.Batch;
 
 /**
- * The pass of an objective that looks at whole answers: forward, inputs, loss, and the derivatives of the loss go back
- * into the model. An objective that compares all rows of a step gets them all: where they do not go through the model
- * together, each micro-batch runs forward twice, first to see the step whole, then to learn from it.
+ * A training step for an objective on complete sequences: forward pass, loss, and backward pass from the gradient of
+ * the loss by the outputs. If the objective compares all rows of a step and there are several micro-batches, each
+ * micro-batch runs forward twice: first to compute the loss of the step, then to compute its gradients.
  */
 public final class SequenceStep<S extends LossInputs> implements TrainStep {
     private static final String HISTORY = "reward_moments";
@@ -28,7 +28,6 @@ public final class SequenceStep<S extends LossInputs> implements TrainStep {
 
     private final LossInputBuilder<S> builder;
     private final Objective<S> objective;
-    private final ChosenAlarm alarm = new ChosenAlarm();
     private RunningMeanStd history = RunningMeanStd.NONE;
     private RunningMeanStd next = RunningMeanStd.NONE;
 
@@ -60,7 +59,7 @@ public final class SequenceStep<S extends LossInputs> implements TrainStep {
                 Differentiated loss = differentiate(outputs, rows, totals);
                 if (i == batch.own().getFirst() || loss.leaf().hasGradient()) {
                     outputs.give(tape, loss.leaf(), Outputs.Place.START);
-                } // else nothing is computed on the way back; the first leaves zeros, by which an optimizer steps
+                } // otherwise backward is skipped; the first leaves zero gradients, so the optimizer can step
                 tape.run();
                 if (batch.context().isFirst()) { results.add(loss.result()); }
             }
@@ -85,7 +84,9 @@ public final class SequenceStep<S extends LossInputs> implements TrainStep {
         }
     }
 
-    /** Of this rank; without a row of its own it reads one of another and says nothing of it. */
+    /**
+     * Computes the outputs of this rank. A rank without rows runs another rank's micro-batch and discards the result.
+     */
     private Outputs own(Batch batch, IntFunction<Tape> tapes) {
         List<Integer> own = batch.own();
         return own.isEmpty()
@@ -97,13 +98,12 @@ public final class SequenceStep<S extends LossInputs> implements TrainStep {
     private Outputs kept(Tape tape, List<Example> rows) {
         try (Scope scope = Scope.open()) {
             Outputs outputs = builder.outputs(tape, rows);
-            outputs.recorded().forEach(recorded -> scope.keep(recorded.tensor()));
-            outputs.observed().forEach(scope::keep);
+            outputs.parts().values().forEach(part -> scope.keep(part.tensor()));
             return outputs;
         }
     }
 
-    /** @param leaf holds the gradients */
+    /** @param leaf outputs with the gradients of the loss */
     private record Differentiated(Result result, Outputs leaf) {}
 
     private Differentiated differentiate(Outputs outputs, List<Example> rows, LossDivisors totals) {
@@ -151,57 +151,20 @@ public final class SequenceStep<S extends LossInputs> implements TrainStep {
         return new Result(left.loss() + right.loss(), left.metrics().plus(right.metrics()));
     }
 
-    /** What all ranks came to, in one journey. */
+    /** Sums the results of all ranks with a single message. */
     private static Result together(Result own, Batch batch) {
         MetricTotals all = own.metrics().plus(MetricTotals.mean(LOSS, own.loss(), 1)).over(batch.ranks());
         return new Result(Objects.requireNonNull(all.totals().get(LOSS)).value(), all.without(LOSS));
     }
 
-    @Override public Optional<String> alarm(Map<String, Double> metrics) {
-        return objective.needs().contains(Need.REFERENCE) ? alarm.after(metrics) : Optional.empty();
-    }
-
     @Override public void stepped(long steps) {
-        history = next; // a step that is not taken leaves no trace, which would be NaN for good
-        builder.stepped(steps);
+        history = next; // not updated by a skipped step, which could make it NaN permanently
     }
 
-    @Override public void close() { builder.close(); }
-
-    @Override public StateDict stateDict() { return builder.stateDict().with(HISTORY, StateDict.of(history)); }
+    @Override public StateDict stateDict() { return StateDict.NONE.with(HISTORY, StateDict.of(history)); }
 
     @Override public void loadStateDict(StateDict state) {
-        builder.loadStateDict(state);
         history = state.part(HISTORY).runningMeanStd();
         next = history;
-    }
-
-    /**
-     * Watches for what users of preference losses miss: the margin grows while the chosen answers themselves become less
-     * probable than under the reference, so that the policy unlearns both (arXiv 2402.13228). Looks at a running mean and
-     * speaks once.
-     */
-    private static final class ChosenAlarm {
-        private static final double MEMORY = 0.9;
-        private static final int PATIENCE = 20;
-
-        private double mean;
-        private int below;
-        private boolean told;
-
-        /** What to tell after a step, if anything. */
-        Optional<String> after(Map<String, Double> metrics) {
-            Double reward = metrics.get("rewards/chosen");
-            if (reward == null || !Double.isFinite(reward)) { return Optional.empty(); }
-            mean = MEMORY * mean + (1 - MEMORY) * reward;
-            below = mean < 0 ? below + 1 : 0;
-            if (told || below < PATIENCE) { return Optional.empty(); }
-            told = true;
-            return Optional
-                    .of("warning: for " + PATIENCE + " steps the chosen answers have been less probable than under the"
-                            + " reference (rewards/chosen " + String.format(Locale.ROOT, "%.3f", mean)
-                            + " on average): the policy unlearns them and only unlearns the rejected ones faster. Lower"
-                            + " learning_rate, raise beta, or add the chosen answers' likelihood (rpo_alpha).");
-        }
     }
 }

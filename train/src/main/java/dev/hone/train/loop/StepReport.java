@@ -3,20 +3,18 @@ package dev.hone.train.loop;
 import module java.base;
 
 /**
- * What one optimizer step showed.
+ * The metrics of one optimizer step.
  *
- * @param step how many steps are done
- * @param epoch how much of the data was seen
- * @param loss of the step's batch, before the step
- * @param gradientNorm before clipping
- * @param learningRate of this step
- * @param more what the pass tells beside the loss, by name
- * @param tokens all tokens of the batch
- * @param seconds that the step took
+ * @param step number of completed steps
+ * @param epoch number of passes over the data so far
+ * @param loss loss of the batch before the step
+ * @param gradientNorm norm before clipping
+ * @param more other metrics by name
+ * @param tokens number of tokens in the batch
  */
 public record StepReport(long step, double epoch, double loss, double gradientNorm, double learningRate,
         Map<String, Double> more, long tokens, double seconds) {
-    /** Under the names that TRL logs. */
+    /** Returns the metrics with TRL's names. */
     public Map<String, Double> metrics(long tokensSoFar) {
         Map<String, Double> metrics = new LinkedHashMap<>();
         metrics.put("loss", loss);

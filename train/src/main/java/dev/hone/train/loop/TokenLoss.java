@@ -9,51 +9,49 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.kernel.FusedCrossEntropy;
 import dev.hone.text.encode.Example;
 
-/** A loss that is a sum over tokens, differentiated while the head has their scores. */
+/** A loss that is a sum over tokens. It is differentiated in chunks while the logits of each chunk are in memory. */
 public interface TokenLoss {
     /**
-     * The divisors of a step: its rows and the tokens that are trained on.
+     * Returns the divisors of a step: the number of rows and of trained tokens.
      *
-     * @param rows of all micro-batches and ranks
+     * @param rows rows of all micro-batches and ranks
      */
     default LossDivisors divisors(List<Example> rows) {
         return new LossDivisors(rows.size(), rows.stream().mapToInt(row -> row.packed().trained()).sum());
     }
 
     /**
-     * Looks at a micro-batch before the policy does; what it keeps belongs to the open scope.
+     * Prepares the loss of a micro-batch before the forward pass. Its tensors belong to the open scope.
      *
-     * @param rows the same, as the policy reads them
-     * @param step the {@link #divisors} of the whole step
+     * @param rows the rows in the policy's input format
+     * @param step {@link #divisors} of the whole step
      */
     Chunks over(List<Example> microbatch, TokenBatch rows, LossDivisors step);
 
-    /** What else an evaluation tells, given the mean loss. */
+    /** Returns metrics that are computed from the mean loss of an evaluation, such as perplexity. */
     default Map<String, Double> derived(double loss) { return Map.of(); }
 
-    /** The loss of one chunk of a micro-batch after the other. */
+    /** Computes the loss of a micro-batch in successive chunks. */
     @FunctionalInterface
     interface Chunks {
-        /** How many tokens are looked at together from one on, where so many may: fewer, or those that belong together. */
+        /** Returns the number of tokens in the chunk that begins at {@code first}, at most {@code most}. */
         default long together(long first, long most) { return most; }
 
         /**
-         * @param scores [R, V] of the chunk
-         * @param first the place of its first token among all that carry loss
-         * @param trains whether the gradient is wanted
+         * @param scores [R, V] logits of the chunk
+         * @param first index of the chunk's first token among all trained tokens
+         * @param trains whether to compute the gradient
          */
         Value of(FusedCrossEntropy scores, long first, boolean trains);
     }
 
     /**
-     * What a chunk came to.
-     *
-     * @param loss []
-     * @param byScores the gradient, [R, V]; anything where it was not wanted
+     * @param loss scalar, []
+     * @param byScores gradient by the logits, [R, V]; undefined in an evaluation
      */
     record Value(Tensor loss, Tensor byScores) {}
 
-    /** What reads of each token's distribution no more than the token's own log-prob and the mean. */
+    /** Adapts an objective that only needs the log-prob of each token and the mean log-prob over the vocabulary. */
     static TokenLoss of(Objective<TokenInputs> objective) {
         return new TokenLoss() {
             @Override public Chunks over(List<Example> microbatch, TokenBatch rows, LossDivisors step) {

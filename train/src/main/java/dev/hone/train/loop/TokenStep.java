@@ -20,8 +20,8 @@ import dev.hone.text.encode.Packer;
 import dev.hone.train.data.Batch;
 
 /**
- * The pass of an objective that is a sum over tokens: the head makes the gradient of a chunk of scores while it has
- * them, so no score is computed twice.
+ * A training step for an objective that is a sum over tokens. The head computes the gradient of each chunk of logits
+ * while it is in memory, so logits are never computed twice.
  */
 public record TokenStep(Decoder policy, TokenLoss loss, ForwardOptions options) implements TrainStep {
     public TokenStep(Decoder policy, Objective<TokenInputs> objective, ForwardOptions options) {
@@ -53,7 +53,10 @@ public record TokenStep(Decoder policy, TokenLoss loss, ForwardOptions options) 
                 .plus(MetricTotals.mean("mean_token_accuracy", all[2], step.tokens())));
     }
 
-    /** Loss already divided by the tokens of the step, entropy in nats, tokens that were the most probable. */
+    /**
+     * Returns the loss divided by the tokens of the step, the sum of entropies in nats, and the number of tokens that
+     * were the most probable ones.
+     */
     private double[] run(Tape tape, List<Example> microbatch, LossDivisors step) {
         try (Scope scope = Scope.open()) {
             Packed packed = Packer.join(microbatch.stream().map(Example::packed).toList());
@@ -71,7 +74,7 @@ public record TokenStep(Decoder policy, TokenLoss loss, ForwardOptions options) 
                 return value.byScores();
             });
             tape.run();
-            return sums.toDoubles(); // the one transfer of the micro-batch
+            return sums.toDoubles(); // the only transfer from the device for this micro-batch
         }
     }
 }

@@ -1,6 +1,8 @@
 package dev.hone.train.loop;
 
 import module java.base;
+import dev.hone.model.backbone.RouterLoss;
+import dev.hone.objective.MetricTotals;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.train.checkpoint.CheckpointState;
@@ -12,37 +14,33 @@ import dev.hone.train.optim.Optimizer;
 import dev.hone.train.optim.Schedule;
 import dev.hone.train.optim.StepInBackward;
 
-/**
- * The one trainer: a source gives a batch, a pass takes it through model and objective, the optimizer makes a step.
- * Everything else that happens in a run (evaluation, checkpoints, metrics) listens.
- */
+/** Performs optimizer steps. {@link RunLoop} handles everything between two steps. */
 public final class Trainer {
-    /** Megabytes that this rank has sent to others during a step. */
+    /** Metric for the megabytes that this rank has sent to others during a step. */
     private static final String SENT = "sent_mb";
 
     private final List<Parameter> parameters;
     private final TrainStep trainStep;
+    private final List<StepCallback> callbacks;
     private final Optimizer optimizer;
     private final Plan plan;
     private final Optional<StepInBackward> inBackward;
     private final Optional<LisaLayers> draws;
+    private final Optional<RouterLoss> routerLoss;
     private long stepsDone;
     private long tokensSeen;
     private int skippedInARow;
 
     /**
-     * How steps are made.
-     *
-     * @param schedule the share of the learning rate at each step
-     * @param learningRate its peak
-     * @param maxGradientNorm gradients are scaled down to this norm; 0 = never
-     * @param seed of dropout and noise
-     * @param maxSkipped steps in a row with a loss or gradient that is not finite, after which training stops
-     * @param gradients adds up what several ranks learn, each from a part of the rows
+     * @param schedule factor of the learning rate at each step
+     * @param maxGradientNorm maximum norm for gradient clipping; 0 disables clipping
+     * @param seed seed for dropout and noise
+     * @param maxSkipped number of successive steps without a finite loss and gradient after which training stops
+     * @param gradients sums the gradients of several ranks
      */
     public record Plan(Schedule schedule, double learningRate, double maxGradientNorm, long seed, int maxSkipped,
             GradientSum gradients) {
-        /** On one rank. */
+        /** Creates the plan for a single rank. */
         public Plan(Schedule schedule, double learningRate, double maxGradientNorm, long seed, int maxSkipped) {
             this(schedule, learningRate, maxGradientNorm, seed, maxSkipped, GradientSum.NONE);
         }
@@ -52,58 +50,64 @@ public final class Trainer {
         this(parameters, trainStep, optimizer, plan, Optional.empty(), Optional.empty());
     }
 
-    /**
-     * @param inBackward takes the steps while backward runs; the pass tells it of complete gradients
-     * @param draws chooses the layers that train
-     */
     public Trainer(List<Parameter> parameters, TrainStep trainStep, Optimizer optimizer, Plan plan,
             Optional<StepInBackward> inBackward, Optional<LisaLayers> draws) {
+        this(parameters, trainStep, List.of(), optimizer, plan, inBackward, draws, Optional.empty());
+    }
+
+    /**
+     * @param inBackward updates each parameter during backward, as soon as its gradient is complete
+     * @param draws selects the layers to train
+     * @param routerLoss auxiliary loss, reported as {@code aux_loss}; the forward pass has already added its gradient
+     */
+    public Trainer(List<Parameter> parameters, TrainStep trainStep, List<StepCallback> callbacks, Optimizer optimizer,
+            Plan plan, Optional<StepInBackward> inBackward, Optional<LisaLayers> draws,
+            Optional<RouterLoss> routerLoss) {
         if (inBackward.isPresent() && plan.maxGradientNorm() > 0) {
             throw new IllegalArgumentException("steps inside of backward with max_grad_norm " + plan.maxGradientNorm()
                     + ", expected 0: the norm of all gradients is known only when all steps are taken");
         }
         this.parameters = List.copyOf(parameters);
         this.trainStep = trainStep;
+        this.callbacks = List.copyOf(callbacks);
         this.optimizer = optimizer;
         this.plan = plan;
         this.inBackward = inBackward;
         this.draws = draws;
+        this.routerLoss = routerLoss;
     }
 
-    /** Steps done so far, skipped ones included. */
+    /** Returns the number of completed steps, including skipped ones. */
     public long stepsDone() { return stepsDone; }
 
-    /** Tokens that went through the model in training so far. */
+    /** Returns the number of tokens processed in training. */
     public long tokensSeen() { return tokensSeen; }
 
-    /** Goes on where a checkpoint ended. */
+    /** Resumes after the step of a checkpoint. */
     public void resumeAt(CheckpointState state) {
         stepsDone = state.step();
         tokensSeen = state.tokens();
     }
 
-    /** Who takes the steps together. */
+    /** Returns the ranks that train together. */
     Collective ranks() { return plan.gradients().ranks(); }
 
-    /** Whether a batch may ever be refused. */
-    boolean mayRefuse() { return trainStep.mayRefuse(); }
+    /** Returns whether {@link #rollBack} can return a request. */
+    boolean canRollBack() { return callbacks.stream().anyMatch(StepCallback::canRollBack); }
 
-    /** Why the batch of the next step must not be learned from, where that is so. */
-    Optional<TrainStep.Refusal> refuses(Batch batch) { return trainStep.refuses(batch, stepsDone); }
+    /** Returns a request to restore an earlier checkpoint instead of training on this batch. */
+    Optional<StepCallback.RollBack> rollBack(Batch batch) {
+        return callbacks.stream().flatMap(callback -> callback.before(batch, stepsDone).stream()).toList().stream()
+                .findFirst();
+    }
 
-    /**
-     * What a step came to.
-     *
-     * @param report what it showed
-     * @param skipped why no step was taken, when the loss or the gradient was not finite
-     * @param alarm what the user should hear
-     */
-    public record Outcome(StepReport report, Optional<String> skipped, Optional<String> alarm) {}
+    /** @param skipped the reason if the weights were not updated because the loss or the gradient was not finite */
+    public record Outcome(StepReport report, Optional<String> skipped, List<String> warnings) {}
 
     /**
-     * One optimizer step. When the loss or the gradient is not finite, the weights stay as they are.
+     * Performs one optimizer step. If the loss or the gradient is not finite, the weights do not change.
      *
-     * @throws NonFiniteException after too many of those in a row
+     * @throws NonFiniteException after too many successive steps without a finite loss and gradient
      */
     public Outcome step(Batch batch) {
         long begun = System.nanoTime();
@@ -116,7 +120,10 @@ public final class Trainer {
         boolean finite = found.finite();
         stepsDone++;
         tokensSeen += batch.tokens();
-        if (finite) { trainStep.stepped(stepsDone); }
+        if (finite) {
+            trainStep.stepped(stepsDone);
+            callbacks.forEach(callback -> callback.stepped(stepsDone));
+        }
         Map<String, Double> metrics = new LinkedHashMap<>(batch.metrics());
         metrics.putAll(result.metrics().reported());
         if (plan.gradients().ranks().size() > 1) { metrics.put(SENT, (plan.gradients().sentBytes() - sent) / 1e6); }
@@ -124,17 +131,37 @@ public final class Trainer {
                 (System.nanoTime() - begun) / 1e9);
         skippedInARow = finite ? 0 : skippedInARow + 1;
         return new Outcome(report, finite ? Optional.empty() : Optional.of(skipped(report, batch)),
-                trainStep.alarm(report.more()));
+                callbacks.stream().flatMap(callback -> callback.warning(report.more()).stream()).toList());
     }
 
-    /** What a pass gave and the norm of its gradients. */
+    /** Runs forward and backward without updating the weights, to test whether there is enough memory. */
+    void rehearse(Batch batch) {
+        pass(batch, 0);
+        batch.gradients().forget(parameters);
+    }
+
+    private TrainStep.Result pass(Batch batch, long step) {
+        routerLoss.ifPresent(loss -> loss.begin(Math.toIntExact(batch.tokens())));
+        TrainStep.Result result = trainStep.train(batch, plan.seed(), step);
+        return routerLoss.map(loss -> result
+                .plus(MetricTotals.mean("aux_loss", batch.ranks().sum(loss.value())[0], 1))).orElse(result);
+    }
+
+    private TrainStep.Result learn(Batch batch) {
+        boolean learns = callbacks.stream().allMatch(callback -> callback.learns(stepsDone));
+        TrainStep.Result result = learns ? pass(batch, stepsDone) : TrainStep.Result.NONE;
+        for (StepCallback callback : callbacks) { result = callback.after(batch, stepsDone, result); }
+        return result;
+    }
+
+    /** The result of a forward and backward pass with the norm of the gradients. */
     private record Gradients(TrainStep.Result result, double norm) {
         boolean finite() { return Double.isFinite(result.loss()) && Double.isFinite(norm); }
     }
 
     private Gradients after(Batch batch, double rate) {
         GradientSum gradients = plan.gradients();
-        TrainStep.Result result = trainStep.train(batch.among(gradients.peers(), gradients), plan.seed(), stepsDone);
+        TrainStep.Result result = learn(batch.among(gradients.peers(), gradients));
         Gradients found = new Gradients(result, gradients.finish(parameters));
         if (found.finite()) { optimizer.step(rate, GradientClip.factor(found.norm(), plan.maxGradientNorm())); }
         parameters.forEach(Parameter::clearGradient);
@@ -147,11 +174,11 @@ public final class Trainer {
                     + " micro-batches, expected 1: the gradients of the first would be stepped without the others'");
         }
         steps.begin(rate);
-        TrainStep.Result result = trainStep.train(batch, plan.seed(), stepsDone);
+        TrainStep.Result result = learn(batch);
         return new Gradients(result, steps.end(parameters));
     }
 
-    /** Runs something that looks at the model as training has made it so far. */
+    /** Runs an evaluation with the current weights. */
     public <T> T evaluating(Supplier<T> body) {
         optimizer.finished(true);
         try {

@@ -1,4 +1,4 @@
-/** The trainer and what a step does. */
+/** The training loop and the steps of objectives. */
 @NullMarked
 package dev.hone.train.loop;
 

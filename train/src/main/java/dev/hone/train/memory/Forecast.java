@@ -3,10 +3,12 @@ package dev.hone.train.memory;
 import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.tensor.kernel.KvCache;
+import dev.hone.model.backbone.TokenHead;
 import dev.hone.model.hub.ParameterCount;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.rollout.RolloutEngine.EngineLimits;
 import dev.hone.tensor.DType;
+import dev.hone.tensor.Device;
 import dev.hone.tensor.Machine;
 import dev.hone.train.memory.StepMemory.Batch;
 import dev.hone.train.memory.StepMemory.Keeping;
@@ -19,14 +21,14 @@ import dev.hone.train.settings.ForecastSettings.Sharding;
 import dev.hone.train.settings.TrainMode;
 
 /**
- * What a run will need on each device, from configurations alone: bytes by part, at the moments of a step at which the
- * most may be needed, and seconds of a step.
+ * Estimates memory and step time of a run on each device from the configurations of model and run. Memory is listed by
+ * part for the moments of a step that can be the peak.
  */
 public final class Forecast {
-    /** NF4 with block 64 and double quantisation, arXiv 2305.14314 §3. */
+    /** Bytes per weight in NF4 with block size 64 and double quantisation, arXiv 2305.14314 §3. */
     private static final double QUANTISED = (4 + 8.0 / 64 + 32.0 / (64 * 256)) / 8;
 
-    /** Seconds that an all-reduce takes at least; {@link ForecastScaling#assumptions} has the source. */
+    /** Minimum duration of an all-reduce in seconds; {@link ForecastScaling#assumptions} names the source. */
     static final double LATENCY = 40e-6;
 
     private static final String POLICY = "policy";
@@ -52,14 +54,14 @@ public final class Forecast {
 
     /**
      * @param speed of the device
-     * @param reward of a reward model in the same process, or of a teacher
+     * @param reward the reward model in the same process, or the teacher
      */
     public Forecast(ForecastSettings settings, ForecastSpeed speed, ParameterCount policy,
             Optional<ParameterCount> reward) {
         this(settings, speed, policy, reward, 0);
     }
 
-    /** @param neighbour of the devices that take the same rows, the one that is looked at */
+    /** @param neighbour index of the estimated device among the devices that process the same rows */
     private Forecast(ForecastSettings settings, ForecastSpeed speed, ParameterCount policy,
             Optional<ParameterCount> reward, int neighbour) {
         this.here = settings.placed().isEmpty() ? EnumSet.allOf(ModelRole.class) : settings.placed().get(neighbour);
@@ -74,24 +76,27 @@ public final class Forecast {
         this.taught = Methods.learnsFromTeacher(Objectives.find(settings.objective()).orElseThrow());
         this.whole = settings.trainMode() == TrainMode.FULL;
         this.reward = taught
-                ? reward.or(() -> Optional.of(policy).filter(itself -> whole)) // an adapter switched off is the teacher
+                ? reward.or(() -> Optional.of(policy).filter(itself -> whole)) // adapter off = teacher
                 : reward.map(ParameterCount::scoring);
         this.heads = rows.judges() ? Optional.of(new Heads(policy)) : Optional.empty();
         this.bytes = settings.computed().bytes();
         new Checks().require(settings.tensorParallelSize() <= writers(), "tensor_parallel_size",
                 settings.tensorParallelSize(), "at most " + writers() + " for this model and method",
                 "Each device takes some of the heads of keys of a policy that writes answers.").done();
+        new Checks().require(settings.maxStaleness() == 0 || rows.online() && settings.devices() == 1, "max_staleness",
+                settings.maxStaleness(), "0 for this method or several devices",
+                "Only methods that learn from rewards generate in the background, on one device.").done();
         this.part = part();
     }
 
-    /** Devices that can write the same answers together, at most. */
+    /** Maximum number of devices that can generate the same completions together. */
     int writers() { return rows.online() ? speaking.parts() : 1; }
 
-    /** Whose and what, and bytes of it. */
+    /** A part of the memory, such as the optimizer state of the policy. */
     public record Part(String name, double bytes) {}
 
     /**
-     * When something is needed.
+     * A moment of the run and its memory use.
      *
      * @param name completes "the most is needed …"
      */
@@ -99,10 +104,10 @@ public final class Forecast {
         public double total() { return parts.stream().mapToDouble(Part::bytes).sum(); }
     }
 
-    /** The moment at which the most is needed on a device. */
+    /** The moment with the highest memory use on any device. */
     public Moment peak() { return most(Forecast::moments); }
 
-    /** The same among those of a step. */
+    /** The moment with the highest memory use within a step. */
     Moment stepping() { return most(Forecast::steps); }
 
     private Moment most(Function<Forecast, List<Moment>> moments) {
@@ -110,7 +115,7 @@ public final class Forecast {
                 .max(Comparator.comparingDouble(Moment::total)).orElseThrow();
     }
 
-    /** The same run on each of the devices that have different models. */
+    /** Forecasts for each of the devices that have different models. */
     private List<Forecast> neighbours() {
         return settings.placed().size() < 2
                 ? List.of(this)
@@ -118,7 +123,7 @@ public final class Forecast {
                         .mapToObj(each -> new Forecast(settings, speed, speaking, judge, each)).toList();
     }
 
-    /** Models that could have devices of their own, beside the policy's. */
+    /** Models other than the policy that can be placed on separate devices. */
     Set<ModelRole> companions() {
         return rows.online()
                 ? roles().stream().map(Role::model).filter(model -> model != ModelRole.POLICY)
@@ -129,14 +134,15 @@ public final class Forecast {
     /**
      * A model of the run.
      *
-     * @param model which one it is of those that may have devices of their own
+     * @param model its role for the placement on devices
      */
     record Role(String name, ParameterCount census, boolean trains, ModelRole model) {}
 
     /**
-     * What two heads for Q, their slow copies and a head for V take, each two projections D → 2D → V or 1 in float32.
+     * Size of the ILQL heads: two Q heads, their target copies and a V head. Each has two projections D → 2D → V or 1
+     * in float32.
      *
-     * @param policy on whose hidden states they sit
+     * @param policy the model whose hidden states the heads read
      */
     private record Heads(ParameterCount policy) {
         static final int BYTES = 4;
@@ -149,19 +155,21 @@ public final class Forecast {
 
         private double copies() { return QS * head(policy.vocabulary()); }
 
-        /** Numbers that train. */
+        /** Number of trainable elements. */
         double trained() { return copies() + head(1); }
 
         /** Bytes of all weights. */
         double weights() { return (trained() + copies()) * BYTES; }
 
-        /** Products of a token: forward, and in those that train two backward. */
+        /**
+         * Multiplications per token: one forward pass for all heads, and twice as many backward for the trainable ones.
+         */
         double products() { return 3 * trained() + copies(); }
     }
 
     /**
-     * Seconds of a step by phase: matrix products at the rate that the device reaches, decoding at the rate of its
-     * memory where that is the lower one.
+     * Seconds of a step by phase. Matrix products run at the speed that the device reaches. Decoding is limited by
+     * memory bandwidth if that is slower.
      */
     public Map<String, Double> seconds() {
         Map<String, Double> phases = new LinkedHashMap<>();
@@ -183,7 +191,10 @@ public final class Forecast {
 
     private double tokens(int devices) { return (double) settings.maxLength() * settings.rows() / devices; }
 
-    /** Seconds of one forward pass of a step: products of layers and head, and attention (half of the square, twice). */
+    /**
+     * Seconds of one forward pass for the rows of a step: products of layers and head, and causal attention (two
+     * products of half the square).
+     */
     private double forward(Role role) {
         ParameterCount model = role.census();
         double head = role.model() == ModelRole.POLICY || role.model() == ModelRole.REFERENCE
@@ -198,12 +209,12 @@ public final class Forecast {
         return 2 * tokens(peers) * (part * (model.worked() + attention) + head) / speed.reached();
     }
 
-    /** Seconds in which answers are read by the models of this device. */
+    /** Seconds of the forward passes over the completions by all models on this device. */
     private double reading() { return own().mapToDouble(this::forward).sum(); }
 
     private double learning() {
         return own().filter(Role::trains).mapToDouble(role -> {
-            // Share of the weights for which backward makes a second product, beside that of what they read.
+            // Share of the weights for which backward computes a second product, next to the input's gradient.
             double share = !whole ? 0.5 : role.name().equals(POLICY) ? layers() / (double) policy.load().layers() : 1;
             double again = again() ? Math.min(1, 2 * share) : 0;
             return (1 + 2 * share + again) * forward(role);
@@ -211,9 +222,9 @@ public final class Forecast {
     }
 
     /**
-     * Bytes that each device gives to others in a step, none of it behind computation (arXiv 1910.02054 §7): gradients go
-     * round twice, once to add them up and once to tell the sum. Where weights are spread, those of layers are gathered for
-     * every pass through a model, and once for all answers of a step.
+     * Bytes that each device sends in a step, without overlap with computation (arXiv 1910.02054 §7). Gradients are
+     * sent twice, to sum them and to distribute the sum. If weights are sharded, layers are gathered for each pass
+     * through a model and once for all completions of a step.
      */
     private double exchanged() {
         double learned = own().filter(Role::trains).mapToDouble(this::trained).sum() * bytes;
@@ -225,25 +236,25 @@ public final class Forecast {
         return (learned + passes) * among(peers) + answers * all;
     }
 
-    /** Share of something spread over devices that one of them does not have. */
+    /** The share of a sharded tensor that is on other devices. */
     private static double among(int devices) { return (devices - 1) / (double) devices; }
 
-    /** How often the policy is read for the answers of a step. */
+    /** Decoding steps of the policy for all completions of a step. */
     private double decodeSteps() {
         return Math.ceil(answers() / (double) EngineLimits.SLOTS) * settings.maxCompletionLength();
     }
 
-    /** Those that a device writes, alone or with others. */
+    /** Completions that a device generates, including the ones it generates with other devices. */
     private int answers() {
         return Math.max(1, (int) ((long) settings.rows() * settings.tensorParallelSize() / settings.devices()));
     }
 
-    /** The largest part of every layer that a device has while it writes. */
+    /** The largest share of a layer that a device holds during generation. */
     private double written() {
         return Math.ceilDiv(speaking.parts(), settings.tensorParallelSize()) / (double) speaking.parts();
     }
 
-    /** Numbers that a sequence of a model takes in a cache. */
+    /** Elements of a sequence in the cache. */
     private static double cached(ParameterCount model, int tokens) {
         return (double) tokens * model.cachedPerToken() + model.load().state();
     }
@@ -271,7 +282,7 @@ public final class Forecast {
             roles.add(new Role(BRANCH, policy, true, ModelRole.POLICY));
         }
         if (rows.reference() && whole) {
-            roles.add(new Role(REFERENCE, policy, false, ModelRole.REFERENCE)); // an adapter switched off is the reference
+            roles.add(new Role(REFERENCE, policy, false, ModelRole.REFERENCE)); // adapter off = reference
         }
         if (rows.masked()) { roles.add(new Role(MASK, policy, false, ModelRole.POLICY)); }
         reward.ifPresent(census -> roles
@@ -279,7 +290,7 @@ public final class Forecast {
         return roles;
     }
 
-    /** Those that this device computes. */
+    /** The models that this device computes. */
     private Stream<Role> own() { return roles().stream().filter(this::isHere); }
 
     private boolean isHere(Role role) { return here.contains(role.model()); }
@@ -304,6 +315,7 @@ public final class Forecast {
         parts.add(new Part("activations of " + tokens() + " tokens", kept));
         parts.add(new Part(rows.speaks() ? "output layer: logits and their gradients" : "work space of one layer",
                 batch().ahead(head()) - kept));
+        parts.addAll(background());
         return new Moment("at the end of the forward pass", ended(parts));
     }
 
@@ -313,10 +325,11 @@ public final class Forecast {
         if (settings.devices() > 1) { parts.add(new Part("gradients on their way between devices", part.moving())); }
         addLayer(parts);
         parts.add(new Part("work space of one layer for " + tokens() + " tokens", batch().behind()));
+        parts.addAll(background());
         return new Moment("during the backward pass", ended(parts));
     }
 
-    /** Quantised bases are opened whole. */
+    /** Before the first step: each device loads a quantised base model completely. */
     private Moment beginning() {
         List<Part> parts = resident();
         parts.add(new Part("weights that other devices keep",
@@ -324,7 +337,7 @@ public final class Forecast {
         return new Moment("before the first step, where codes are made", ended(parts));
     }
 
-    /** The layer that computes, where other devices keep its matrices. */
+    /** Adds the current layer, if its matrices are on other devices. */
     private void addLayer(List<Part> parts) {
         if (!spread()) { return; }
         parts.add(new Part("a layer that other devices keep", roles().stream()
@@ -333,8 +346,25 @@ public final class Forecast {
 
     private Moment writing() {
         List<Part> parts = resident();
-        double free = Machine.memoryAvailable() - parts.stream().mapToDouble(Part::bytes).sum();
-        int models = rows.masked() ? 2 : 1; // the mask policy reads along
+        parts.addAll(generation(rows.masked() ? 2 : 1, EngineLimits.LAYOUT_SHARE)); // the mask reads the same tokens
+        return new Moment("while answers are generated", ended(parts));
+    }
+
+    /** Generations in the background use memory during the whole step. */
+    private List<Part> background() {
+        int copies = settings.maxStaleness();
+        return copies == 0 ? List.of() : generation(copies, 2 * copies * EngineLimits.LAYOUT_SHARE);
+    }
+
+    /**
+     * Memory for generating completions.
+     *
+     * @param models number of models that generate at the same time
+     * @param share the rearranged weights of a model can use the free memory divided by this number
+     */
+    private List<Part> generation(int models, int share) {
+        List<Part> parts = new ArrayList<>();
+        double free = Machine.memoryAvailable() - resident().stream().mapToDouble(Part::bytes).sum();
         long slots = Math.min(answers(), EngineLimits.SLOTS);
         int longest = settings.maxLength() + virtual();
         parts.add(new Part("cache of " + slots + " answers",
@@ -342,28 +372,30 @@ public final class Forecast {
         parts.add(settings.tensorParallelSize() == 1
                 ? new Part("weights that other devices keep", models * elsewhere(roles().getFirst()))
                 : new Part("own part of every layer", models * written() * policy.projected() * bytes));
-        parts.add(new Part("copy of weights arranged for fast generation", models * layout(free)));
+        parts.add(new Part("copy of weights arranged for fast generation", models * layout(free / share)));
         long prompts = Math.ceilDiv(slots, rows.answers())
                 * (settings.maxLength() - (long) settings.maxCompletionLength());
         parts.add(new Part("work space for reading prompts, logits", memory(roles().getFirst()).reading(prompts)
                 + (double) models * slots * policy.vocabulary() * bytes));
-        return new Moment("while answers are generated", ended(parts));
+        return parts;
     }
 
     /**
-     * Bytes of the copy of a model's dense matrices and head, which steps in bfloat16 read on the CPU. There is none
-     * where it takes more than a sixteenth of the memory that is free when writing begins ({@link EngineLimits}): of
-     * what this machine has free now, since a CPU says nothing of its memory, less what lies there all the time.
+     * Bytes of the copy of a model's dense matrices and head that bfloat16 decoding reads on the CPU. The copy is not
+     * made if it exceeds one sixteenth of the memory that is free when generation starts ({@link EngineLimits}). This
+     * is estimated from the memory that is free on this machine now, minus the resident parts.
      */
-    private double layout(double free) {
+    private double layout(double most) {
         boolean copied = onHost() && settings.computed() == DType.BFLOAT16;
         boolean codes = settings.trainMode() == TrainMode.QLORA && settings.tensorParallelSize() == 1;
         double dense = codes ? 0 : written() * policy.projected();
         double all = (dense + (double) policy.vocabulary() * policy.load().hidden()) * bytes;
-        return copied && all <= free / EngineLimits.LAYOUT_SHARE ? all : 0;
+        return copied && all <= most ? all : 0;
     }
 
-    /** Whether the device's memory is the process's own, with the C library's heap and copies for checkpoints. */
+    /**
+     * Whether the model is in the memory of the process, together with the C library's heap and copies for checkpoints.
+     */
     private boolean onHost() { return settings.device() == ForecastSettings.DeviceKind.CPU; }
 
     private List<Part> ended(List<Part> parts) {
@@ -377,7 +409,7 @@ public final class Forecast {
         return parts;
     }
 
-    /** What is there all the time. */
+    /** Memory in use during the whole run. */
     private List<Part> resident() {
         List<Part> parts = new ArrayList<>();
         double copied = 0;
@@ -402,6 +434,10 @@ public final class Forecast {
             parts.add(new Part(HEADS + ": optimizer", optimizer));
             copied += weights + optimizer;
         }
+        if (settings.maxStaleness() > 0) {
+            parts.add(new Part("copies of the policy for generation",
+                    settings.maxStaleness() * trained(roles().getFirst()) * bytes));
+        }
         if (settings.checkpoints() && onHost()) {
             parts.add(new Part("checkpoint: copy of weights and optimizer", copied));
         }
@@ -410,7 +446,7 @@ public final class Forecast {
 
     private double weights(Role role) { return matrices(role) + (own(role) - projected(role)) * bytes; }
 
-    /** Numbers that are a model's own: a reference shares what is frozen. */
+    /** Elements that belong to this model only: a reference model shares the frozen ones. */
     private double own(Role role) {
         return switch (role.name()) {
             case REFERENCE -> thawed();
@@ -419,32 +455,32 @@ public final class Forecast {
         };
     }
 
-    /** Numbers of the layers that a critic has for itself, with a norm. */
+    /** Elements of the critic's separate layers, including a norm. */
     private double branched() { return policy.top(settings.numValueLayersUnfrozen()) - policy.head(); }
 
     private double projected(Role role) { return Math.min(own(role), role.census().projected()); }
 
-    /** Bytes of the matrices of its layers. */
+    /** Bytes of the matrices in a model's layers. */
     private double matrices(Role role) {
         boolean quantised = (role.trains() || role.name().equals(MASK)) && !role.name().equals(BRANCH)
                 && settings.trainMode() == TrainMode.QLORA;
         return projected(role) * (quantised ? QUANTISED : bytes);
     }
 
-    /** Bytes of these that lie with other devices. */
+    /** Bytes of a model's matrices that are on other devices. */
     private double elsewhere(Role role) {
         if (settings.sharding() != Sharding.ZERO3) { return 0; }
         double here = !isHere(role) ? 0 : peers == 1 ? 1 : role.trains() ? part.matrices() : 1.0 / peers;
         return matrices(role) * (1 - here);
     }
 
-    /** Whether matrices are spread over devices that compute with them. */
+    /** Whether layer matrices are sharded over the devices that compute with them. */
     private boolean spread() { return peers > 1 && settings.sharding() == Sharding.ZERO3; }
 
-    /** Whether layers are computed twice, as they always are where their matrices are spread. */
+    /** Whether backward recomputes layers, which sharded matrices always require. */
     private boolean again() { return settings.gradientCheckpointing() || spread(); }
 
-    /** What lies with the device that has most of those that learn with the same models. */
+    /** The part of the device with the highest load among the devices that train the same models. */
     private RankPart part() {
         List<ParameterCount> trained = own().filter(Role::trains).map(Role::census).toList();
         List<Long> tables = trained.stream().flatMap(each -> Stream.of(each.tables(), each.head()))
@@ -458,13 +494,13 @@ public final class Forecast {
                         settings.sharding(), dealing);
     }
 
-    /** Layers of the policy that backward reaches. */
+    /** Layers of the policy that the backward pass reaches. */
     private int layers() {
         int all = policy.load().layers();
         return !whole || settings.numLayersUnfrozen() < 0 ? all : Math.min(all, settings.numLayersUnfrozen());
     }
 
-    /** Numbers of the policy that train without an adapter, of which a reference has copies. */
+    /** Elements of the policy that train without an adapter; a reference model has copies of them. */
     private long thawed() { return settings.numLayersUnfrozen() < 0 ? policy.parameters() : policy.top(layers()); }
 
     private double trained(Role role) {
@@ -489,10 +525,10 @@ public final class Forecast {
         return parts;
     }
 
-    /** Bytes of moments and master for each number that trains. */
+    /** Bytes of moments and master weight per trainable element. */
     private double state() { return (bytes == 2 ? 4 : 0) + momentBytes(); }
 
-    /** Those of moments alone. */
+    /** Bytes of the moments per trainable element. */
     private double momentBytes() {
         return switch (OptimizerKind.of(settings.optim())) {
             case ADAMW, ADAM -> 8;
@@ -503,7 +539,7 @@ public final class Forecast {
         };
     }
 
-    /** Whether a step has more than one micro-batch; sums over them are float32. */
+    /** Whether a step has several micro-batches, whose gradients are summed in float32. */
     private boolean several() { return rows.together(settings.microbatchTokens()) < rows.rows(); }
 
     private long tokens() { return rows.together(settings.microbatchTokens()) * rows.row(); }
@@ -513,12 +549,12 @@ public final class Forecast {
                 new Keeping(again() ? Integer.MAX_VALUE : 0, false, false));
     }
 
-    /** Those through which the tokens of a micro-batch go on one tape. */
+    /** The models whose activations are on the tape together. */
     private List<StepMemory> models() { return own().filter(Role::trains).map(this::memory).toList(); }
 
     private StepMemory memory(Role role) {
         ParameterCount census = role.census();
-        boolean drops = settings.loraDropout() > 0;
+        boolean drops = settings.loraDropout() > 0 && settings.objective().equals(Objectives.DEMONSTRATIONS);
         StepMemory.Adapting beside = settings.trainMode().ranked()
                 ? StepMemory.Adapting.of(census.adapterActivations(settings.loraR(), drops), census.load(), bytes,
                         drops, settings.trainMode() == TrainMode.QLORA)
@@ -534,9 +570,9 @@ public final class Forecast {
 
     private long head() {
         if (!rows.speaks() || !isHere(roles().getFirst())) { return 0; }
-        boolean trains = whole && (settings.numLayersUnfrozen() < 0 || policy.head() > 0); // a tied one is the embedding
+        boolean trains = whole && (settings.numLayersUnfrozen() < 0 || policy.head() > 0); // tied = the embedding
         StepMemory.Table speaking = new StepMemory.Table(policy.vocabulary(), policy.load().hidden(), bytes, trains,
-                several(), onHost());
+                several(), onHost(), TokenHead.chunkBytes(Device.CPU));
         return StepMemory.head(rows.together(settings.microbatchTokens()) * rows.read(),
                 StepMemory.Table.of(speaking, 1 + heads.map(each -> Heads.QS).orElse(0)));
     }

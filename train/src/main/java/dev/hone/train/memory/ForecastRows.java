@@ -20,18 +20,18 @@ import dev.hone.train.settings.Methods;
 import dev.hone.train.settings.ScoreSettings;
 
 /**
- * What a step of a method is made of, on one device.
+ * The rows of one step on one device, and the models that the training method needs.
  *
- * @param online whether the policy writes the answers
- * @param speaks whether a language-model head reads tokens, and not a score head
+ * @param online whether the policy generates the completions
+ * @param speaks whether the model has a language-model head instead of a score head
  * @param values whether a critic is trained
- * @param reference whether a reference stays in memory while a full model trains
- * @param masked whether a mask policy reads along while answers are written
- * @param judges whether heads for Q and V learn on the policy's hidden states
- * @param answers of a row, which share a prompt
- * @param row tokens of a row
- * @param read tokens of it that the head reads
- * @param rows of a step
+ * @param reference whether a reference model is in memory during full fine-tuning
+ * @param masked whether a mask policy runs during generation
+ * @param judges whether Q and V heads are trained on the policy's hidden states
+ * @param answers completions per row, which share a prompt
+ * @param row tokens per row
+ * @param read tokens per row that the head reads
+ * @param rows per step
  */
 record ForecastRows(boolean online, boolean speaks, boolean values, boolean reference, boolean masked, boolean judges,
         int answers, long row, long read, long rows) {
@@ -45,10 +45,9 @@ record ForecastRows(boolean online, boolean speaks, boolean values, boolean refe
         boolean online = inputs == RolloutInputs.class;
         boolean pairs = inputs == PairInputs.class || SCORED_PAIRS.contains(inputs);
         int answers = pairs ? 2 : online ? settings.numGenerations().orElseGet(() -> usual(entry)) : 1;
-        boolean sharesPrompt = !settings.trainMode().ranked() || settings.loraDropout() == 0;
         long answer = settings.maxCompletionLength();
         long prompt = settings.maxLength() - answer;
-        long row = pairs || online ? (sharesPrompt ? 1 : answers) * prompt + answers * answer : settings.maxLength();
+        long row = pairs || online ? prompt + answers * answer : settings.maxLength();
         long rows = Math.max(1, settings.rows() / devices / (online ? answers : 1));
         boolean near = objective.needs().contains(Need.REFERENCE)
                 || entry.extraSettings().contains(RewardShaping.class);
@@ -64,7 +63,7 @@ record ForecastRows(boolean online, boolean speaks, boolean values, boolean refe
                 .map(type -> ((Advantage) ConfigReader.record(type, Map.of())).usualAnswers()).findFirst().orElse(1);
     }
 
-    /** Rows that go through the model together. */
+    /** Rows per micro-batch. */
     long together(int microbatchTokens) {
         long wanted = microbatchTokens > 0 ? microbatchTokens : StepMemory.MOST_TOKENS;
         return Math.clamp(wanted / row, 1, rows);

@@ -7,36 +7,36 @@ import dev.hone.train.settings.ForecastSettings.Sharding;
 import dev.hone.train.settings.ModelRole;
 
 /**
- * The same step on more and more devices. On each number of them as little is spread as fits their memory.
+ * Forecasts of the same step on increasing numbers of devices. Each size uses the least sharding that fits in memory.
  *
  * @param settings of the run, with its range of devices
  * @param speed of a device
  */
 public record ForecastScaling(ForecastSettings settings, ForecastSpeed speed, List<Size> sizes) {
-    /** A step must be so much shorter that models are worth devices of their own. */
+    /** Maximum relative step time at which models get separate devices. */
     private static final double WORTH = 0.97;
 
     /**
-     * A number of devices.
+     * The forecast for one number of devices.
      *
-     * @param sharding what is spread over them
-     * @param writers devices that write the same answers together
-     * @param placed models that sit on devices of their own; empty where that is no faster
-     * @param memory bytes on each at the peak of a step
-     * @param beginning bytes on one before the first step, where that is more
+     * @param sharding of weights, gradients and optimizer state
+     * @param writers devices that generate the same completions together
+     * @param placed models by device; empty if all devices have all models
+     * @param memory bytes per device at the peak of a step
+     * @param beginning peak bytes per device, including the time before the first step
      * @param seconds of a step by phase
      */
     public record Size(int devices, Sharding sharding, int writers, List<Set<ModelRole>> placed, double memory,
             double beginning, Map<String, Double> seconds) {
-        /** Seconds in all. */
+        /** Seconds of the whole step. */
         public double step() { return seconds.values().stream().mapToDouble(Double::doubleValue).sum(); }
     }
 
     /**
      * Forecasts all sizes.
      *
-     * @param room bytes of a device
-     * @param forecasts makes the forecast of a run
+     * @param room memory of a device in bytes
+     * @param forecasts creates the forecast for some settings
      */
     public static ForecastScaling of(ForecastSettings settings, ForecastSpeed speed, double room,
             Function<ForecastSettings, Forecast> forecasts) {
@@ -61,10 +61,10 @@ public record ForecastScaling(ForecastSettings settings, ForecastSpeed speed, Li
     }
 
     /**
-     * What a run would gain where some of its models had devices of their own.
+     * Finds a faster placement of the models on separate devices.
      *
      * @param settings of a run on one number of devices
-     * @return empty where a step would be no faster
+     * @return empty if no placement is faster
      */
     public static Optional<Size> apart(ForecastSettings settings, double room,
             Function<ForecastSettings, Forecast> forecasts) {
@@ -72,7 +72,7 @@ public record ForecastScaling(ForecastSettings settings, ForecastSpeed speed, Li
                 .filter(size -> settings.placed().isEmpty() && !size.placed().isEmpty());
     }
 
-    /** The same with models on devices of their own, where a step is clearly faster so, or fits only so. */
+    /** Places models on separate devices if this is clearly faster or if they do not fit otherwise. */
     private static Size placed(ForecastSettings settings, Size together, double room,
             Function<ForecastSettings, Forecast> forecasts) {
         Sharding sharding = together.sharding() == Sharding.NONE ? Sharding.ZERO1 : together.sharding();
@@ -93,7 +93,7 @@ public record ForecastScaling(ForecastSettings settings, ForecastSpeed speed, Li
                 forecast.stepping().total(), forecast.peak().total(), forecast.seconds());
     }
 
-    /** The table, by its columns. */
+    /** The rows of the table, by column name. */
     public List<Map<String, String>> table(double room) {
         return sizes.stream().map(size -> {
             Map<String, String> row = new LinkedHashMap<>();
@@ -121,7 +121,7 @@ public record ForecastScaling(ForecastSettings settings, ForecastSpeed speed, Li
         return number(bytes / 1e9) + (bytes <= room ? "" : " (too much)");
     }
 
-    /** Whether a device that has room for the steps lacks it for what comes before. */
+    /** Whether the steps fit on some device but the preparation before them does not. */
     private boolean begins(double room) {
         return sizes.stream().anyMatch(size -> size.memory() <= room && size.beginning() > room);
     }
@@ -132,7 +132,7 @@ public record ForecastScaling(ForecastSettings settings, ForecastSpeed speed, Li
         return String.format(Locale.ROOT, value < 1 ? "%.3f" : value < 10 ? "%.2f" : "%,.0f", value);
     }
 
-    /** What the numbers rest on, with sources. */
+    /** The assumptions of the forecast and their sources. */
     public Map<String, String> assumptions() {
         Map<String, String> lines = new LinkedHashMap<>();
         lines.put("matrix products", String.format(Locale.ROOT, "%,.0f TFLOP/s (%s), of which a step reaches %.0f %%;"
@@ -158,7 +158,7 @@ public record ForecastScaling(ForecastSettings settings, ForecastSpeed speed, Li
         return lines;
     }
 
-    /** The table with its charts. */
+    /** A page with the table and charts. */
     public ReportPage page(double room) {
         double[] devices = sizes.stream().mapToDouble(Size::devices).toArray();
         Map<String, double[]> times = new LinkedHashMap<>();

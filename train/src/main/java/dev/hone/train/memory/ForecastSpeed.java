@@ -7,20 +7,20 @@ import dev.hone.tensor.SelfTest;
 import dev.hone.train.settings.ForecastSettings;
 
 /**
- * What times are forecast from.
+ * The speed of a device, from which step times are estimated.
  *
- * @param products operations a second in large matrix products
- * @param efficiency the part of it that a step reaches
- * @param reading bytes a second at which products of few rows read the weights
- * @param source where the numbers are from
+ * @param products operations per second in large matrix products
+ * @param efficiency share of this rate that a step reaches
+ * @param reading bytes per second at which products with few rows read the weights
+ * @param source of the numbers
  */
 public record ForecastSpeed(double products, double efficiency, double reading, String source) {
-    /** Of a processor: the rest of a step goes to narrower products, to attention and to what lies between products. */
+    /** Efficiency of a CPU. The remaining time is spent on narrow products, attention and elementwise ops. */
     private static final double REACHED = 0.6;
     private static final double REACHED_BY_GPU = 0.4;
     private static final Duration TIME = Duration.ofMillis(300);
 
-    /** Measured where the run is forecast for this machine's processor, in about a second; else as its maker states. */
+    /** Measures this machine's CPU in about a second; for GPUs it uses the manufacturer's figures. */
     public static ForecastSpeed of(ForecastSettings settings) {
         DType dtype = settings.computed();
         if (settings.device() != ForecastSettings.DeviceKind.CPU) {
@@ -32,10 +32,10 @@ public record ForecastSpeed(double products, double efficiency, double reading, 
                 "measured now in " + dtype.name().toLowerCase(Locale.ROOT));
     }
 
-    /** Operations a second that a step is taken to reach. */
+    /** Operations per second that a step is expected to reach. */
     double reached() { return products * efficiency; }
 
-    /** For people. */
+    /** A description for the output. */
     public String text() {
         return String.format(Locale.ROOT, "%,.0f GFLOP/s in matrix products, weights read at %,.1f GB/s (%s)",
                 products / 1e9, reading / 1e9, source);

@@ -5,6 +5,8 @@ import dev.hone.model.adapter.Adapter;
 import dev.hone.model.adapter.LoraSpec;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.Model;
+import dev.hone.model.backbone.TokenHead;
+import dev.hone.tensor.Device;
 import dev.hone.tensor.Machine;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Parameter;
@@ -15,14 +17,14 @@ import dev.hone.train.memory.StepMemory.Keeping;
 import dev.hone.train.settings.TrainingSettings;
 
 /**
- * What a step will take, estimated before it runs, and what follows: how many tokens go through the model together, and
- * how many layers keep nothing and run again in backward.
+ * The estimated memory of a step, and the resulting size of micro-batches and number of recomputed layers (gradient
+ * checkpointing).
  *
- * @param microbatchTokens tokens that go through together at most
- * @param stepTokens of the largest micro-batch that there is
- * @param checkpointedLayers layers that run again
- * @param fixedBytes weights, optimizer state
- * @param stepBytes gradients, and what the largest micro-batch takes, at their peak
+ * @param microbatchTokens maximum tokens per micro-batch
+ * @param stepTokens tokens of the largest actual micro-batch
+ * @param checkpointedLayers layers that backward recomputes
+ * @param fixedBytes weights and optimizer state
+ * @param stepBytes peak of gradients and activations with the largest micro-batch
  */
 public record MemoryPlan(int microbatchTokens, int stepTokens, int checkpointedLayers, long fixedBytes,
         long stepBytes) {
@@ -31,23 +33,29 @@ public record MemoryPlan(int microbatchTokens, int stepTokens, int checkpointedL
     private static final double SHARE = 0.7;
 
     /**
-     * What bounds a micro-batch.
+     * The limits for a micro-batch.
      *
-     * @param longestRow tokens of the longest row, which cannot be cut
-     * @param longestSequence tokens of the longest sequence, of which a row may have several
+     * @param longestRow tokens of the longest row, which cannot be divided
+     * @param longestSequence tokens of the longest sequence; a row can contain several
      * @param largestStep tokens of the largest step
-     * @param microbatchTokens tokens that shall go through together; 0 = chosen by the plan
-     * @param ranks who share the rows of a step, and the memory of a host
+     * @param microbatchTokens requested tokens per micro-batch; 0 = chosen by the plan
+     * @param ranks that share the rows of a step and the memory of a host
+     * @param dropout whether dropout applies
      */
-    public record Cut(int longestRow, int longestSequence, long largestStep, int microbatchTokens, Collective ranks) {
-        /** Of rows of one sequence each, in steps of any size. */
+    public record Cut(int longestRow, int longestSequence, long largestStep, int microbatchTokens, Collective ranks,
+            boolean dropout) {
+        public Cut(int longestRow, int longestSequence, long largestStep, int microbatchTokens, Collective ranks) {
+            this(longestRow, longestSequence, largestStep, microbatchTokens, ranks, true);
+        }
+
+        /** For rows of one sequence each, in steps of any size. */
         public Cut(int longestRow, int microbatchTokens) {
             this(longestRow, longestRow, Long.MAX_VALUE, microbatchTokens, Collective.ALONE);
         }
 
         int tokens(int together) { return (int) Math.min(share(), Math.max(longestRow, together)); }
 
-        /** Tokens of a step that a rank takes, as the others do. */
+        /** Tokens of a step per rank. */
         long share() {
             return Math.max(Math.min(longestRow, largestStep),
                     Math.ceilDiv(largestStep, ranks.size() / ranks.context().size()));
@@ -55,10 +63,10 @@ public record MemoryPlan(int microbatchTokens, int stepTokens, int checkpointedL
     }
 
     /**
-     * Makes a plan.
+     * Creates a plan.
      *
-     * @param optimizerBytes of moments and masters that lie in this memory
-     * @param frozenLayers layers at the bottom that backward never reaches
+     * @param optimizerBytes moments and master weights in the memory of the model's device
+     * @param frozenLayers layers at the bottom that the backward pass never reaches
      */
     public static MemoryPlan of(Model policy, TrainingSettings settings, Cut cut, long optimizerBytes,
             int frozenLayers) {
@@ -67,8 +75,11 @@ public record MemoryPlan(int microbatchTokens, int stepTokens, int checkpointedL
                         .filter(codes -> codes.tensors().stream().noneMatch(Tensor::isSharded))
                         .mapToLong(QuantisedMatrix::bytes).sum()
                 + optimizerBytes;
-        long available = (long) (SHARE * Machine.memoryAvailable(policy.backbone().device()) / cut.ranks().localSize())
-                - fixed;
+        Device device = policy.backbone().device();
+        long free = Machine.memoryAvailable(device);
+        long available = device.isCpu()
+                ? (long) (SHARE * free / cut.ranks().localSize()) - fixed
+                : onGpu(free, fixed, cut.ranks().gpuSharers());
         Step step = new Step(policy, settings, cut, frozenLayers);
         int wanted = cut.microbatchTokens() > 0
                 ? cut.microbatchTokens()
@@ -78,7 +89,16 @@ public record MemoryPlan(int microbatchTokens, int stepTokens, int checkpointedL
         return new MemoryPlan(wanted, tokens, again, fixed, step.bytes(tokens, again));
     }
 
-    /** A step of a model with its critics. */
+    /**
+     * Bytes that a step can use on a GPU that already holds weights and optimizer state.
+     *
+     * @param ranks that share the GPU
+     */
+    static long onGpu(long free, long fixed, int ranks) {
+        return (long) (SHARE * (free / (double) ranks + fixed)) - fixed;
+    }
+
+    /** Estimates a step of a model with its critics. */
     private static final class Step {
         private final Model policy;
         private final TrainingSettings settings;
@@ -115,8 +135,8 @@ public record MemoryPlan(int microbatchTokens, int stepTokens, int checkpointedL
             var load = model.backbone().load();
             int bytes = model.dtype().bytes();
             StepMemory.Adapting beside = Adapter.of(model)
-                    .map(adapter -> StepMemory.Adapting.of(adapter.activations(), load, bytes,
-                            adapter.spec() instanceof LoraSpec lora && lora.dropout() > 0,
+                    .map(adapter -> StepMemory.Adapting.of(adapter.activations(cut.dropout()), load, bytes,
+                            adapter.spec() instanceof LoraSpec lora && lora.dropout() > 0 && cut.dropout(),
                             !model.quantised().isEmpty()))
                     .orElse(StepMemory.Adapting.NONE);
             int before = Adapter.of(model).map(Adapter::virtualTokens).orElse(0);
@@ -128,12 +148,13 @@ public record MemoryPlan(int microbatchTokens, int stepTokens, int checkpointedL
             if (policy.vocabularyHeads() == 0 || !(policy.backbone() instanceof Decoder decoder)) { return 0; }
             return StepMemory.head(tokens, StepMemory.Table.of(
                     new StepMemory.Table(decoder.vocabulary(), decoder.width(), decoder.dtype().bytes(),
-                            decoder.head().weight().trainable(), several, decoder.device().isCpu()),
+                            decoder.head().weight().trainable(), several, decoder.device().isCpu(),
+                            TokenHead.chunkBytes(decoder.device())),
                     policy.vocabularyHeads()));
         }
 
         long bytes(int tokens, int again) {
-            boolean several = tokens < cut.share(); // sums of several passes are float32
+            boolean several = tokens < cut.share(); // sums over several micro-batches are float32
             int own = Math.ceilDiv(tokens, settings.contextParallelSize());
             Batch batch = new Batch(models, own, new Keeping(again, settings.gradientCheckpointing().inner(),
                     settings.activationOffloading()));
@@ -148,14 +169,15 @@ public record MemoryPlan(int microbatchTokens, int stepTokens, int checkpointedL
                                     + batch.behind());
         }
 
-        /** The layer that computes, where other ranks keep its matrices. */
+        /** Bytes of the current layer, if its matrices are on other ranks. */
         private long layer() {
             return policy.backbone().sharded().stream().mapToLong(each -> each.count() * each.dtype().bytes()).sum()
                     / Math.max(1, policy.backbone().load().layers());
         }
 
         /**
-         * Bytes that lie as gradients at a time; where layers step at once, those of one layer and of what is in none.
+         * Peak bytes of gradients. If the optimizer steps during backward, only one layer has gradients at a time, in
+         * addition to parameters outside the layers.
          */
         private long gradients(boolean wide) {
             List<List<Parameter>> layers = policy.backbone().layers();
@@ -169,14 +191,14 @@ public record MemoryPlan(int microbatchTokens, int stepTokens, int checkpointedL
                     .mapToLong(value -> value.count() * (wide ? Float.BYTES : value.dtype().bytes())).sum();
         }
 
-        /** The most tokens that fit with all layers kept. */
+        /** The maximum number of tokens that fit without recomputing layers. */
         int fitting(long available) {
-            int tokens = StepMemory.MOST_TOKENS * settings.contextParallelSize();
+            int tokens = StepMemory.mostTokens(policy.backbone().device()) * settings.contextParallelSize();
             while (tokens > SMALLEST && bytes(cut.tokens(tokens), 0) > available) { tokens -= ROUNDING; }
             return tokens;
         }
 
-        /** The fewest layers that have to be computed twice. */
+        /** The minimum number of layers to recompute. */
         int again(long available, int tokens) {
             int layers = Math.max(0, policy.backbone().load().layers() - models.getFirst().frozen());
             boolean elsewhere = !policy.backbone().sharded().isEmpty();
@@ -196,15 +218,15 @@ public record MemoryPlan(int microbatchTokens, int stepTokens, int checkpointedL
                 .mapToLong(value -> value.count() * value.dtype().bytes()).sum();
     }
 
-    /** The same plan for micro-batches of another length. */
+    /** The same plan with another micro-batch size. */
     public MemoryPlan with(int tokens) {
         return new MemoryPlan(tokens, Math.min(stepTokens, tokens), checkpointedLayers, fixedBytes, stepBytes);
     }
 
-    /** What a step takes at its peak, as far as the plan knows. */
+    /** Estimated peak memory of a step. */
     public long totalBytes() { return fixedBytes + stepBytes; }
 
-    /** The plan in one line, told before a run starts. */
+    /** The plan in one line, for the log. */
     public String describe(int layers) {
         return String.format(Locale.ROOT,
                 "memory plan: %.2f GB for weights and optimizer, up to %.2f GB for gradients and a micro-batch of %d tokens%s",

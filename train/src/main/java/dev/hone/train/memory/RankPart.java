@@ -6,25 +6,26 @@ import dev.hone.train.optim.Shards;
 import dev.hone.train.settings.ForecastSettings.Sharding;
 
 /**
- * What is with the rank that has most of a model, where several learn together. Parameters are dealt out whole, so that
- * ranks differ: one has the table of words, whose weights are on every rank, and the others have more matrices.
+ * The share of a trained model on the rank with the highest memory use. Ranks differ because parameters are not
+ * divided: one rank owns the embedding table, and the others own more matrices.
  *
- * @param owned share of the numbers that train whose optimizer state and sums it keeps
- * @param matrices share of the layers' matrices that lies with it
- * @param returns whether the C library gives back what is freed, as it is told where a model is spread
- * @param late whether gradients are summed over ranks after the last micro-batch alone
- * @param moving bytes of gradients that are for other ranks, or come from them, when most are
+ * @param owned share of the trainable elements whose optimizer state and gradient sums are on this rank
+ * @param matrices share of the layer matrices on this rank
+ * @param returns whether the C library returns freed memory to the system, which is enabled for sharded models
+ * @param late whether gradients are summed over ranks only after the last micro-batch
+ * @param moving peak bytes of gradients in transfer to and from other ranks
  */
 record RankPart(double owned, double matrices, boolean returns, boolean late, long moving) {
     private static final RankPart ALONE = new RankPart(1, 1, false, false, 0);
 
     /**
-     * Deals out a model that trains.
+     * Distributes a trained model over ranks.
      *
-     * @param tables numbers of what is in no layer, first the embedding, whose gradient is complete last
-     * @param matrices numbers of each matrix of the layers
-     * @param state bytes that the optimizer keeps of a number
-     * @param bytes of a weight
+     * @param tables elements of each parameter outside the layers; the first is the embedding, whose gradient is
+     *         complete last
+     * @param matrices elements of each layer matrix
+     * @param state optimizer bytes per element
+     * @param bytes per weight
      */
     static RankPart of(Sharding sharding, int ranks, List<Long> tables, List<Long> matrices, double state, int bytes) {
         if (ranks == 1) { return ALONE; }
@@ -51,7 +52,7 @@ record RankPart(double owned, double matrices, boolean returns, boolean late, lo
                 true, sharding == Sharding.ZERO1, sent + embedding.applyAsLong(most));
     }
 
-    /** The same base with a small adapter that trains in its place. */
+    /** The same base model with a small trainable adapter. */
     RankPart adapting(long numbers, Sharding sharding, int ranks) {
         boolean split = sharding != Sharding.NONE;
         return new RankPart(split ? 1.0 / ranks : 1, matrices, returns, late,
@@ -59,7 +60,7 @@ record RankPart(double owned, double matrices, boolean returns, boolean late, lo
     }
 
     /**
-     * Share of all gradients that lies here.
+     * The share of all gradients that this rank stores.
      *
      * @param several whether a step has more than one micro-batch
      */

@@ -3,47 +3,52 @@ package dev.hone.train.memory;
 import module java.base;
 import dev.hone.model.backbone.TokenCost;
 import dev.hone.model.backbone.TokenHead;
+import dev.hone.tensor.Device;
 
 /**
- * What a micro-batch takes beside weights and optimizer, in bytes: the one model of it, by which a run chooses how it
- * is cut and {@code hone plan} foretells. It follows what the tape keeps; left out are norms' statistics, positions and
- * scratch memory of a few megabytes.
+ * Estimates the memory of a micro-batch in bytes, without weights and optimizer state. Both the micro-batch planning of
+ * a run and {@code hone plan} use it. It counts the tensors that the autograd tape stores, but not the statistics of
+ * norms, positions and a few megabytes of scratch memory.
  *
- * @param load what a token costs
- * @param adapter what stands beside the layers
- * @param bytes of a number
+ * @param load cost per token
+ * @param adapter additional cost of an adapter
+ * @param bytes per element
  * @param sequences of the micro-batch
- * @param frozen layers at the bottom that backward never reaches
+ * @param frozen layers at the bottom that the backward pass never reaches
  */
 record StepMemory(TokenCost load, Adapting adapter, int bytes, Sequences sequences, int frozen) {
     /**
-     * Tokens that go through together at most: larger products gain nothing on a CPU, and smaller results stay
-     * nearer to its caches.
+     * Maximum tokens per micro-batch on a CPU. Larger matrix products are not faster, and smaller results fit better in
+     * its caches.
      */
     static final int MOST_TOKENS = 4096;
-    /** A process that has loaded a model and made steps: Java's heap and code, libraries, compiled kernels. */
+    /** Maximum on a GPU, which needs larger products for full utilisation. */
+    private static final int MOST_TOKENS_ON_GPU = 16_384;
+    /** Memory of a process after loading a model and some steps: Java's heap and code, libraries, compiled kernels. */
     static final long PROCESS = 420_000_000;
     /**
-     * What the C library keeps beside the blocks that are in use, as a share of them: blocks below 32 MB lie in heaps
-     * that it gives back seldom, with gaps between them. Measured, from 0.1 to 0.45; it depends on the order in which
-     * blocks come and go.
+     * Unused memory in the C library's heaps as a share of the allocated blocks. Blocks below 32 MB are in heaps that
+     * are rarely returned to the system and become fragmented. Measured values are 0.1 to 0.45, depending on the order
+     * of allocations.
      */
     private static final double GAPS = 0.33;
-    /** Pieces of dequantised weights: one of a forward and one of a backward product. */
+    /** Buffers for dequantised weights: one for a forward and one for a backward product. */
     private static final long SCRATCH = 20L << 20;
 
+    static int mostTokens(Device device) { return device.isCpu() ? MOST_TOKENS : MOST_TOKENS_ON_GPU; }
+
     /**
-     * An adapter's part.
+     * Additional memory of an adapter.
      *
-     * @param kept numbers that a token keeps in all layers
-     * @param passing bytes that the gradient of a token takes beside what it takes without an adapter
-     * @param scratch bytes, whatever the tokens
+     * @param kept elements per token that all layers store for backward
+     * @param passing additional bytes per token during the backward pass
+     * @param scratch bytes that do not depend on the number of tokens
      */
     record Adapting(long kept, long passing, long scratch) {
         static final Adapting NONE = new Adapting(0, 0, 0);
 
         /**
-         * @param dropout whether what the adapter reads is dropped, whose gradient is then taken apart
+         * @param dropout whether the adapter's input has dropout, which requires a separate gradient
          * @param quantised whether products with frozen matrices are summed in float32, piece by piece
          */
         static Adapting of(long kept, TokenCost load, int bytes, boolean dropout, boolean quantised) {
@@ -53,38 +58,37 @@ record StepMemory(TokenCost load, Adapting adapter, int bytes, Sequences sequenc
     }
 
     /**
-     * What goes through the model together.
+     * The sequences of a micro-batch.
      *
-     * @param longest tokens of the longest sequence, which decide the attention weights that are kept
-     * @param uniform whether all are that long; else they are at most
-     * @param virtual learned tokens that go before each sequence; those of a prefix, keys and values alone, count as
-     *     much
+     * @param longest tokens of the longest sequence, which determine the size of the stored attention weights
+     * @param uniform whether all sequences have this length; otherwise it is the maximum
+     * @param virtual learned tokens before each sequence; the keys and values of a prefix count the same
      */
     record Sequences(int longest, boolean uniform, int virtual) {
-        /** How many go through the layers where so many are given. */
+        /** Tokens that pass through the layers, including virtual ones. */
         long through(long tokens) { return tokens + Math.ceilDiv(tokens, Math.max(1, longest)) * virtual; }
 
         int length() { return longest + virtual; }
     }
 
     /**
-     * How layers are kept.
+     * The activations that layers store for backward.
      *
-     * @param again of the layers that backward reaches those that keep their input alone and are computed twice
-     * @param inner whether the rest compute the inside of their feed-forward twice
-     * @param away whether the inputs of the former lie elsewhere until backward
+     * @param again number of layers that store only their input and are recomputed
+     * @param inner whether the other layers recompute the inside of their feed-forward block
+     * @param away whether the inputs of recomputed layers are offloaded until backward
      */
     record Keeping(int again, boolean inner, boolean away) {
         static final Keeping ALL = new Keeping(0, false, false);
     }
 
-    /** Bytes of the weights in float32, which are read once, for masters of what trains in fewer. */
+    /** Bytes of the float32 weights that are loaded once to create master weights for narrower parameters. */
     static long start(long numbers, int bytes) { return bytes < Float.BYTES ? numbers * Float.BYTES : 0; }
 
     /**
-     * Tokens that go through several models on one tape.
+     * A micro-batch that passes through several models on one tape.
      *
-     * @param models of a step, with critics
+     * @param models of a step, including critics
      */
     record Batch(List<StepMemory> models, long tokens, Keeping keeping) {
         long kept() { return models.stream().mapToLong(model -> model.kept(tokens, keeping)).sum(); }
@@ -94,16 +98,16 @@ record StepMemory(TokenCost load, Adapting adapter, int bytes, Sequences sequenc
         }
 
         /**
-         * What the C library keeps between blocks.
+         * Unused memory in the C library's heaps.
          *
-         * @param start bytes that were read and freed before the first step
+         * @param start bytes that were allocated and freed before the first step
          */
         long gaps(long start) { return (long) (GAPS * (start + kept())); }
 
-        /** When forward has ended: what is kept by all models, and what the head or a layer takes. */
+        /** Memory at the end of the forward pass: stored activations of all models, and the head or one layer. */
         long ahead(long head) { return kept() + Math.max(head, working()); }
 
-        /** When backward has come to the last layer that it reaches. */
+        /** Memory when the backward pass is at the last layer that it reaches. */
         long behind() {
             return working() + models.stream()
                     .mapToLong(model -> keeping.again() > 0 ? model.input(tokens) : model.layer(tokens)).max()
@@ -111,7 +115,7 @@ record StepMemory(TokenCost load, Adapting adapter, int bytes, Sequences sequenc
         }
     }
 
-    /** What all layers keep of a micro-batch until backward. */
+    /** Activations that all layers store for backward. */
     long kept(long tokens, Keeping keeping) {
         int reached = Math.max(0, load.layers() - frozen);
         int again = Math.min(keeping.again(), reached);
@@ -119,7 +123,7 @@ record StepMemory(TokenCost load, Adapting adapter, int bytes, Sequences sequenc
         return layer * (reached - again) + (keeping.away() ? 0 : input(tokens) * again);
     }
 
-    /** What the layer at work takes beside it in backward, with the rows behind the last layer and their gradient. */
+    /** Temporary memory of the current layer in backward, including the output of the last layer and its gradient. */
     long working(long tokens, Keeping keeping) {
         long again = keeping.again() > 0 ? layer(tokens) : keeping.inner() ? inner(tokens) : 0;
         return again + (load.working() * bytes + adapter.passing()) * sequences.through(tokens) + adapter.scratch()
@@ -135,20 +139,20 @@ record StepMemory(TokenCost load, Adapting adapter, int bytes, Sequences sequenc
         return (load.activations() + adapter.kept() / load.layers()) * bytes * through + scores(through) * bytes;
     }
 
-    /** Attention weights that a layer keeps. */
+    /** Attention weights that a layer stores. */
     private long scores(long through) {
         long all = load.scores(sequences.length()) * through / sequences.length();
         return all <= TokenCost.mostScores() ? all : sequences.uniform() ? 0 : TokenCost.mostScores();
     }
 
-    /** One layer's results where nothing is kept for backward. */
+    /** Memory of one layer in a forward pass without backward. */
     long reading(long tokens) { return layer(tokens) + working(tokens, Keeping.ALL); }
 
     /**
-     * What heads over the vocabulary take: of the one at work its {@link Table#peak}, of the others what they keep
-     * until backward.
+     * Memory of the heads over the vocabulary: {@link Table#peak} of the current one, and the stored activations of the
+     * others.
      *
-     * @param tokens that are read
+     * @param tokens that the heads read
      */
     static long head(long tokens, List<Table> tables) {
         long kept = tables.stream().mapToLong(table -> table.kept(tokens)).sum();
@@ -159,37 +163,41 @@ record StepMemory(TokenCost load, Adapting adapter, int bytes, Sequences sequenc
      * The matrix of a head over the vocabulary.
      *
      * @param vocabulary V
-     * @param width of the rows that it reads
-     * @param bytes of a number
-     * @param trains whether it collects a gradient
-     * @param several whether an earlier micro-batch gave it one
+     * @param width of the input
+     * @param bytes per element
+     * @param trains whether the matrix has a gradient
+     * @param several whether an earlier micro-batch already added a gradient
+     * @param onCpu whether fused kernels compute the statistics
+     * @param chunkBytes maximum bytes of the scores that are computed together
      */
-    record Table(int vocabulary, int width, int bytes, boolean trains, boolean several, boolean onCpu) {
-        /** The language-model head, then heads for Q, in float32, whose outputs read rows twice as wide. */
+    record Table(int vocabulary, int width, int bytes, boolean trains, boolean several, boolean onCpu,
+            long chunkBytes) {
+        /**
+         * The language-model head, followed by the float32 Q heads, whose last layer has an input of twice the width.
+         */
         static List<Table> of(Table speaking, int heads) {
             Table judging = new Table(speaking.vocabulary, 2 * speaking.width, Float.BYTES, true, speaking.several,
-                    speaking.onCpu);
+                    speaking.onCpu, speaking.chunkBytes);
             return Stream.concat(Stream.of(speaking), Stream.generate(() -> judging).limit(heads - 1L)).toList();
         }
 
-        private long chunk() { return TokenHead.chunkRows(vocabulary, bytes); }
+        private long chunk() { return TokenHead.chunkRows(vocabulary, bytes, chunkBytes); }
 
         private long row() {
-            return vocabulary * (bytes + (onCpu ? 0L : 12L)) // three float32 copies elsewhere
+            return vocabulary * (bytes + (onCpu ? 0L : 12L)) // three additional float32 copies on a GPU
                     + 2L * width * bytes;
         }
 
-        /** Scores of all tokens where they are one chunk, else none: they are made again. */
+        /** Logits of all tokens if they fit in one chunk; otherwise 0, because backward recomputes them. */
         private long kept(long tokens) { return tokens <= chunk() ? tokens * row() : 0; }
 
         /**
-         * A chunk of scores, which becomes its own gradient where a kernel of ours reads it, the rows that it reads,
-         * and what it gives to the gradient of the matrix.
+         * A chunk of logits (reused for its gradient on the CPU), its input rows, and its part of the matrix gradient.
          */
         private long peak(long tokens) {
             long numbers = trains ? (long) vocabulary * width : 0;
             long given = numbers * bytes;
-            long widened = numbers * Float.BYTES; // what is given is widened when it is added to a sum
+            long widened = numbers * Float.BYTES; // the gradient is converted to float32 when it is added to a sum
             if (several) { return Math.min(tokens, chunk()) * row() + given + widened; }
             long first = Math.min(tokens, chunk()) * row() + given;
             return tokens <= chunk()

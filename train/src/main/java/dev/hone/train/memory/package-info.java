@@ -1,4 +1,4 @@
-/** What a run will take, before it begins. */
+/** Estimates the memory and time of a run before it starts. */
 @NullMarked
 package dev.hone.train.memory;
 

@@ -16,21 +16,28 @@ import dev.hone.text.encode.Packer;
 import dev.hone.train.data.Microbatches;
 
 /**
- * How probable each row's prompt is among the desirable rows, against the undesirable ones: p/(1−p) of a logistic
- * regression on prompts, both classes weighing the same (underlying-distribution matching of BCO, arXiv 2404.04656,
- * §4.2). A prompt is the mean of the model's last hidden states over its tokens, standardised.
+ * Estimates the density ratio p/(1−p) of each row: p is the probability that its prompt belongs to a desirable row. It
+ * comes from a logistic regression on prompt embeddings, in which both classes have the same total weight (underlying
+ * distribution matching of BCO, arXiv 2404.04656, §4.2). The embedding of a prompt is the standardised mean of the
+ * model's last hidden states over its tokens.
  */
 final class DensityRatios {
     private static final int STEPS = 300;
     private static final double RATE = 0.5;
-    /** Keeps weights finite where the classes can be told apart without error. */
+    /** Keeps the weights finite if the classes are linearly separable. */
     private static final double DECAY = 1e-2;
     private static final double LEAST_PROBABILITY = 1e-6;
 
     private DensityRatios() {}
 
-    /** One for each row. */
-    static double[] of(Decoder model, List<Example> rows, Microbatches microbatches) {
+    /** Adds the ratio of each row. */
+    static List<Example> add(Decoder model, List<Example> rows, Microbatches microbatches) {
+        double[] ratios = of(model, rows, microbatches);
+        return IntStream.range(0, ratios.length)
+                .mapToObj(i -> rows.get(i).with(Label.DENSITY_RATIO, List.of(ratios[i]))).toList();
+    }
+
+    private static double[] of(Decoder model, List<Example> rows, Microbatches microbatches) {
         double[][] features = standardised(embeddings(model, rows, microbatches));
         boolean[] desirable = new boolean[rows.size()];
         for (int i = 0; i < desirable.length; i++) { desirable[i] = rows.get(i).is(Label.DESIRABLE, 0); }
@@ -48,7 +55,7 @@ final class DensityRatios {
         return means;
     }
 
-    /** The last hidden states of each prompt, added up. */
+    /** The sum of the last hidden states of each prompt. */
     private static List<float[]> sums(Decoder model, List<Example> part) {
         try (Scope scope = Scope.open()) {
             TokenBatch prompts = TokenBatch.of(Packer.batch(part.stream().map(DensityRatios::prompt).toList()),
@@ -68,7 +75,7 @@ final class DensityRatios {
 
     private static int length(Example row) { return Math.max(1, row.promptLength()); }
 
-    /** The prompt alone; the first token of a row without one. */
+    /** The prompt, or the first token of a row without a prompt. */
     private static Encoded prompt(Example row) {
         int length = length(row);
         return new Encoded(Arrays.copyOf(row.packed().ids(), length), new float[length]);
@@ -85,7 +92,7 @@ final class DensityRatios {
         return rows;
     }
 
-    /** p/(1−p) of a logistic regression by gradient descent, each class weighing a half. */
+    /** p/(1−p) of a logistic regression, fitted by gradient descent. Each class has a total weight of ½. */
     static double[] ratios(double[][] rows, boolean[] desirable) {
         int width = rows[0].length;
         int good = 0;

@@ -1,77 +1,72 @@
 package dev.hone.train.offline;
 
 import module java.base;
-import dev.hone.text.encode.Column;
-import dev.hone.text.encode.Example;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.backbone.ForwardOptions;
-import dev.hone.model.head.QValueHeads;
-import dev.hone.model.head.QHead;
 import dev.hone.model.head.IlqlModel;
+import dev.hone.model.head.QHead;
+import dev.hone.model.head.QValueHeads;
 import dev.hone.objective.IlqlInputs;
-import dev.hone.objective.Metrics;
-import dev.hone.tensor.RunningMeanStd;
 import dev.hone.objective.LossDivisors;
+import dev.hone.objective.Metrics;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
+import dev.hone.tensor.RunningMeanStd;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.kernel.FusedCrossEntropy;
+import dev.hone.text.encode.Column;
+import dev.hone.text.encode.Example;
 import dev.hone.text.encode.Packed;
 import dev.hone.text.encode.Packer;
-import dev.hone.train.data.ReadTokens;
-import dev.hone.train.loop.Outputs;
 import dev.hone.train.loop.LossInputBuilder;
-import dev.hone.train.settings.QHeadSettings;
+import dev.hone.train.loop.Outputs;
+import dev.hone.train.loop.ReadTokens;
+import dev.hone.train.loop.Signal;
 
-/** Given answers, read token by token by a policy and its heads for Q and V. */
-record IlqlInputBuilder(IlqlModel model, ForwardOptions options,
-        QHeadSettings settings) implements LossInputBuilder<IlqlInputs> {
-    private static final int ENTROPY = 0;
-    private static final int CORRECT = 1;
-    private static final int TARGETS = 2;
+/** Computes the inputs of the ILQL loss from scored completions: log-probs, Q and V at each token. */
+record IlqlInputBuilder(IlqlModel model, ForwardOptions options) implements LossInputBuilder<IlqlInputs> {
+    private static final List<Signal> VALUES = List.of(Signal.Q_VALUES, Signal.SECOND_Q_VALUES);
+    private static final List<Signal> CROSS_ENTROPIES = List.of(Signal.Q_CROSS_ENTROPIES,
+            Signal.SECOND_Q_CROSS_ENTROPIES);
 
-    /** Recorded are log-probs, then Q and its cross-entropy of each head, then V at every token. */
     @Override public Outputs outputs(Tape tape, List<Example> microbatch) {
         Packed packed = Packer.join(microbatch.stream().map(Example::packed).toList());
         TokenBatch rows = TokenBatch.rounded(packed, model.policy().vocabulary(), model.policy().device());
         long read = new ReadTokens(microbatch).total();
         Tensor hidden = model.policy().hidden(tape, rows, options);
-        FusedCrossEntropy.Readings said = model.policy().head().readings(tape, hidden, rows);
+        FusedCrossEntropy.Readings readings = model.policy().head().readings(tape, hidden, rows);
+        Outputs outputs = Outputs.NONE.recorded(Signal.LOG_PROBS, readings.logProbs(), read)
+                .observed(Signal.ENTROPY, readings.entropy(), read).observed(Signal.CORRECT, readings.correct(), read);
         QValueHeads heads = model.actionValues();
-        List<Outputs.Recorded> recorded = new ArrayList<>(List.of(new Outputs.Recorded(said.logProbs(), read)));
-        for (QHead head : heads.heads()) {
-            QHead.Readings worth = head.readings(tape, hidden, rows);
-            recorded.add(new Outputs.Recorded(worth.values(), read));
-            recorded.add(new Outputs.Recorded(worth.crossEntropies(), read));
+        for (int i = 0; i < heads.heads().size(); i++) {
+            QHead.Readings values = heads.heads().get(i).readings(tape, hidden, rows);
+            outputs = outputs.recorded(VALUES.get(i), values.values(), read).recorded(CROSS_ENTROPIES.get(i),
+                    values.crossEntropies(), read);
         }
-        Tensor targets = heads.targets(hidden, rows);
-        recorded.add(new Outputs.Recorded(heads.values(tape, hidden), packed.tokens()));
-        return new Outputs(recorded, List.of(said.entropy().narrow(0, 0, read), said.correct().narrow(0, 0, read),
-                targets.narrow(0, 0, read)));
+        return outputs.observed(Signal.Q_TARGETS, heads.targets(hidden, rows), read).recorded(Signal.VALUES,
+                heads.values(tape, hidden), packed.tokens());
     }
 
     @Override
     public IlqlInputs inputs(Outputs outputs, List<Example> rows, LossDivisors totals, RunningMeanStd history) {
-        Device device = outputs.first().device();
-        List<IlqlInputs.QHead> critics = new ArrayList<>();
-        for (int i = 1; i + 1 < outputs.recorded().size() - 1; i += 2) {
-            critics.add(new IlqlInputs.QHead(outputs.recorded().get(i).tensor(),
-                    outputs.recorded().get(i + 1).tensor()));
-        }
-        Tensor everywhere = outputs.recorded().getLast().tensor().reshape(-1);
+        Device device = outputs.device();
+        List<IlqlInputs.QHead> critics = IntStream.range(0, model.actionValues().heads().size())
+                .mapToObj(i -> new IlqlInputs.QHead(outputs.get(VALUES.get(i)), outputs.get(CROSS_ENTROPIES.get(i))))
+                .toList();
+        Tensor everywhere = outputs.get(Signal.VALUES).reshape(-1);
         int[] states = new ReadTokens(rows).predictors();
         float[] goesOn = goesOn(rows, states.length);
         Tensor next = everywhere.detach().indexSelect(0, Tensors.indices(following(states, goesOn)).to(device))
                 .mul(Tensors.of(goesOn).to(device));
-        return new IlqlInputs(outputs.first(), critics, outputs.observed().get(TARGETS),
+        return new IlqlInputs(outputs.get(Signal.LOG_PROBS), critics, outputs.get(Signal.Q_TARGETS),
                 everywhere.indexSelect(0, Tensors.indices(states).to(device)), next,
                 ReadTokens.column(rows, Column.REWARD, device),
                 Tensors.full(1, DType.FLOAT32, states.length).to(device), totals);
     }
 
-    /** 1 for tokens behind which the same answer has another, 0 for the last ones. */
+    /** 0 for the last token of each completion, 1 for all others. */
     private static float[] goesOn(List<Example> rows, int tokens) {
         float[] goesOn = new float[tokens];
         Arrays.fill(goesOn, 1);
@@ -83,7 +78,7 @@ record IlqlInputBuilder(IlqlModel model, ForwardOptions options,
         return goesOn;
     }
 
-    /** The state before the answer's next token; behind the last one any. */
+    /** The index of the state after each token; the last token of a completion keeps the index of its own state. */
     private static int[] following(int[] states, float[] goesOn) {
         int[] following = new int[states.length];
         Arrays.setAll(following, i -> goesOn[i] == 0 ? states[i] : states[i + 1]);
@@ -93,12 +88,8 @@ record IlqlInputBuilder(IlqlModel model, ForwardOptions options,
     @Override public LossDivisors counts(Example row) { return new LossDivisors(1, row.packed().trained()); }
 
     @Override public Metrics metrics(Outputs outputs, List<Example> rows) {
-        return new Metrics().mean("entropy", outputs.observed().get(ENTROPY))
-                .mean("mean_token_accuracy", outputs.observed().get(CORRECT))
-                .mean("q_values/target", outputs.observed().get(TARGETS));
-    }
-
-    @Override public void stepped(long steps) {
-        if (steps % settings.stepsForTargetQSync() == 0) { model.actionValues().follow(settings.alpha()); }
+        return new Metrics().mean("entropy", outputs.get(Signal.ENTROPY))
+                .mean("mean_token_accuracy", outputs.get(Signal.CORRECT))
+                .mean("q_values/target", outputs.get(Signal.Q_TARGETS));
     }
 }

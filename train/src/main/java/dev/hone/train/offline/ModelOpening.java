@@ -38,10 +38,10 @@ import dev.hone.train.settings.ModelSettings;
 import dev.hone.train.settings.TrainMode;
 
 /**
- * Opens the models of a run as {@code train_mode} says: all of it to train, or frozen, dense or quantised, with an
- * adapter beside it that trains. The model closes its adapter.
+ * Opens the models of a run according to {@code train_mode}: trained or frozen, dense or quantised, with or without an
+ * adapter. Closing a model closes its adapter.
  *
- * @param frozenForGood whether what is frozen in the policy stays so
+ * @param frozenForGood whether frozen layers of the policy stay frozen for the whole run
  */
 public record ModelOpening(ModelSettings model, AdapterSettings adapter, long seed, boolean frozenForGood) {
     public static ModelOpening of(JobSettings settings) {
@@ -49,15 +49,12 @@ public record ModelOpening(ModelSettings model, AdapterSettings adapter, long se
                 settings.learning().numLayersUnfrozen() >= 0);
     }
 
-    /** The adapter that the run goes on with: the one that is named, or the model where it is one. */
+    /** The adapter to continue from: the {@code adapter} setting, or the model folder if it contains an adapter. */
     public Optional<Path> former() {
         return adapter.adapter().or(() -> Optional.of(model.model()).filter(AdapterFolder::isAdapter));
     }
 
-    /**
-     * @throws ModelException where the adapter to go on with is none, lacks a file, or is of another kind than
-     *     {@code train_mode}
-     */
+    /** @throws ModelException if the adapter to continue from is incomplete or does not match {@code train_mode} */
     public void requireFormer() {
         former().ifPresent(folder -> {
             Adapter.requireWhole(folder);
@@ -74,13 +71,13 @@ public record ModelOpening(ModelSettings model, AdapterSettings adapter, long se
         });
     }
 
-    /** The folder of the weights that a fresh adapter stands beside. */
+    /** The folder with the base weights for a new adapter. */
     public Path weights() { return AdapterFolder.weights(model.model()); }
 
     /**
-     * The folders whose files decide what a reference says.
+     * The folders whose files determine the output of a reference.
      *
-     * @param other the model that is named as reference
+     * @param other separate reference model; empty for the initial policy
      */
     public List<Path> sources(Optional<Path> other) {
         Optional<Path> saved = other.isPresent() ? other.filter(AdapterFolder::isAdapter) : former();
@@ -88,7 +85,9 @@ public record ModelOpening(ModelSettings model, AdapterSettings adapter, long se
                 .toList();
     }
 
-    /** What a run with an adapter must find as it was to go on; nothing where all weights train. */
+    /**
+     * Digests of the base weights and the adapter, which must be unchanged on resume. Empty if all weights are trained.
+     */
     public Map<String, Object> content(FolderDigests weights) {
         Map<String, Object> content = new LinkedHashMap<>();
         if (adapter.trainMode().adapts()) {
@@ -99,31 +98,47 @@ public record ModelOpening(ModelSettings model, AdapterSettings adapter, long se
     }
 
     /**
-     * Whether the policy begins as the reference that is nobody else: fresh tokens before a sequence change what it
-     * says.
+     * Whether the initial policy has the same output as its default reference. New virtual tokens (prompt and prefix
+     * tuning) change the output.
      */
     public boolean startsAsReference() { return !adapter.trainMode().virtual() || former().isPresent(); }
 
-    /** How weights are kept, where that changes what a frozen model says. */
+    /** The quantisation of QLoRA, which changes the output of a frozen model; empty for other modes. */
     public String form() { return adapter.trainMode() == TrainMode.QLORA ? " " + adapter.codes() : ""; }
 
     /**
-     * The policy.
+     * Opens the policy.
      *
-     * @throws ModelException where it does not know all tokens of the tokenizer
+     * @throws ModelException if its vocabulary lacks tokens of the tokenizer
      */
     public Decoder policy(DType dtype, Device device, Tokenizer tokenizer) {
         return policy(dtype, device, tokenizer, List.of());
     }
 
     /**
-     * As {@link #policy(DType, Device, Tokenizer)}; with LoRA the tokens of the data that the model has never learned train,
-     * too.
+     * Like {@link #policy(DType, Device, Tokenizer)}. With LoRA, tokens in the data that the model has never learned
+     * are trained, too.
      *
-     * @param rows of the data
+     * @param rows training data
      */
     Decoder policy(DType dtype, Device device, Tokenizer tokenizer, List<Example> rows) {
-        Decoder base = frozen(weights(), dtype, device);
+        return adapted(frozen(weights(), dtype, device), tokenizer, rows);
+    }
+
+    /**
+     * Opens a model with the initial weights of the policy. The models share all weights that stay frozen in memory, so
+     * the copy must be closed first.
+     */
+    public Decoder copy(Decoder policy, Tokenizer tokenizer) {
+        boolean changesBase = Adapter.of(policy).map(Adapter::spec)
+                .filter(spec -> spec instanceof LoraSpec lora && lora.start() instanceof LoraSpec.Pissa).isPresent();
+        boolean shares = policy.adapter().isPresent() ? !changesBase : frozenForGood;
+        return shares
+                ? adapted(Decoder.sharing(weights(), policy), tokenizer, List.of())
+                : policy(policy.dtype(), policy.device(), tokenizer);
+    }
+
+    private Decoder adapted(Decoder base, Tokenizer tokenizer, List<Example> rows) {
         return fitting(beside(base, weights(), former(), spec -> spec instanceof LoraSpec lora
                 ? NewTokens.with(lora, base, rows.stream().flatMapToInt(row -> IntStream.of(row.packed().ids())))
                 : spec), tokenizer);
@@ -139,17 +154,17 @@ public record ModelOpening(ModelSettings model, AdapterSettings adapter, long se
         }
     }
 
-    /** A policy that does not train, with its adapter where it is one, kept as the one that does. */
+    /** Opens a frozen decoder with the quantisation of the policy, and with its adapter if the folder contains one. */
     Decoder frozen(Path folder, DType dtype, Device device) {
         if (!adapter.codes().equals(Quantisation.NONE)) {
-            CLibrary.returnLargeBlocks(8 << 20); // memory is short, and matrices become dense one after the other
+            CLibrary.returnLargeBlocks(8 << 20); // memory is scarce, and matrices become dense one at a time
         }
         return Models.decoder(folder, dtype, device, adapter.codes());
     }
 
     /**
-     * A reference beside a policy whose trained layers are chosen. Where it is the policy as it was at first, and lower
-     * layers are frozen for good, these are in memory once: the reference has copies of what trains alone.
+     * Opens a reference for a policy with selected trained layers. If the reference is the initial policy and the lower
+     * layers stay frozen, both models share the frozen layers in memory.
      */
     public Decoder reference(Path folder, Decoder policy) {
         boolean same = folder.toAbsolutePath().normalize().equals(model.model().toAbsolutePath().normalize());
@@ -158,14 +173,14 @@ public record ModelOpening(ModelSettings model, AdapterSettings adapter, long se
                 : frozen(folder, policy.dtype(), policy.device());
     }
 
-    /** A model that scores. */
+    /** Opens a model that scores completions. */
     RewardModel scorer(HeadOptions options, DType dtype, Device device) {
         return scorer(weights(), former(), options, dtype, device);
     }
 
     /**
-     * A critic, where the policy has an adapter with one of its own: that of the reward model that it begins as, or a
-     * fresh one.
+     * Opens a critic. If the policy trains an adapter, the critic gets a separate one: the adapter of the given reward
+     * model, or a new one.
      */
     public RewardModel critic(Path folder, HeadOptions options, DType dtype, Device device) {
         Optional<Path> saved = Optional.of(folder).filter(AdapterFolder::isAdapter).filter(AdapterFolder::scores);
@@ -180,7 +195,7 @@ public record ModelOpening(ModelSettings model, AdapterSettings adapter, long se
         return scorer(weights, saved, options, dtype, device);
     }
 
-    /** A head that is there already goes on saying what it said. */
+    /** Requires that an existing score head has the number and meaning of scores that the options request. */
     private static void requireMeaning(Path folder, HubConfig config, HeadOptions options) {
         if (!ScoreConfig.scores(config)) { return; }
         int labels = ScoreConfig.labels(config);
@@ -196,7 +211,7 @@ public record ModelOpening(ModelSettings model, AdapterSettings adapter, long se
         }
     }
 
-    /** @param saved the adapter to go on with, which is pooled as before unless the options say otherwise */
+    /** @param saved the adapter to continue from; it keeps its pooling unless the options set another */
     private RewardModel scorer(Path weights, Optional<Path> saved, HeadOptions options, DType dtype, Device device) {
         Optional<HubConfig> former = saved.map(folder -> AdapterFolder.scoring(folder, weights));
         Optional<Pooling> pooling = options.pooling().or(() -> former.flatMap(ScoreConfig::pooling));
@@ -206,7 +221,7 @@ public record ModelOpening(ModelSettings model, AdapterSettings adapter, long se
                 spec -> spec);
     }
 
-    /** @param fitted changes what a fresh adapter is */
+    /** @param fitted adjusts the specification of a new adapter */
     private <M extends Model> M beside(M base, Path weights, Optional<Path> saved,
             UnaryOperator<AdapterSpec> fitted) {
         try {
@@ -222,16 +237,13 @@ public record ModelOpening(ModelSettings model, AdapterSettings adapter, long se
         }
     }
 
-    /**
-     * Gives an optimizer the numbers of the adapter that the run goes on with in full width, where the model rounds
-     * them.
-     */
+    /** Gives the optimizer the saved adapter weights in float32 if the model rounds them. */
     public void masters(Model base, Optimizer optimizer) {
         if (base.dtype() == DType.FLOAT32 || former().isEmpty() || base.adapter().isEmpty()) { return; }
         try (SafetensorsFile file = SafetensorsFile.open(former().get().resolve(AdapterFolder.WEIGHTS))) {
             for (Parameter parameter : base.adapter().get().parameters()) {
                 if (parameter.value().dtype() == DType.FLOAT32) {
-                    continue; // it was read in full width
+                    continue; // already in float32
                 }
                 try (Scope scope = Scope.open()) {
                     assign(parameter, file, optimizer);
@@ -246,7 +258,7 @@ public record ModelOpening(ModelSettings model, AdapterSettings adapter, long se
             TensorInfo info = file.info(slice.name());
             Tensor place = parameter.part(wide, slice);
             if (!Arrays.equals(info.shape(), place.shape())) {
-                return; // it is stored in another form, with its start
+                return; // saved in another form that includes the initial weights
             }
             place.copyFrom(Tensors.copyOf(file.data(slice.name()), info.dtype(), info.shape()));
         }

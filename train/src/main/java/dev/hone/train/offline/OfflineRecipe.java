@@ -1,19 +1,21 @@
 package dev.hone.train.offline;
 
 import module java.base;
+import dev.hone.model.backbone.Backbone;
+import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.Model;
 import dev.hone.text.data.DataKind;
+import dev.hone.text.encode.EncodedDataset;
 import dev.hone.text.encode.Example;
 import dev.hone.train.data.SampleOrder;
 import dev.hone.train.data.TrainingData;
-import dev.hone.train.loop.Preparation;
 import dev.hone.train.loop.Recipe;
-import dev.hone.train.loop.RowSupply;
-import dev.hone.train.loop.Supply;
+import dev.hone.train.loop.Training;
+import dev.hone.train.loop.TrainingRows;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.LabelledSettings;
 
-/** What the methods share that learn from files. */
+/** Base class of recipes that read their rows from files. */
 public abstract class OfflineRecipe<M extends Model> implements Recipe<M> {
     protected final JobSettings settings;
     protected final TrainingData data;
@@ -34,30 +36,34 @@ public abstract class OfflineRecipe<M extends Model> implements Recipe<M> {
                 data.report().warnings());
     }
 
-    /** The examples as the objective needs them. */
-    protected abstract List<Example> rows(List<Example> examples, M model);
-
-    /** What the rows lack until the model is open. */
-    protected Preparation preparation(M model, Supply.Way way) { return Preparation.none(); }
-
-    /** Whether answers share the forward of their prompt, if the model can: noise is of each sequence's own. */
-    final boolean shares(boolean model) { return model && settings.training().neftuneNoiseAlpha() == 0; }
-
-    @Override public Supply supply(M model) { return given(model); }
-
-    /** What the files hold, as rows or, packed, as bins of several. */
-    protected final RowSupply given(M model) {
-        List<Example> held = data.evaluation().map(rows -> rows(rows.examples(), model)).orElse(List.of());
+    /**
+     * The training and held-out rows. With packing, each training row contains several examples.
+     *
+     * @param change converts examples to the form that the objective reads; packed rows are not converted
+     */
+    protected final TrainingRows rows(UnaryOperator<List<Example>> change) {
+        List<Example> held = data.evaluation().map(EncodedDataset::examples).map(change).orElse(List.of());
         if (settings.data().packing()) {
             List<Example> bins = data.units(settings.data());
-            return new RowSupply(settings, bins, SampleOrder.of(bins.size()), held, way -> Preparation.none());
+            return new TrainingRows(settings, bins, SampleOrder.of(bins.size()), held);
         }
-        return new RowSupply(settings, rows(data.training().examples(), model), data.order(), held,
-                way -> preparation(model, way));
+        return new TrainingRows(settings, change.apply(data.training().examples()), data.order(), held);
     }
 
-    /** Prompts of the data with a policy's answers. */
-    protected final SampleTexts texts(int count) {
-        return new SampleTexts(data.tokenizer(), data.template()).from(data.shown(), count);
+    /**
+     * Whether completions share the forward pass of their prompt. They cannot if each sequence draws separate noise.
+     */
+    final boolean sharesPrompt(boolean possible) { return possible && settings.training().neftuneNoiseAlpha() == 0; }
+
+    /**
+     * Whether row digests repeat the prompt for each completion. Models with dropout need this to match the digests of
+     * stored runs, even if dropout is off.
+     */
+    protected static boolean digestsSeparate(Backbone model) { return !model.sharesPrefixes(true); }
+
+    /** Prompts of the data with completions of the policy. */
+    protected final Training.Samples samples(Decoder policy) {
+        return new SampleTexts(data.tokenizer(), data.template()).from(data.shown(), settings.run().samples())
+                .by(policy);
     }
 }

@@ -3,7 +3,6 @@ package dev.hone.train.offline;
 import module java.base;
 import dev.hone.model.ModelException;
 import dev.hone.model.backbone.Decoder;
-import dev.hone.model.backbone.ForwardOptions;
 import dev.hone.model.head.IlqlModel;
 import dev.hone.model.head.QValueHeads;
 import dev.hone.objective.IlqlInputs;
@@ -17,13 +16,19 @@ import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Label;
 import dev.hone.text.encode.Column;
 import dev.hone.text.encode.Example;
+import dev.hone.train.data.RowColumns;
 import dev.hone.train.data.SampleOrder;
+import dev.hone.train.loop.Run;
 import dev.hone.train.loop.SequenceStep;
+import dev.hone.train.loop.StepCallback;
+import dev.hone.train.loop.StepPlan;
 import dev.hone.train.loop.TrainStep;
+import dev.hone.train.loop.Training;
+import dev.hone.train.loop.TrainingRows;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.QHeadSettings;
 
-/** Given answers with rewards, to a policy that learns beside what its tokens are worth. */
+/** Offline RL: learns a policy, Q and V from completions with rewards. */
 public final class OfflineRlRecipe extends OfflineRecipe<IlqlModel> {
     private final Objective<IlqlInputs> objective;
     private final QHeadSettings heads;
@@ -61,7 +66,7 @@ public final class OfflineRlRecipe extends OfflineRecipe<IlqlModel> {
         }
     }
 
-    /** Those that a run before has left beside the model, else fresh ones. */
+    /** The heads in the model folder, or new ones. */
     private QValueHeads heads(Decoder policy) {
         Path folder = opening.former().orElse(settings.model().model());
         if (!QValueHeads.areIn(folder)) { return QValueHeads.fresh(policy, heads.heads(), settings.training().seed()); }
@@ -75,26 +80,31 @@ public final class OfflineRlRecipe extends OfflineRecipe<IlqlModel> {
         return found;
     }
 
-    @Override protected List<Example> rows(List<Example> examples, IlqlModel model) {
-        return examples.stream().map(row -> rewarded(row, mean, deviation)).toList();
+    @Override public Training prepare(Run run, IlqlModel model) {
+        TrainingRows rows = rows(examples -> examples.stream().map(row -> rewarded(row, mean, deviation)).toList());
+        StepPlan plan = run.plan(rows.size(digestsSeparate(model.policy())));
+        TrainStep step = new SequenceStep<>(new IlqlInputBuilder(model, plan.options()), objective);
+        SampleTexts texts = new SampleTexts(data.tokenizer(), data.template()).from(data.shown(),
+                settings.run().samples());
+        return new Training(rows.batches(plan, RowColumns.NONE), step, rows.evaluation(step, plan, RowColumns.NONE),
+                new Training.Samples(texts.prompts(),
+                        () -> texts.answers(model.policy(), Perturbed.by(model.actionValues(), 1))))
+                .with(new SlowHeads(model.actionValues(), heads));
     }
 
-    /** An answer earns its reward, as trlX has it with mean 0 and deviation 1 over all rows, with its last token. */
+    /** Updates the target copies of the Q heads. */
+    record SlowHeads(QValueHeads heads, QHeadSettings settings) implements StepCallback {
+        @Override public void stepped(long steps) {
+            if (steps % settings.stepsForTargetQSync() == 0) { heads.follow(settings.alpha()); }
+        }
+    }
+
+    /** Gives the reward to the last token of the completion, standardised over all rows as in trlX. */
     static Example rewarded(Example row, double mean, double deviation) {
         float[] rewards = new float[row.packed().trained()];
         if (rewards.length > 0) {
             rewards[rewards.length - 1] = (float) ((row.numbers(Label.SCORE).getFirst() - mean) / deviation);
         }
         return row.with(Column.REWARD, rewards);
-    }
-
-    @Override public TrainStep trainStep(IlqlModel model, ForwardOptions options) {
-        return new SequenceStep<>(new IlqlInputBuilder(model, options, heads), objective);
-    }
-
-    @Override public Samples<IlqlModel> samples(int count) {
-        SampleTexts texts = texts(count);
-        return new Samples<>(texts.prompts(),
-                model -> texts.answers(model.policy(), Perturbed.by(model.actionValues(), 1)));
     }
 }

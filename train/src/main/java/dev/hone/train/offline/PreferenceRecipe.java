@@ -1,9 +1,8 @@
 package dev.hone.train.offline;
 
 import module java.base;
-import dev.hone.train.checkpoint.RunFolder;
+import dev.hone.config.Checks;
 import dev.hone.model.backbone.Decoder;
-import dev.hone.model.backbone.ForwardOptions;
 import dev.hone.objective.Need;
 import dev.hone.objective.Objective;
 import dev.hone.objective.PreferenceObjective;
@@ -13,37 +12,49 @@ import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.text.DataException;
 import dev.hone.text.data.DataKind;
-import dev.hone.text.data.Label;
+import dev.hone.text.encode.EncodedDataset;
 import dev.hone.text.encode.Example;
 import dev.hone.text.encode.KlCompletions;
 import dev.hone.text.encode.Packed;
+import dev.hone.train.checkpoint.RunFolder;
+import dev.hone.train.data.RowColumns;
 import dev.hone.train.data.SampleOrder;
-import dev.hone.train.loop.Preparation;
+import dev.hone.train.loop.Run;
 import dev.hone.train.loop.SequenceStep;
-import dev.hone.train.loop.Supply;
+import dev.hone.train.loop.StepPlan;
 import dev.hone.train.loop.TrainStep;
-import dev.hone.train.loop.WholeSteps;
+import dev.hone.train.loop.Training;
+import dev.hone.train.loop.TrainingRows;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.ReferenceSettings;
 
-/** Answers of which one is preferred, or which were judged one by one, to a policy. */
+/** Trains a policy on preference pairs or on completions with individual labels. */
 public final class PreferenceRecipe extends OfflineRecipe<Decoder> {
     private final Objective<?> objective;
     private final ModelOpening opening;
     private final ReferenceSettings named;
     private final ReferenceSync sync;
 
-    /** @param objective on pairs or on single answers */
+    /** @param objective for pairs or for single completions */
     public PreferenceRecipe(JobSettings settings, Objective<?> objective) {
-        WholeSteps.require(objective, settings.training());
+        new Checks().require(settings.training().rowsPerStep() >= settings.leastRows(), "per_device_train_batch_size",
+                settings.training().rowsPerStep(), "at least 2", "The objective compares the rows of a step.").done();
         super(settings, objective instanceof PreferenceObjective
                 ? labelled(settings, DataKind.PREFERENCES, SampleOrder.Reads.of(settings))
                 : labelled(settings, DataKind.JUDGED, SampleOrder.Reads.ALL));
         this.objective = objective;
-        WholeSteps.require(objective, data);
+        requireRows("training rows", data.training());
+        data.evaluation().ifPresent(held -> requireRows("held-out rows", held));
         this.opening = ModelOpening.of(settings);
         this.named = settings.own(ReferenceSettings.class);
         this.sync = settings.find(ReferenceSync.class).orElse(new ReferenceSync(false, 1, 1));
+    }
+
+    private void requireRows(String what, EncodedDataset rows) {
+        if (rows.size() < settings.leastRows()) {
+            throw new DataException(what + ": found " + rows.size() + ", expected at least " + settings.leastRows()
+                    + ": the objective compares the rows of a step; give more rows, or another share to eval_split");
+        }
     }
 
     private boolean needs(Need need) { return objective.needs().contains(need); }
@@ -56,18 +67,41 @@ public final class PreferenceRecipe extends OfflineRecipe<Decoder> {
         return opening.policy(dtype, device, data.tokenizer(), data.training().examples());
     }
 
-    @Override protected List<Example> rows(List<Example> examples, Decoder model) {
+    @Override public Training prepare(Run run, Decoder policy) {
+        boolean shared = sharesPrompt(policy.sharesPrefixes(run.dropout()));
+        TrainingRows encoded = rows(examples -> rows(examples, shared));
+        boolean moves = needs(Need.REFERENCE) && sync.syncRefModel();
+        Optional<FollowingCopy> moving = moves ? Optional.of(run.own(moving(policy))) : Optional.empty();
+        StepPlan plan = run.plan(encoded.size(digestsSeparate(policy)));
+        TrainingRows rows = needs(Need.DENSITY_RATIO)
+                ? encoded.map(part -> DensityRatios.add(policy, part, plan.microbatches()))
+                : encoded;
+        RowColumns reference = needs(Need.REFERENCE) && !moves ? columns(policy, plan, run) : RowColumns.NONE;
+        CompletionReader reader = new CompletionReader(policy, plan.options(), moving.map(FollowingCopy::decoder));
+        TrainStep step = switch (objective) {
+            case PreferenceObjective pairs -> new SequenceStep<>(new PairInputBuilder(reader), pairs);
+            case UnpairedObjective judged -> new SequenceStep<>(new UnpairedInputBuilder(reader), judged);
+            default -> throw new IllegalArgumentException(objective + " learns from no preferences");
+        };
+        return new Training(rows.batches(plan, reference), step, rows.evaluation(step, plan, reference),
+                samples(policy)).with(moving)
+                .with(needs(Need.REFERENCE) ? Optional.of(new ChosenAlarm()) : Optional.empty());
+    }
+
+    private List<Example> rows(List<Example> examples, boolean shared) {
         if (needs(Need.MISMATCHED)) {
             return KlCompletions.with(examples, settings.training().perDeviceTrainBatchSize(),
                     settings.data().maxLength());
         }
         return data.kind() == DataKind.PREFERENCES
-                ? examples.stream()
-                        .map(pair -> pair(pair, objective.needs()).shared(shares(model.sharesPrefixes(true)))).toList()
+                ? examples.stream().map(pair -> pair(pair, objective.needs()).shared(shared)).toList()
                 : examples;
     }
 
-    /** A pair as an objective needs it: with a gold answer or without, the prompt read with the chosen one or not. */
+    /**
+     * Selects the parts of a pair that the objective needs: the gold completion, and the prompt tokens of the chosen
+     * one.
+     */
     static Example pair(Example pair, Set<Need> needs) {
         boolean third = pair.packed().sequences() > 2;
         if (needs.contains(Need.GOLD) && !third) {
@@ -79,8 +113,9 @@ public final class PreferenceRecipe extends OfflineRecipe<Decoder> {
     }
 
     /**
-     * With weight on the prompt's tokens in the first sequence; nothing predicts the first one. Tokens behind the prompt keep
-     * their weights, so that both answers are read alike: a line break after the end token belongs to neither.
+     * Gives weight to the prompt tokens of the first sequence, except the first token, which is never predicted. Tokens
+     * after the prompt keep their weights, so that both completions are treated alike: a line break after the end token
+     * belongs to neither.
      */
     private static Packed withPrompt(Example pair) {
         Packed packed = pair.packed();
@@ -89,39 +124,28 @@ public final class PreferenceRecipe extends OfflineRecipe<Decoder> {
         return new Packed(packed.ids(), packed.starts(), weight, packed.parents(), packed.shared());
     }
 
-    @Override protected Preparation preparation(Decoder model, Supply.Way way) {
-        if (!needs(Need.REFERENCE) || sync.syncRefModel()) { return Preparation.none(); }
-        ReferenceReader reference = reference(model, way);
-        return new Preparation() {
-            @Override public List<Example> together(List<Example> rows) {
-                if (rows.isEmpty() || !needs(Need.DENSITY_RATIO)) { return rows; }
-                double[] ratios = DensityRatios.of(model, rows, way.microbatches());
-                return IntStream.range(0, ratios.length)
-                        .mapToObj(i -> rows.get(i).with(Label.DENSITY_RATIO, List.of(ratios[i]))).toList();
-            }
-
-            @Override public List<Example> of(List<Example> rows) {
-                List<Example> read = reference.of(rows);
-                if (!needs(Need.MISMATCHED)) { return read; }
-                List<Example> others = reference.of(rows.stream().map(row -> row.mismatched().orElseThrow()).toList());
-                return IntStream.range(0, rows.size()).mapToObj(i -> read.get(i).withMismatched(others.get(i)))
-                        .toList();
-            }
-
-            @Override public boolean canWait() { return named.refModel().isEmpty() && model.adapter().isPresent(); }
-        };
-    }
-
-    /** What the reference says, kept on the disk by what decides it. */
-    private ReferenceReader reference(Decoder policy, Supply.Way way) {
+    private RowColumns columns(Decoder policy, StepPlan plan, Run run) {
         String form = policy.dtype() + opening.form() + " "
-                + opening.sources(named.refModel()).stream().map(way.weights()::of).toList();
-        return new ReferenceReader(ReferenceReader.Reading.LOG_PROBS, new ReferenceStore(
+                + opening.sources(named.refModel()).stream().map(plan.weights()::of).toList();
+        ReferenceReader reader = new ReferenceReader(ReferenceReader.Reading.LOG_PROBS, new ReferenceStore(
                 named.referenceCache().orElse(new RunFolder(settings.run().out()).reference()), form),
-                () -> reference(policy), way);
+                () -> reference(policy), plan.microbatches(), run.listener(),
+                named.refModel().isEmpty() && policy.adapter().isPresent());
+        return needs(Need.MISMATCHED) ? new MismatchedToo(reader) : reader;
     }
 
-    /** The policy itself as it is before its first step, unless another model is named. */
+    /** Adds the reference's log-probs to mismatched completions, too. */
+    private record MismatchedToo(ReferenceReader reference) implements RowColumns {
+        @Override public List<Example> fill(List<Example> rows) {
+            List<Example> read = reference.fill(rows);
+            List<Example> others = reference.fill(rows.stream().map(row -> row.mismatched().orElseThrow()).toList());
+            return IntStream.range(0, rows.size()).mapToObj(i -> read.get(i).withMismatched(others.get(i))).toList();
+        }
+
+        @Override public boolean canWait() { return reference.canWait(); }
+    }
+
+    /** The initial policy, unless {@code ref_model} names another model. */
     private ReferenceModel reference(Decoder policy) {
         return named.refModel().map(folder -> ReferenceModel.of(ModelOpening.fitting(
                 opening.frozen(folder, policy.dtype(), policy.device()), data.tokenizer())))
@@ -130,23 +154,9 @@ public final class PreferenceRecipe extends OfflineRecipe<Decoder> {
                         : ReferenceModel.itself(policy));
     }
 
-    /** A reference that follows the policy runs beside it. */
-    private Optional<MovingReference> moving(Decoder policy) {
-        return sync.syncRefModel() && needs(Need.REFERENCE)
-                ? Optional.of(new MovingReference(new PolicyCopy(ModelOpening.fitting(
-                        opening.reference(named.refModel().orElse(settings.model().model()), policy), data.tokenizer()),
-                        policy), sync))
-                : Optional.empty();
+    private FollowingCopy moving(Decoder policy) {
+        Decoder copy = ModelOpening.fitting(
+                opening.reference(named.refModel().orElse(settings.model().model()), policy), data.tokenizer());
+        return new FollowingCopy("reference", copy, policy, sync.refModelMixupAlpha(), sync.refModelSyncSteps());
     }
-
-    @Override public TrainStep trainStep(Decoder model, ForwardOptions options) {
-        CompletionReader reader = new CompletionReader(model, options, moving(model));
-        return switch (objective) {
-            case PreferenceObjective pairs -> new SequenceStep<>(new PairInputBuilder(reader), pairs);
-            case UnpairedObjective judged -> new SequenceStep<>(new UnpairedInputBuilder(reader), judged);
-            default -> throw new IllegalArgumentException(objective + " learns from no preferences");
-        };
-    }
-
-    @Override public Samples<Decoder> samples(int count) { return texts(count).by(model -> model); }
 }

@@ -4,34 +4,34 @@ import module java.base;
 import dev.hone.model.adapter.Adapter;
 import dev.hone.model.backbone.Backbone;
 import dev.hone.model.backbone.Decoder;
-import dev.hone.train.loop.OwningStep;
+import dev.hone.train.loop.FrozenModels;
 import dev.hone.train.settings.ModelRole;
 
 /**
- * The model that a policy is held near to: one of its own, or the policy itself as it was before its adapter trained,
- * so that no second copy of the weights stays in memory.
+ * The model that a policy is compared with: a separate one, or the policy without its adapter, which needs no second
+ * copy of the weights.
  *
- * @param decoder computes, inside of {@link #reading}
- * @param owned whether it is closed with this
- * @param trained is off while the reference is read
- * @param initial is on instead
+ * @param decoder the model; use it only inside {@link #reading}
+ * @param owned whether to close the decoder with this
+ * @param trained adapter that is off while the reference is read
+ * @param initial adapter that is on instead
  */
 public record ReferenceModel(Decoder decoder, boolean owned, Optional<Adapter> trained,
-        Optional<Adapter> initial) implements OwningStep.Frozen, AutoCloseable {
-    /** A model of its own, which is taken over. */
+        Optional<Adapter> initial) implements FrozenModels {
+    /** A separate model, which is closed with the reference. */
     public static ReferenceModel of(Decoder decoder) {
         return new ReferenceModel(decoder, true, Optional.empty(), Optional.empty());
     }
 
-    /** The policy as it is now. */
+    /** The current policy. */
     public static ReferenceModel itself(Decoder policy) {
         return new ReferenceModel(policy, false, Optional.empty(), Optional.empty());
     }
 
     /**
-     * The policy without what its adapter learns.
+     * The policy without its trained adapter.
      *
-     * @param former the saved adapter that training goes on with; empty for a fresh one, whose reference is the base
+     * @param former the saved adapter that training continues; empty for a new one, whose reference is the base model
      */
     public static ReferenceModel within(Decoder policy, Optional<Path> former) {
         Adapter trained = Adapter.of(policy)
@@ -41,12 +41,12 @@ public record ReferenceModel(Decoder decoder, boolean owned, Optional<Adapter> t
         return new ReferenceModel(policy, false, Optional.of(trained), initial);
     }
 
-    @Override public Backbone backbone() { return decoder; }
+    @Override public List<Backbone> backbones() { return List.of(decoder); }
 
-    /** Who computes it: the policy's ranks, where it is the policy without its adapter. */
-    public ModelRole role() { return owned ? ModelRole.REFERENCE : ModelRole.POLICY; }
+    /** {@link ModelRole#POLICY} if the reference shares the weights of the policy. */
+    @Override public ModelRole role() { return owned ? ModelRole.REFERENCE : ModelRole.POLICY; }
 
-    /** Runs something with the reference's weights in place. Concerns every thread that uses the policy. */
+    /** Runs a computation with the weights of the reference. This affects every thread that uses the policy. */
     public <T> T reading(Supplier<T> body) {
         if (trained.isEmpty()) { return body.get(); }
         trained.get().off();

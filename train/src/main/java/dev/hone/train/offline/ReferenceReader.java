@@ -7,19 +7,21 @@ import dev.hone.text.encode.Column;
 import dev.hone.text.encode.Example;
 import dev.hone.train.data.EpochBatches;
 import dev.hone.train.data.Microbatches;
-import dev.hone.train.loop.Supply;
+import dev.hone.train.data.RowColumns;
+import dev.hone.train.report.RunListener;
 
 /**
- * What a frozen reference says of rows: from the disk, or computed and kept there.
+ * Adds a column that a frozen model computes, such as the log-probs of the trained tokens. Results are stored on disk
+ * and reused.
  *
- * @param reading what is wanted of it
- * @param reference is opened where something is not on the disk, and closed when it was read
+ * @param reference opens the model if rows are missing on disk; it is closed afterwards
+ * @param canWait whether training steps leave the model unchanged
  */
 public record ReferenceReader(Reading reading, ReferenceStore store, Supplier<ReferenceModel> reference,
-        Supply.Way way) {
-    /** Fills a column of rows with what a model says of their trained tokens. */
+        Microbatches microbatches, RunListener listener, boolean canWait) implements RowColumns {
+    /** Computes a column of rows with a model. */
     public interface Reading {
-        /** The reference's log-probs. */
+        /** The log-probs of the trained tokens. */
         Reading LOG_PROBS = new Reading() {
             @Override public Column column() { return Column.REFERENCE; }
 
@@ -30,15 +32,14 @@ public record ReferenceReader(Reading reading, ReferenceStore store, Supplier<Re
 
         Column column();
 
-        /** The rows with that column. */
+        /** Adds the column to the rows. */
         List<Example> of(Decoder model, List<Example> rows, Microbatches microbatches);
     }
 
-    /** What a killed run may lose. */
+    /** Limits the work that is lost if the run is killed. */
     private static final long BETWEEN_WRITES = Duration.ofSeconds(30).toNanos();
 
-    /** The rows with what the reference says of their trained tokens. */
-    public List<Example> of(List<Example> rows) {
+    @Override public List<Example> fill(List<Example> rows) {
         List<Example> missing = missing(rows);
         if (!missing.isEmpty()) {
             try (ReferenceModel model = reference.get()) {
@@ -48,9 +49,9 @@ public record ReferenceReader(Reading reading, ReferenceStore store, Supplier<Re
         return rows.stream().map(row -> row.with(reading.column(), store.get(row.packed()).orElseThrow())).toList();
     }
 
-    /** Those that any rank lacks: hosts may have disks of their own. */
+    /** Rows that are missing on any rank, because hosts can have separate disks. */
     private List<Example> missing(List<Example> rows) {
-        double[] lacking = way.microbatches().ranks()
+        double[] lacking = microbatches.ranks()
                 .sum(rows.stream().mapToDouble(row -> store.get(row.packed()).isEmpty() ? 1 : 0).toArray());
         return IntStream.range(0, lacking.length).filter(i -> lacking[i] > 0).mapToObj(rows::get).toList();
     }
@@ -58,14 +59,14 @@ public record ReferenceReader(Reading reading, ReferenceStore store, Supplier<Re
     private int compute(Decoder reference, List<Example> rows) {
         int done = 0;
         long written = System.nanoTime();
-        long together = (long) way.microbatches().tokens() * way.microbatches().ranks().size();
+        long together = (long) microbatches.tokens() * microbatches.ranks().size();
         for (List<Example> part : EpochBatches.inOrder(rows, (int) Math.min(Integer.MAX_VALUE, together))) {
-            reading.of(reference, part, way.microbatches())
+            reading.of(reference, part, microbatches)
                     .forEach(row -> store.put(row.packed(), row.column(reading.column())));
             done += part.size();
             if (System.nanoTime() - written > BETWEEN_WRITES) {
                 keep();
-                way.log().accept(
+                listener.message(
                         String.format(Locale.ROOT, "the %s has read %,d of %,d rows",
                                 reading.column().name().toLowerCase(Locale.ROOT), done, rows.size()));
                 written = System.nanoTime();
@@ -76,11 +77,11 @@ public record ReferenceReader(Reading reading, ReferenceStore store, Supplier<Re
     }
 
     private void keep() {
-        if (!way.microbatches().ranks().isFirst()) { return; }
+        if (!microbatches.ranks().isFirst()) { return; }
         try {
             store.write();
         } catch (SafetensorsException full) {
-            way.log().accept("warning: log-probs are kept in memory alone: " + full.getMessage());
+            listener.message("warning: log-probs are kept in memory alone: " + full.getMessage());
         }
     }
 }

@@ -12,9 +12,8 @@ import dev.hone.train.checkpoint.FileDigest;
 import dev.hone.train.data.RowsDigest;
 
 /**
- * Log-probs of a reference on disk, row by row, so that a run that goes on, or another run that reads some of the same
- * rows, does not compute them again. They lie in a folder named by a digest of the reference, in files of as many rows
- * as were computed between two writes; a damaged or foreign file counts as none.
+ * Stores the log-probs of a reference on disk. Resumed runs, and other runs with the same rows, reuse them. Each
+ * reference has a folder named by its digest, and each write adds a file. Damaged and foreign files are ignored.
  */
 public final class ReferenceStore {
     private static final String SUFFIX = ".safetensors";
@@ -37,11 +36,11 @@ public final class ReferenceStore {
     }
 
     /**
-     * Reads what is there.
+     * Reads the stored files.
      *
-     * @param cache the folder of all references
-     * @param reference what decides what this one says: digests of its weights, and how they are kept
-     * @throws UncheckedIOException where the folder can be neither made nor read
+     * @param cache folder for all references
+     * @param reference identifies the model: digests of its weights, and their form
+     * @throws UncheckedIOException if the folder cannot be created or read
      */
     public ReferenceStore(Path cache, String reference) {
         this.folder = cache.resolve(name(reference.getBytes(StandardCharsets.UTF_8)));
@@ -71,25 +70,25 @@ public final class ReferenceStore {
             if (from == logProbs.length) { known.putAll(found); }
         } catch (SafetensorsException | IllegalArgumentException | IndexOutOfBoundsException
                 | BufferUnderflowException damaged) {
-            // as if it were not there: its rows are computed anew
+            // ignore the file: its rows are computed again
         }
     }
 
-    /** The log-probs of the trained tokens of a row; empty where they are not there. */
+    /** The values of a row; empty if they are missing. */
     Optional<float[]> get(Packed row) { return Optional.ofNullable(known.get(Key.of(row))); }
 
-    /** Takes in what was computed; {@link #write} keeps it. */
-    void put(Packed row, float[] said) {
+    /** Adds the values of a row; {@link #write} saves them. */
+    void put(Packed row, float[] numbers) {
         Key key = Key.of(row);
-        if (known.putIfAbsent(key, said) == null) { unwritten.put(key, said); }
+        if (known.putIfAbsent(key, numbers) == null) { unwritten.put(key, numbers); }
     }
 
-    /** Writes what is new. */
+    /** Writes new rows. */
     void write() {
         if (unwritten.isEmpty()) { return; }
         ByteBuffer keys = ByteBuffer.allocate(Key.BYTES * unwritten.size());
         unwritten.keySet().forEach(key -> keys.putLong(key.high()).putLong(key.low()));
-        int[] tokens = unwritten.values().stream().mapToInt(said -> said.length).toArray();
+        int[] tokens = unwritten.values().stream().mapToInt(numbers -> numbers.length).toArray();
         float[] logProbs = Example.concat(List.copyOf(unwritten.values()));
         SafetensorsWriter.write(folder.resolve(name(keys.array()) + SUFFIX),
                 List.of(entry(ROWS, DType.UINT8, MemorySegment.ofArray(keys.array())),

@@ -13,9 +13,9 @@ import dev.hone.objective.ClassObjective;
 import dev.hone.objective.LossDivisors;
 import dev.hone.objective.LossInputs;
 import dev.hone.objective.Objective;
-import dev.hone.tensor.RunningMeanStd;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
+import dev.hone.tensor.RunningMeanStd;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.text.DataException;
 import dev.hone.text.data.DataKind;
@@ -26,16 +26,22 @@ import dev.hone.text.encode.EncodedDataset;
 import dev.hone.text.encode.Example;
 import dev.hone.text.encode.Packed;
 import dev.hone.text.encode.Packer;
+import dev.hone.train.data.RowColumns;
 import dev.hone.train.data.SampleOrder;
 import dev.hone.train.loop.LossInputBuilder;
 import dev.hone.train.loop.Outputs;
+import dev.hone.train.loop.Run;
 import dev.hone.train.loop.SequenceStep;
+import dev.hone.train.loop.Signal;
+import dev.hone.train.loop.StepPlan;
 import dev.hone.train.loop.TrainStep;
+import dev.hone.train.loop.Training;
+import dev.hone.train.loop.TrainingRows;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.settings.ScoreSettings;
 
-/** Answers and what they are worth, to a model that shall score them. */
+/** Trains a model that scores completions. */
 public final class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe<RewardModel> {
     private static final int SCORED_TOGETHER = 2048;
     private static final int MOST_SCORED = 2000;
@@ -88,19 +94,20 @@ public final class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe
         return objective instanceof ClassObjective ? ScoreMeaning.BINS : ScoreMeaning.LABELS;
     }
 
-    @Override protected List<Example> rows(List<Example> examples, RewardModel model) {
-        return examples.stream().map(row -> kind.row(row, shares(model.sharesPrefixes(true)))).toList();
-    }
-
-    @Override public TrainStep trainStep(RewardModel model, ForwardOptions options) {
-        return new SequenceStep<>(new ScoreInputBuilder<>(model, options, kind), objective);
+    @Override public Training prepare(Run run, RewardModel model) {
+        boolean shared = sharesPrompt(model.sharesPrefixes(run.dropout()));
+        TrainingRows rows = rows(examples -> examples.stream().map(row -> kind.row(row, shared)).toList());
+        StepPlan plan = run.plan(rows.size(digestsSeparate(model.backbone())));
+        TrainStep step = new SequenceStep<>(new ScoreInputBuilder<>(model, plan.options(), kind), objective);
+        return new Training(rows.batches(plan, RowColumns.NONE), step, rows.evaluation(step, plan, RowColumns.NONE),
+                samples(model)).endingWith(() -> quality(model));
     }
 
     /**
-     * How good it is on held-out pairs, where there are any, and the mean and spread of its scores, where it keeps
-     * them.
+     * Computes the accuracy on held-out pairs, if there are any, and fits the score normaliser if the settings request
+     * it.
      */
-    @Override public FinalMetrics verdict(RewardModel model) {
+    private Training.FinalMetrics quality(RewardModel model) {
         RewardScorer scorer = new RewardScorer(model, SCORED_TOGETHER);
         Optional<RewardQuality> quality = data.evaluation().map(EncodedDataset::examples)
                 .filter(held -> data.kind() == DataKind.PREFERENCES && !held.isEmpty())
@@ -111,18 +118,18 @@ public final class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe
                     .limit(MOST_SCORED).toList();
             model.normaliser(ScoreNormaliser.of(scorer.score(answers)));
         }
-        return new FinalMetrics(quality.map(RewardQuality::numbers).orElse(Map.of()),
+        return new Training.FinalMetrics(quality.map(RewardQuality::numbers).orElse(Map.of()),
                 quality.stream().map(RewardQuality::render).toList(), Stream.concat(model.notes().stream(),
                         quality.stream().flatMap(each -> each.warnings().stream())).toList());
     }
 
-    /** Answers of the data, and what the model scores them. */
-    @Override public Samples<RewardModel> samples(int count) {
+    /** Completions from the data with their scores. */
+    private Training.Samples samples(RewardModel model) {
         List<Map.Entry<String, Encoded>> shown = data.evaluation().orElse(data.training()).examples().stream()
-                .limit(count).flatMap(row -> DataReport.named(row, data.kind()).stream()).toList();
-        return new Samples<>(shown.stream().map(each -> each.getKey() + ": "
+                .limit(settings.run().samples()).flatMap(row -> DataReport.named(row, data.kind()).stream()).toList();
+        return new Training.Samples(shown.stream().map(each -> each.getKey() + ": "
                 + data.tokenizer().decodeWithoutSpecialTokens(each.getValue().ids()).strip()).toList(),
-                model -> new RewardScorer(model, SCORED_TOGETHER)
+                () -> new RewardScorer(model, SCORED_TOGETHER)
                         .score(shown.stream().map(Map.Entry::getValue).toList()).stream()
                         .map(scores -> Arrays.stream(scores)
                                 .mapToObj(score -> String.format(Locale.ROOT, "%.3f", score))
@@ -130,19 +137,20 @@ public final class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe
                         .toList());
     }
 
-    /** Answers that a model scores, at their ends or at every token. */
+    /** Computes the scores of completions, at their ends or at every token. */
     record ScoreInputBuilder<S extends LossInputs>(RewardModel model, ForwardOptions options,
             ScoreKind<S> kind) implements LossInputBuilder<S> {
         @Override public Outputs outputs(Tape tape, List<Example> microbatch) {
             Packed packed = Packer.join(microbatch.stream().map(Example::packed).toList());
             TokenBatch rows = TokenBatch.rounded(packed, model.backbone().vocabulary(), model.backbone().device());
             return kind.everyToken()
-                    ? new Outputs(model.tokenScores(tape, rows, options), packed.tokens(), List.of())
-                    : new Outputs(model.scores(tape, rows, options, packed.sequences()), packed.sequences(), List.of());
+                    ? Outputs.NONE.recorded(Signal.SCORES, model.tokenScores(tape, rows, options), packed.tokens())
+                    : Outputs.NONE.recorded(Signal.SCORES, model.scores(tape, rows, options, packed.sequences()),
+                            packed.sequences());
         }
 
         @Override public S inputs(Outputs outputs, List<Example> rows, LossDivisors totals, RunningMeanStd history) {
-            return kind.inputs().of(outputs.first(), rows, totals);
+            return kind.inputs().of(outputs.get(Signal.SCORES), rows, totals);
         }
 
         @Override public LossDivisors counts(Example row) { return new LossDivisors(kind.count(row), 0); }

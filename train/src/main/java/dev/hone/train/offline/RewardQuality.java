@@ -7,29 +7,28 @@ import dev.hone.text.encode.Example;
 import dev.hone.train.loop.NonFiniteException;
 
 /**
- * How good a reward model is on pairs whose better answer is known, beside what costs nothing. Shares are from 0 to 1,
- * margins in the unit of the scores.
+ * Measures a reward model on pairs with a known better completion, and compares it with simple baselines. Shares are
+ * from 0 to 1; margins have the unit of the scores.
  *
- * @param pairs how many were compared
- * @param accuracy share in which the chosen answer has the higher score; a tie is wrong, as in TRL
- * @param interval of the accuracy, 95 % (Wilson, 1927)
+ * @param pairs number of pairs
+ * @param accuracy share of pairs in which the chosen completion has the higher score; a tie is wrong, as in TRL
+ * @param interval 95 % confidence interval of the accuracy (Wilson, 1927)
  * @param margin mean of chosen minus rejected score
- * @param tieRate share with two equal scores
- * @param lengthCorrelation Pearson's, of the scores of all answers with their tokens; empty where either is constant
+ * @param tieRate share of pairs with equal scores
+ * @param lengthCorrelation Pearson correlation of score and length in tokens; empty if either is constant
  * @param calibrationError expected calibration error (arXiv 1706.04599) of σ(|margin|) in 10 equal bins from ½ to 1; a
  *         tie counts as half right
- * @param longerWins accuracy of choosing the longer answer; equal lengths count as half
- * @param firstWins accuracy of choosing the answer that the data lists first; empty where the data names the better one
+ * @param longerWins accuracy of choosing the longer completion; equal lengths count as half
+ * @param firstWins accuracy of choosing the first completion in the data; empty if the columns name the better one
  */
 public record RewardQuality(int pairs, double accuracy, Interval interval, double margin, double tieRate,
         OptionalDouble lengthCorrelation, double calibrationError, double longerWins, OptionalDouble firstWins) {
     private static final int BINS = 10;
-    /** Normal quantile of 97.5 %. */
+    /** The 97.5 % quantile of the normal distribution. */
     private static final double Z = 1.959963984540054;
 
-    /** Lower and upper end. */
     public record Interval(double low, double high) {
-        /** Wilson's 95 % interval of a share. */
+        /** The 95 % Wilson interval of a share. */
         public static Interval wilson(double share, int count) {
             double shrink = 1 + Z * Z / count;
             double centre = (share + Z * Z / (2 * count)) / shrink;
@@ -39,13 +38,12 @@ public record RewardQuality(int pairs, double accuracy, Interval interval, doubl
     }
 
     /**
-     * The scores of one pair.
+     * The scores and lengths of one pair.
      *
-     * @param chosen score of the better answer
-     * @param rejected score of the worse one
-     * @param chosenLength tokens of the better answer
-     * @param rejectedLength tokens of the worse one
-     * @param chosenFirst whether the data lists the better one first; empty where the data names it instead
+     * @param chosenLength tokens of the better completion
+     * @param rejectedLength tokens of the worse completion
+     * @param chosenFirst whether the better completion is the first one in the data; empty if the columns name the
+     *         better one
      */
     public record Pair(double chosen, double rejected, int chosenLength, int rejectedLength,
             Optional<Boolean> chosenFirst) {
@@ -62,10 +60,10 @@ public record RewardQuality(int pairs, double accuracy, Interval interval, doubl
         private double right() { return half(chosen, rejected); }
     }
 
-    /** 1, ½ or 0 as the first is greater, equal or less. */
+    /** 1 if the first number is greater, ½ if both are equal, 0 if it is less. */
     private static double half(double one, double other) { return (1 + Math.signum(one - other)) / 2; }
 
-    /** @throws IllegalArgumentException for no pairs */
+    /** @throws IllegalArgumentException if there are no pairs */
     public static RewardQuality of(List<Pair> pairs) {
         if (pairs.isEmpty()) { throw new IllegalArgumentException("no pairs: expected at least one"); }
         double accuracy = mean(pairs, pair -> pair.chosen() > pair.rejected() ? 1 : 0);
@@ -78,7 +76,7 @@ public record RewardQuality(int pairs, double accuracy, Interval interval, doubl
                         : OptionalDouble.empty());
     }
 
-    /** Of what scores pairs, each of which has the better answer first. */
+    /** Scores pairs whose first completion is the better one, and measures the accuracy. */
     public static RewardQuality of(RewardScorer scorer, List<Example> pairs) {
         double[] scores = scorer
                 .score(pairs.stream().flatMap(pair -> Stream.of(pair.sequence(0), pair.sequence(1))).toList()).stream()
@@ -103,7 +101,7 @@ public record RewardQuality(int pairs, double accuracy, Interval interval, doubl
         return correlation(scores, lengths);
     }
 
-    /** Pearson's correlation; empty where either side is constant. */
+    /** Pearson correlation; empty if either input is constant. */
     public static OptionalDouble correlation(double[] one, double[] other) {
         double oneMean = Arrays.stream(one).average().orElse(0);
         double otherMean = Arrays.stream(other).average().orElse(0);
@@ -133,7 +131,7 @@ public record RewardQuality(int pairs, double accuracy, Interval interval, doubl
         return error / pairs.size();
     }
 
-    /** All of them by the names of metrics; those that do not exist are left out. */
+    /** The metrics by name; undefined ones are omitted. */
     public Map<String, Double> numbers() {
         Map<String, Double> numbers = new LinkedHashMap<>();
         numbers.put("accuracy", accuracy);
@@ -148,7 +146,7 @@ public record RewardQuality(int pairs, double accuracy, Interval interval, doubl
         return numbers;
     }
 
-    /** What a user should not overlook, in words; empty where all is well. */
+    /** Warnings for the user; empty if there are no problems. */
     public List<String> warnings() {
         List<String> warnings = new ArrayList<>();
         double best = Math.max(Math.max(longerWins, 1 - longerWins),
@@ -168,12 +166,13 @@ public record RewardQuality(int pairs, double accuracy, Interval interval, doubl
     }
 
     /**
-     * The gate before a reward model is trusted: the accuracy itself must reach what is asked for.
+     * Requires a minimum accuracy before a reward model is used. The accuracy must reach it, not the lower end of its
+     * interval.
      *
-     * @param least accuracy, 0 to 1
-     * @param model where the reward model lies, for the message
-     * @param setting the name of the setting that says {@code least}, for the message
-     * @throws ModelException below it
+     * @param least minimum accuracy, 0 to 1
+     * @param model folder of the reward model, for the message
+     * @param setting name of the setting with the minimum, for the message
+     * @throws ModelException if the accuracy is lower
      */
     public void requireAccuracy(double least, Path model, String setting) {
         if (accuracy < least) {
@@ -191,7 +190,7 @@ public record RewardQuality(int pairs, double accuracy, Interval interval, doubl
 
     private static String percent(double share) { return String.format(Locale.ROOT, "%.1f %%", 100 * share); }
 
-    /** All numbers in a few lines, with the baselines beside the accuracy. */
+    /** Formats the metrics and the baselines in a few lines. */
     public String render() {
         return String.format(Locale.ROOT, "accuracy %s on %,d pairs; always the longer answer %s, always the first %s%n"
                 + "margin %.4f, ties %s, correlation of score and length %s, calibration error %.4f", share(), pairs,

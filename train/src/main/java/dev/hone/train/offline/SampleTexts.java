@@ -2,7 +2,6 @@ package dev.hone.train.offline;
 
 import module java.base;
 import dev.hone.model.backbone.Decoder;
-import dev.hone.model.backbone.Model;
 import dev.hone.rollout.EndTokens;
 import dev.hone.rollout.GenerationConfig;
 import dev.hone.rollout.GenerationDefaults;
@@ -20,16 +19,16 @@ import dev.hone.text.data.Sample;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.train.data.PromptRow;
-import dev.hone.train.loop.Recipe;
+import dev.hone.train.loop.Training;
 
-/** A few prompts and what a model makes of them, greedily, so that before and after can be compared. */
+/** A few prompts with greedy completions, to compare a model before and after training. */
 public final class SampleTexts {
     private static final int NEW_TOKENS = 64;
     private static final int LONGEST_PROMPT = 256;
 
     private final Tokenizer tokenizer;
     private final Optional<ChatTemplate> template;
-    private final List<String> shown = new ArrayList<>();
+    private final List<String> texts = new ArrayList<>();
     private final List<int[]> prompts = new ArrayList<>();
 
     public SampleTexts(Tokenizer tokenizer, Optional<ChatTemplate> template) {
@@ -37,14 +36,14 @@ public final class SampleTexts {
         this.template = template;
     }
 
-    /** Takes prompts from samples, spread evenly, leaving out those too long to show. */
+    /** Adds evenly spaced prompts from samples, except those too long to show. */
     public SampleTexts from(List<Sample> samples, int wanted) {
         int stride = Math.max(1, samples.size() / Math.max(1, wanted));
         for (int i = 0; i < samples.size() && prompts.size() < wanted; i += stride) { add(samples.get(i)); }
         return this;
     }
 
-    /** Takes prompts of the data, spread evenly, leaving out those too long to show. */
+    /** Adds evenly spaced prompts from the data, except those too long to show. */
     public SampleTexts fromPrompts(List<PromptRow> rows, int wanted) {
         int stride = Math.max(1, rows.size() / Math.max(1, wanted));
         for (int i = 0; i < rows.size() && prompts.size() < wanted; i += stride) {
@@ -58,7 +57,7 @@ public final class SampleTexts {
         return String.join("", List.of(words).subList(0, Math.min(8, words.length))).strip();
     }
 
-    /** The prompt; of a dialogue what stands before the first reply, of a text its beginning. */
+    /** Adds a prompt. A dialogue gives the turns before the first reply, a text without a prompt its first words. */
     private void add(Sample sample) {
         if (!(sample.prompt() instanceof Passage.Dialogue prompt)) {
             text(sample.prompt().isBlank() ? opening(sample.answers().getFirst().text()) : sample.prompt().text());
@@ -81,20 +80,20 @@ public final class SampleTexts {
 
     private void add(String text, int[] ids) {
         if (ids.length > 0 && ids.length <= LONGEST_PROMPT) {
-            shown.add(text);
+            texts.add(text);
             prompts.add(ids);
         }
     }
 
-    /** The prompts as a reader sees them. */
-    List<String> prompts() { return List.copyOf(shown); }
+    /** The text of the prompts. */
+    List<String> prompts() { return List.copyOf(texts); }
 
-    /** The prompts with what the policy in a model goes on with. */
-    public <M extends Model> Recipe.Samples<M> by(Function<M, Decoder> policy) {
-        return new Recipe.Samples<>(prompts(), model -> answers(policy.apply(model), LogitsProcessor.NONE));
+    /** The prompts with the completions of a policy. */
+    public Training.Samples by(Decoder policy) {
+        return new Training.Samples(prompts(), () -> answers(policy, LogitsProcessor.NONE));
     }
 
-    /** Greedy continuations in the order of the prompts, drawn by what a constraint makes of the model's scores. */
+    /** Greedy completions in the order of the prompts. The constraint can change the logits. */
     List<String> answers(Decoder model, LogitsProcessor constraint) {
         if (prompts.isEmpty()) { return List.of(); }
         GenerationConfig generation = new GenerationConfig(NEW_TOKENS, 1, Sampling.GREEDY,

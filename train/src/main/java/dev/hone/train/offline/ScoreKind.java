@@ -19,22 +19,22 @@ import dev.hone.text.data.Label;
 import dev.hone.text.encode.Example;
 
 /**
- * How data teaches a model to score.
+ * Defines how a reward model learns from a kind of data.
  *
- * @param <S> what the objective reads
- * @param data what is asked of the files
- * @param labels scores that the model gives each answer
- * @param everyToken whether scores at every token are looked at, rather than one per answer
- * @param inputs from [sequences, labels] or [tokens, labels] scores, end to end
+ * @param <S> the inputs of the objective
+ * @param data required kind of data
+ * @param labels number of scores per completion
+ * @param everyToken whether the loss reads scores at every token instead of one per completion
+ * @param inputs converts [sequences, labels] or [tokens, labels] scores to the inputs of the objective
  */
 record ScoreKind<S extends LossInputs>(DataKind data, int labels, boolean everyToken, Inputs<S> inputs) {
-    /** Makes what an objective reads of the scores of examples. */
+    /** Converts the scores of examples to the inputs of an objective. */
     interface Inputs<S extends LossInputs> {
         S of(Tensor scores, List<Example> rows, LossDivisors totals);
     }
 
-    /** Which kind an objective takes follows from what it reads. */
-    @SuppressWarnings("unchecked") // the class of the inputs is the objective's own type argument
+    /** The kind for the inputs of an objective. */
+    @SuppressWarnings("unchecked") // the input class is the type argument of the objective
     static <S extends LossInputs> ScoreKind<S> of(Objective<S> objective) {
         Class<?> inputs = Objectives.inputs(objective.getClass());
         ScoreKind<?> kind;
@@ -62,7 +62,10 @@ record ScoreKind<S extends LossInputs>(DataKind data, int labels, boolean everyT
         return (ScoreKind<S>) kind;
     }
 
-    /** An example as it is scored. Of ranked answers in one place the first stands for all: none of them is better. */
+    /**
+     * Selects the completions that the model scores. If ranked completions have the same place, only the first one is
+     * used.
+     */
     Example row(Example example, boolean sharesPrompt) {
         List<Double> places = example.numbers(Label.PLACE);
         int[] best = data == DataKind.RANKED
@@ -73,7 +76,7 @@ record ScoreKind<S extends LossInputs>(DataKind data, int labels, boolean everyT
                 .shared(sharesPrompt && !everyToken);
     }
 
-    /** How many things of a row count in the divisor of the loss. */
+    /** The number of items that a row adds to the divisor of the loss. */
     double count(Example row) { return data == DataKind.STEPS ? row.numbers(Label.CORRECT).size() : 1; }
 
     private static List<Double> numbers(List<Example> rows, Label label) {
@@ -86,7 +89,8 @@ record ScoreKind<S extends LossInputs>(DataKind data, int labels, boolean everyT
 
     private static ScorePairInputs pairs(Tensor scores, List<Example> rows, LossDivisors totals) {
         Tensor sides = scores.view(-1, 2);
-        return new ScorePairInputs(sides.select(1, 0), sides.select(1, 1), PairInputBuilder.margins(rows, scores),
+        return new ScorePairInputs(sides.select(1, 0), sides.select(1, 1),
+                PairInputBuilder.margins(rows, scores.device()),
                 totals);
     }
 
@@ -118,7 +122,10 @@ record ScoreKind<S extends LossInputs>(DataKind data, int labels, boolean everyT
                 indices(scores, numbers(rows, Label.CORRECT).stream().map(Double::intValue).toList()), totals);
     }
 
-    /** At every token after the answers part; the shorter one's last token goes on for it. */
+    /**
+     * Compares scores at every token, starting with the first difference between the completions. The shorter
+     * completion repeats its last score.
+     */
     private static TokenScoreInputs tokenPairs(Tensor scores, List<Example> rows, LossDivisors totals) {
         List<Integer> chosen = new ArrayList<>();
         List<Integer> rejected = new ArrayList<>();

@@ -2,20 +2,23 @@ package dev.hone.train.offline;
 
 import module java.base;
 import dev.hone.model.backbone.Decoder;
-import dev.hone.model.backbone.ForwardOptions;
 import dev.hone.objective.Objective;
 import dev.hone.objective.TokenInputs;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
-import dev.hone.text.encode.Example;
 import dev.hone.text.encode.LossMode;
+import dev.hone.train.data.RowColumns;
 import dev.hone.train.data.SampleOrder;
 import dev.hone.train.data.TrainingData;
+import dev.hone.train.loop.Run;
+import dev.hone.train.loop.StepPlan;
 import dev.hone.train.loop.TokenStep;
 import dev.hone.train.loop.TrainStep;
+import dev.hone.train.loop.Training;
+import dev.hone.train.loop.TrainingRows;
 import dev.hone.train.settings.JobSettings;
 
-/** Demonstrations to imitate. */
+/** Trains a policy on demonstrations. */
 public final class SftRecipe extends OfflineRecipe<Decoder> {
     private final Objective<TokenInputs> objective;
 
@@ -31,15 +34,15 @@ public final class SftRecipe extends OfflineRecipe<Decoder> {
         return ModelOpening.of(settings).policy(dtype, device, data.tokenizer(), data.training().examples());
     }
 
-    @Override protected List<Example> rows(List<Example> examples, Decoder model) { return examples; }
-
-    @Override public boolean drops() { return true; }
+    @Override public boolean dropout() { return true; }
 
     @Override public Optional<LossMode> learned() { return Optional.of(data.learned()); }
 
-    @Override public TrainStep trainStep(Decoder model, ForwardOptions options) {
-        return new TokenStep(model, objective, options);
+    @Override public Training prepare(Run run, Decoder policy) {
+        TrainingRows rows = rows(examples -> examples);
+        StepPlan plan = run.plan(rows.size(false));
+        TrainStep step = new TokenStep(policy, objective, plan.options());
+        return new Training(rows.batches(plan, RowColumns.NONE), step, rows.evaluation(step, plan, RowColumns.NONE),
+                samples(policy));
     }
-
-    @Override public Samples<Decoder> samples(int count) { return texts(count).by(model -> model); }
 }

@@ -12,20 +12,20 @@ import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.text.data.Label;
 import dev.hone.text.encode.Example;
-import dev.hone.train.data.ReadTokens;
 import dev.hone.train.loop.LossInputBuilder;
 import dev.hone.train.loop.Outputs;
+import dev.hone.train.loop.ReadTokens;
+import dev.hone.train.loop.Signal;
 
-/** Answers judged one by one, read token by token, with mismatched ones beside them that are only looked at. */
+/** Computes the loss inputs of single completions with labels. Mismatched completions are read without a gradient. */
 record UnpairedInputBuilder(CompletionReader reader) implements LossInputBuilder<UnpairedInputs> {
     @Override public Outputs outputs(Tape tape, List<Example> microbatch) {
         Outputs own = reader.outputs(tape, microbatch);
         List<Example> others = mismatched(microbatch);
         if (others.isEmpty()) { return own; }
-        List<Tensor> observed = new ArrayList<>(own.observed());
-        long read = new ReadTokens(others).total();
-        observed.add(Scope.tidy(() -> reader.outputs(Tape.inference(), others).first().narrow(0, 0, read)));
-        return new Outputs(own.recorded(), observed);
+        return own.observed(Signal.MISMATCHED,
+                Scope.tidy(() -> reader.outputs(Tape.inference(), others).get(Signal.LOG_PROBS)),
+                new ReadTokens(others).total());
     }
 
     private static List<Example> mismatched(List<Example> rows) {
@@ -37,10 +37,9 @@ record UnpairedInputBuilder(CompletionReader reader) implements LossInputBuilder
         List<Example> others = mismatched(rows);
         Optional<CompletionInputs> mismatched = others.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new ReadTokens(others).side(0, new ReadTokens.Statistics(outputs.observed().getLast(),
-                        Optional.empty(), Optional.empty())));
+                : Optional.of(new ReadTokens(others).side(0, outputs, Signal.MISMATCHED));
         boolean weighted = rows.stream().noneMatch(row -> row.numbers(Label.DENSITY_RATIO).isEmpty());
-        return new UnpairedInputs(new ReadTokens(rows).side(0, reader.said(outputs)),
+        return new UnpairedInputs(new ReadTokens(rows).side(0, outputs),
                 numbers(rows, Label.DESIRABLE, outputs), mismatched,
                 weighted ? Optional.of(numbers(rows, Label.DENSITY_RATIO, outputs)) : Optional.empty(), history,
                 totals);
@@ -48,7 +47,7 @@ record UnpairedInputBuilder(CompletionReader reader) implements LossInputBuilder
 
     private static Tensor numbers(List<Example> rows, Label label, Outputs outputs) {
         return Tensors.of(rows.stream().map(row -> row.numbers(label).getFirst()).toList())
-                .to(outputs.first().device());
+                .to(outputs.device());
     }
 
     @Override public LossDivisors counts(Example row) {
@@ -56,10 +55,10 @@ record UnpairedInputBuilder(CompletionReader reader) implements LossInputBuilder
     }
 
     @Override public Metrics metrics(Outputs outputs, List<Example> rows) {
-        CompletionInputs said = new ReadTokens(rows).side(0, CompletionReader.meanScores(outputs));
-        Tensor good = numbers(rows, Label.DESIRABLE, outputs).indexSelect(0, said.rows());
+        CompletionInputs scores = new ReadTokens(rows).side(0, outputs, Signal.MEAN_SCORES);
+        Tensor good = numbers(rows, Label.DESIRABLE, outputs).indexSelect(0, scores.rows());
         Tensor bad = good.neg().add(1);
-        return CompletionReader.metrics(outputs).mean("logits/chosen", said.logProbs(), said.completion().mul(good))
-                .mean("logits/rejected", said.logProbs(), said.completion().mul(bad));
+        return CompletionReader.metrics(outputs).mean("logits/chosen", scores.logProbs(), scores.completion().mul(good))
+                .mean("logits/rejected", scores.logProbs(), scores.completion().mul(bad));
     }
 }

@@ -1,4 +1,4 @@
-/** Learning from files. */
+/** Recipes that train on data from files. */
 @NullMarked
 package dev.hone.train.offline;
 

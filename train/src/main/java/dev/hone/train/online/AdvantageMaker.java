@@ -25,18 +25,17 @@ import dev.hone.train.checkpoint.StateDict;
 import dev.hone.train.offline.CompletionReader;
 import dev.hone.train.offline.ReferenceModel;
 import dev.hone.train.settings.RolloutSettings;
+import dev.hone.train.settings.RolloutSettings.Asynchronous;
+import dev.hone.train.settings.RolloutSettings.Asynchronous.Correction;
 
-/**
- * Advantages of the answers of a generation: distance from the reference, shaped rewards, a critic's values, an
- * estimate.
- */
+/** Computes the advantages of a generation's completions from rewards, KL penalties and critic values. */
 final class AdvantageMaker implements ExperienceMaker {
-    /** TRL's names are those of the rewards as they were given, before prices and bounds. */
+    /** Renames the metrics of shaped rewards, because TRL uses {@code reward} for rewards before costs and limits. */
     private static final Map<String, String> SHAPED = Map.of("reward", "objective/rlhf_reward", "reward_std",
             "objective/rlhf_reward_std");
 
     private final ActorCritic model;
-    private final Supplier<Optional<ReferenceModel>> reference;
+    private final Optional<ReferenceModel> reference;
     private final Method method;
     private final RolloutSettings rollouts;
     private final Microbatches microbatches;
@@ -47,86 +46,92 @@ final class AdvantageMaker implements ExperienceMaker {
     private Optional<Lagrangian.Multiplier> multiplier;
 
     /**
-     * What a method makes of answers.
+     * How a method computes advantages.
      *
-     * @param shaping from scores to rewards
-     * @param kl the price of leaving the reference, in the rewards; 0 where it is in the loss, or nowhere
-     * @param advantage from rewards to advantages
-     * @param bins over which critics spread values
+     * @param shaping converts scores to rewards
+     * @param kl weight of the KL divergence in the rewards; 0 if it is in the loss, or not used
+     * @param advantage converts rewards to advantages
+     * @param bins value bins of the critics
      * @param referenceInLoss whether the loss reads the reference's log-probs
-     * @param scales whether scores are divided by the spread of all scores so far
-     * @param costPrice taken off the rewards for each unit of cost
-     * @param costBound weighs costs, which have a critic of their own, against rewards by a multiplier that moves before
-     *         each generation is learned from
-     * @param expected what each prompt is worth, where neither a critic nor other answers say it
+     * @param scales whether scores are divided by the standard deviation of all scores so far
+     * @param costPrice penalty in the reward per unit of cost
+     * @param costBound limits costs with a multiplier that is updated before each generation
+     * @param expected values of the prompts, for methods without critics and groups
+     * @param asynchronous whether earlier weights sample the completions
      */
     record Method(RewardShaping shaping, KlController kl, Advantage advantage, ValueBins bins,
             boolean referenceInLoss, boolean scales, double costPrice, Optional<Lagrangian> costBound,
-            OptimalValues expected) {}
+            OptimalValues expected, Asynchronous asynchronous) {
+        /** For completions of the current policy. */
+        Method(RewardShaping shaping, KlController kl, Advantage advantage, ValueBins bins, boolean referenceInLoss,
+                boolean scales, double costPrice, Optional<Lagrangian> costBound, OptimalValues expected) {
+            this(shaping, kl, advantage, bins, referenceInLoss, scales, costPrice, costBound, expected,
+                    Asynchronous.OFF);
+        }
+    }
 
-    /** @param reference empty where nothing reads it */
-    AdvantageMaker(ActorCritic model, Supplier<Optional<ReferenceModel>> reference, Method method,
-            RolloutSettings rollouts, Microbatches microbatches, ModelPlacement placement) {
+    /**
+     * Rows with the number of their sequences that belong to each completion: an episode can have several.
+     */
+    private record Rows(List<Example> examples, int[] sequences) {
+        static Rows of(List<Example> examples, List<RolloutGroup> groups) {
+            return new Rows(examples, groups.stream().flatMap(group -> group.attempts().stream())
+                    .mapToInt(attempt -> attempt.rows().size()).toArray());
+        }
+
+        /** The values of a column for each completion of all rows. */
+        List<float[]> each(Column column) {
+            return joined(examples.stream().flatMap(row -> row.packed().split(row.column(column)).stream()).toList());
+        }
+
+        /** Joins the values of the sequences that belong to a completion. */
+        List<float[]> joined(List<float[]> parts) {
+            if (parts.size() == sequences.length) { return parts; }
+            List<float[]> all = new ArrayList<>();
+            int from = 0;
+            for (int count : sequences) { all.add(Example.concat(parts.subList(from, from += count))); }
+            return all;
+        }
+    }
+
+    /**
+     * @param reference empty if neither rewards nor loss need it
+     * @param sharesPrompt whether completions share the forward pass of their prompt
+     */
+    AdvantageMaker(ActorCritic model, Optional<ReferenceModel> reference, Method method,
+            RolloutSettings rollouts, Microbatches microbatches, ModelPlacement placement,
+            boolean sharesPrompt) {
         this.model = model;
         this.reference = reference;
         this.method = method;
         this.rollouts = rollouts;
         this.microbatches = microbatches;
         this.placement = placement;
-        this.sharesPrompt = model.policy().sharesPrefixes(true);
+        this.sharesPrompt = sharesPrompt;
         this.kl = method.kl();
         this.multiplier = method.costBound().map(Lagrangian::start);
-    }
-
-    /** One usable answer on its way to an advantage. */
-    private static final class Answer {
-        final int group;
-        final Rollout rollout;
-        final Score score;
-        final double cost;
-        final double expected;
-        float[] logProbs;
-        float[] wholeLogProbs;
-        double[] kl = new double[0];
-        double distance;
-        List<float[]> values = List.of();
-
-        Answer(int group, Rollout rollout, Score score, double cost, double expected) {
-            this.group = group;
-            this.rollout = rollout;
-            this.score = score;
-            this.cost = cost;
-            this.expected = expected;
-            this.wholeLogProbs = rollout.policyLogProbs();
-            this.logProbs = supports().isEmpty() ? wholeLogProbs : rollout.logProbs();
-        }
-
-        List<TokenSet> supports() { return rollout.supports(); }
-
-        boolean ended() { return rollout.stop() != StopReason.LENGTH; }
     }
 
     @Override public Result make(List<RolloutGroup> all, Turn turn) {
         long begun = System.nanoTime();
         List<RolloutGroup> groups = all.stream().filter(RolloutGroup::usable).toList();
         if (groups.isEmpty()) { return new Result(List.of(), Map.of(), List.of()); }
-        List<List<Answer>> answers = answers(scaled(groups));
-        List<Example> rows = rows(groups, answers);
         Map<String, Double> metrics = new LinkedHashMap<>();
-        Supplier<List<RolloutReader.Statistics>> said = readsAgain() ? reader().reading(rows) : List::of;
-        Supplier<List<float[]>> reference = referenceReading(rows);
-        compare(said.get(), answers, metrics);
-        rows = withReference(rows, reference.get(), answers);
-        List<Answer> flat = answers.stream().flatMap(List::stream).toList();
-        Estimates estimates = estimates(flat, metrics);
+        List<RolloutGroup> judged = scaled(groups).stream().map(RolloutGroup::judged).toList();
+        List<Example> rows = read(judged.stream().map(this::row).toList(), metrics);
+        Rows read = Rows.of(rows, judged);
+        List<double[]> kl = kl(read);
+        double[] distances = distances(read);
+        Estimates estimates = estimates(judged, read, kl, metrics);
         estimates.rewards().metrics().reported()
                 .forEach((name, value) -> metrics.put(SHAPED.getOrDefault(name, name), value));
         metrics.put("reward_std", RunningMeanStd.NONE
-                .plus(flat.stream().mapToDouble(answer -> answer.score.total()).toArray()).standardDeviation());
-        steer(flat, metrics);
-        List<Example> judged = judged(rows, answers, estimates);
+                .plus(judged.stream().flatMap(group -> group.scores().stream()).mapToDouble(Score::total).toArray())
+                .standardDeviation());
+        if (reference.isPresent()) { steer(distances, metrics); }
+        List<Example> finished = finished(judged, rows, estimates);
         metrics.put("time/experience", (System.nanoTime() - begun) / 1e9);
-        return new Result(judged, metrics, log(groups, estimates, flat));
+        return new Result(finished, metrics, log(groups, estimates, distances));
     }
 
     private List<RolloutGroup> scaled(List<RolloutGroup> groups) {
@@ -134,121 +139,127 @@ final class AdvantageMaker implements ExperienceMaker {
         scores = scores.plus(groups.stream().flatMap(group -> group.scores().stream()).filter(Score::usable)
                 .mapToDouble(Score::total).toArray());
         return groups.stream()
-                .map(group -> new RolloutGroup(group.prompt(), group.rollouts(),
-                        group.scores().stream().map(score -> score.dividedBy(scores.divisor())).toList(),
-                        group.costs(), group.byName()))
+                .map(group -> group
+                        .with(group.scores().stream().map(score -> score.dividedBy(scores.divisor())).toList()))
                 .toList();
     }
 
-    private List<List<Answer>> answers(List<RolloutGroup> groups) {
-        List<List<Answer>> all = new ArrayList<>();
-        for (int g = 0; g < groups.size(); g++) {
-            List<Answer> own = new ArrayList<>();
-            for (int i = 0; i < groups.get(g).rollouts().size(); i++) {
-                if (groups.get(g).scores().get(i).usable()) {
-                    RolloutGroup group = groups.get(g);
-                    own.add(new Answer(g, group.rollouts().get(i), group.scores().get(i),
-                            group.costs().isEmpty() ? 0 : group.costs().get(i).total(),
-                            method.expected().of(group.prompt())));
-                }
-            }
-            all.add(own);
-        }
-        return all;
-    }
-
-    private List<Example> rows(List<RolloutGroup> groups, List<List<Answer>> answers) {
-        List<Example> rows = new ArrayList<>();
-        for (int g = 0; g < groups.size(); g++) {
-            rows.add(Example.of(groups.get(g).prompt().ids(),
-                    answers.get(g).stream().map(answer -> answer.rollout.completionIds()).toList()).shared(sharesPrompt)
-                    .withAllowed(answers.get(g).stream().flatMap(answer -> answer.supports().stream()).toList()));
-        }
-        return rows;
+    /** Prompt and completions of a group, with the log-probs of the sampler. */
+    private Example row(RolloutGroup group) {
+        List<Rollout> completions = group.rollouts();
+        List<TokenSet> supports = completions.stream().flatMap(rollout -> rollout.supports().stream()).toList();
+        Example row = Attempt
+                .example(group.prompt().ids(),
+                        group.attempts().stream().flatMap(attempt -> attempt.rows().stream()).toList())
+                .shared(sharesPrompt).withAllowed(supports);
+        List<float[]> whole = completions.stream().map(Rollout::policyLogProbs).toList();
+        return supports.isEmpty()
+                ? row.with(Column.SAMPLED, whole)
+                : row.with(Column.SAMPLED, completions.stream().map(Rollout::logProbs).toList())
+                        .with(Column.WHOLE, whole);
     }
 
     /**
-     * The policy's own forward is asked where a later step compares with it, or where a critic has to be asked anyway;
-     * else what the sampler saw will do.
+     * Whether the policy recomputes the log-probs of its completions. It does if several steps compare with them, or if
+     * critics need the forward pass anyway. If earlier weights have sampled the completions, the KL divergence in the
+     * rewards needs it, too. Otherwise the log-probs of the sampler are used.
      */
-    private boolean readsAgain() { return rollouts.steps() > 1 || !model.critics().isEmpty(); }
+    private boolean readsAgain() {
+        return rollouts.steps() > 1 || !model.critics().isEmpty()
+                || method.asynchronous().isOn() && method.kl().beta() != 0;
+    }
+
+    /** The column with the log-probs before the first step. */
+    private Column own() { return readsAgain() ? Column.BEHAVIOUR : Column.SAMPLED; }
 
     private RolloutReader reader() {
         return new RolloutReader(model, rollouts.drawnAt(), method.bins(), microbatches, placement);
     }
 
-    /** Takes what the policy says now for what the sampler said. */
-    private void compare(List<RolloutReader.Statistics> said, List<List<Answer>> answers,
-            Map<String, Double> metrics) {
-        if (said.isEmpty()) { return; }
+    /** Adds the log-probs and values of policy, critics and reference. */
+    private List<Example> read(List<Example> rows, Map<String, Double> metrics) {
+        Supplier<List<Example>> reading = readsAgain() ? reader().reading(rows) : () -> rows;
+        Supplier<List<float[]>> references = referenceReading(rows);
+        List<Example> read = reading.get();
+        if (readsAgain()) { compare(read, metrics); }
+        List<float[]> logProbs = references.get();
+        return reference.isEmpty() ? read : Example.with(read, Column.REFERENCE, logProbs);
+    }
+
+    /** Measures the difference between the log-probs of sampler and trainer. */
+    private static void compare(List<Example> rows, Map<String, Double> metrics) {
         double sum = 0;
         double most = 0;
         long tokens = 0;
-        for (int g = 0; g < said.size(); g++) {
-            for (int i = 0; i < answers.get(g).size(); i++) {
-                Answer answer = answers.get(g).get(i);
-                int place = i;
-                float[] own = said.get(g).logProbs().get(i);
-                for (int t = 0; t < own.length; t++) {
-                    double gap = Math.abs(own[t] - answer.logProbs[t]);
-                    sum += gap;
-                    most = Math.max(most, gap);
-                    tokens++;
-                }
-                answer.logProbs = own;
-                answer.wholeLogProbs = said.get(g).wholeLogProbs().get(i);
-                answer.values = said.get(g).values().stream().map(critic -> critic.get(place)).toList();
+        for (Example row : rows) {
+            float[] own = row.column(Column.BEHAVIOUR);
+            float[] sampled = row.column(Column.SAMPLED);
+            for (int t = 0; t < own.length; t++) {
+                double gap = Math.abs(own[t] - sampled[t]);
+                sum += gap;
+                most = Math.max(most, gap);
+                tokens++;
             }
         }
         metrics.put("sampling/sampling_logp_difference/mean", sum / Math.max(1, tokens));
         metrics.put("sampling/sampling_logp_difference/max", most);
     }
 
-    /** The log-probs of each row, begun by those who have the reference; none without one. */
+    /** Starts to compute the reference's log-probs on the ranks that have it; empty without a reference. */
     private Supplier<List<float[]>> referenceReading(List<Example> rows) {
         Microbatches own = new Microbatches(microbatches.tokens(), placement.peers());
-        return reference.get().map(other -> placement.reads(other.role(), float[].class,
+        return reference.map(other -> placement.reads(other.role(), float[].class,
                 () -> other
                         .reading(() -> new CompletionReader(other.decoder(), rollouts.drawnAt()).logProbs(rows, own))))
                 .orElse(List::of);
     }
 
-    private List<Example> withReference(List<Example> rows, List<float[]> logProbs, List<List<Answer>> answers) {
-        Optional<ReferenceModel> other = reference.get();
-        if (other.isEmpty()) {
-            answers.forEach(group -> group.forEach(answer -> answer.kl = new double[answer.logProbs.length]));
-            return rows;
-        }
-        List<Example> said = Example.with(rows, Column.REFERENCE, logProbs);
-        List<List<float[]>> full = method.shaping().klEstimator() == KlEstimator.FULL
-                ? reader().divergence(rows, other.get())
-                : List.of();
-        for (int g = 0; g < rows.size(); g++) {
-            List<float[]> reference = rows.get(g).packed().split(said.get(g).column(Column.REFERENCE));
-            for (int i = 0; i < answers.get(g).size(); i++) {
-                Answer answer = answers.get(g).get(i);
-                answer.kl = distance(answer.wholeLogProbs, reference.get(i),
-                        full.isEmpty() ? Optional.empty() : Optional.of(full.get(g).get(i)));
-                answer.distance = 0;
-                for (int t = 0; t < answer.kl.length; t++) {
-                    answer.distance += answer.wholeLogProbs[t] - reference.get(i)[t];
-                }
-            }
-        }
-        return method.referenceInLoss() ? said : rows;
+    /** Log-probs of each completion over the whole vocabulary. */
+    private List<float[]> whole(Rows rows) {
+        return rows.each(rows.examples().getFirst().has(Column.WHOLE) ? Column.WHOLE : own());
     }
 
-    /** Only now: the rewards of these answers are priced by the weight that stood when they were written. */
-    private void steer(List<Answer> answers, Map<String, Double> metrics) {
-        if (reference.get().isEmpty()) { return; }
-        double mean = answers.stream().mapToDouble(answer -> answer.distance).average().orElseThrow();
+    /** The estimated KL divergence from the reference at each token of each completion; 0 without a reference. */
+    private List<double[]> kl(Rows rows) {
+        List<float[]> own = whole(rows);
+        if (reference.isEmpty()) { return own.stream().map(tokens -> new double[tokens.length]).toList(); }
+        List<float[]> others = rows.each(Column.REFERENCE);
+        List<float[]> full = method.shaping().klEstimator() == KlEstimator.FULL
+                ? rows.joined(reader().divergence(rows.examples(), reference.get()).stream().flatMap(List::stream)
+                        .toList())
+                : List.of();
+        return IntStream.range(0, own.size()).mapToObj(n -> {
+            double[] kl = new double[own.get(n).length];
+            for (int t = 0; t < kl.length; t++) {
+                kl[t] = method.shaping().klEstimator().of(own.get(n)[t] - others.get(n)[t],
+                        full.isEmpty() ? 0 : full.get(n)[t]);
+            }
+            return kl;
+        }).toList();
+    }
+
+    /** The summed log-prob difference between policy and reference for each completion; 0 without a reference. */
+    private double[] distances(Rows rows) {
+        List<float[]> own = whole(rows);
+        double[] distances = new double[own.size()];
+        if (reference.isEmpty()) { return distances; }
+        List<float[]> others = rows.each(Column.REFERENCE);
+        for (int n = 0; n < distances.length; n++) {
+            for (int t = 0; t < own.get(n).length; t++) { distances[n] += own.get(n)[t] - others.get(n)[t]; }
+        }
+        return distances;
+    }
+
+    /** Updates the KL weight. This comes last, because the rewards of these completions use the previous weight. */
+    private void steer(double[] distances, Map<String, Double> metrics) {
+        double mean = Arrays.stream(distances).average().orElseThrow();
         metrics.put("objective/kl", mean);
         metrics.put("objective/kl_coef", kl.beta());
-        kl = kl.after(mean, answers.size());
+        kl = kl.after(mean, distances.length);
     }
 
-    /** What was made of each answer, beside what the rewards said of it; nothing of one that could not be judged. */
-    private List<List<Map<String, Double>>> log(List<RolloutGroup> groups, Estimates estimates, List<Answer> flat) {
+    /** Mean advantage and KL of each completion for {@code rollouts.jsonl}; empty for completions without a score. */
+    private List<List<Map<String, Double>>> log(List<RolloutGroup> groups, Estimates estimates, double[] distances) {
         List<List<Map<String, Double>>> log = new ArrayList<>();
         int place = 0;
         for (RolloutGroup group : groups) {
@@ -257,8 +268,8 @@ final class AdvantageMaker implements ExperienceMaker {
                 Map<String, Double> made = new LinkedHashMap<>();
                 if (score.usable()) {
                     made.put("advantage", Arrays.stream(estimates.advantages()[place]).average().orElse(0));
-                    double distance = flat.get(place++).distance;
-                    reference.get().ifPresent(other -> made.put("kl", distance));
+                    if (reference.isPresent()) { made.put("kl", distances[place]); }
+                    place++;
                 }
                 own.add(made);
             }
@@ -267,90 +278,105 @@ final class AdvantageMaker implements ExperienceMaker {
         return log;
     }
 
-    private double[] distance(float[] own, float[] other, Optional<float[]> full) {
-        double[] kl = new double[own.length];
-        for (int t = 0; t < kl.length; t++) {
-            kl[t] = method.shaping().klEstimator().of(own[t] - other[t], full.isPresent() ? full.get()[t] : 0);
-        }
-        return kl;
-    }
-
-    private Estimates estimates(List<Answer> answers, Map<String, Double> metrics) {
-        Experience rewards = experience(answers, this::rewards, 0);
+    private Estimates estimates(List<RolloutGroup> groups, Rows rows, List<double[]> kl,
+            Map<String, Double> metrics) {
+        Experience rewards = experience(groups, rows, 0, rewards(groups, kl));
         if (multiplier.isEmpty() || !(method.advantage() instanceof Gae gae)) {
             Estimate estimate = method.advantage().of(rewards);
             return new Estimates(List.of(estimate), estimate.advantages());
         }
-        Lagrangian.Multiplier next = multiplier.get()
-                .after(answers.stream().mapToDouble(answer -> answer.cost).toArray());
+        double[] costs = groups.stream().flatMap(group -> group.costs().stream()).mapToDouble(Score::total).toArray();
+        Lagrangian.Multiplier next = multiplier.get().after(costs);
         multiplier = Optional.of(next);
         metrics.put("train/lambda", next.lambda());
         metrics.put("train/episode_cost", next.costs().stream().mapToDouble(cost -> cost).average().orElse(0));
-        return next.estimate(gae, rewards, experience(answers, this::costs, 1));
+        // λ does not change the KL penalty, which is part of the rewards
+        double[][] shaped = IntStream.range(0, costs.length)
+                .mapToObj(n -> method.shaping().rewards(costs[n], -beta(), kl.get(n))).toArray(double[][]::new);
+        return next.estimate(gae, rewards, experience(groups, rows, 1, shaped));
     }
 
-    private Experience experience(List<Answer> answers, Function<Answer, double[]> worth, int critic) {
-        double[][] values = model.critics().isEmpty() && method.expected().isEmpty()
+    private Experience experience(List<RolloutGroup> groups, Rows rows, int critic, double[][] rewards) {
+        int[] owners = IntStream.range(0, groups.size())
+                .flatMap(g -> groups.get(g).rollouts().stream().mapToInt(rollout -> g)).toArray();
+        return new Experience(owners, rewards, values(groups, rows, critic));
+    }
+
+    /** The values at the tokens of each completion, from a critic or from the value of the prompt. */
+    private double[][] values(List<RolloutGroup> groups, Rows rows, int critic) {
+        if (!method.expected().isEmpty()) {
+            return groups.stream().flatMap(group -> group.rollouts().stream().map(rollout -> {
+                double[] same = new double[rollout.completionIds().length];
+                Arrays.fill(same, method.expected().of(group.prompt()));
+                return same;
+            })).toArray(double[][]::new);
+        }
+        return model.critics().isEmpty()
                 ? new double[0][]
-                : answers.stream().map(answer -> values(answer, critic)).toArray(double[][]::new);
-        return new Experience(answers.stream().mapToInt(answer -> answer.group).toArray(),
-                answers.stream().map(worth).toArray(double[][]::new), values);
-    }
-
-    private double[] values(Answer answer, int critic) {
-        if (method.expected().isEmpty()) { return wide(answer.values.get(critic)); }
-        double[] same = new double[answer.logProbs.length];
-        Arrays.fill(same, answer.expected);
-        return same;
+                : rows.each(RolloutInputBuilder.VALUES.get(critic)).stream().map(AdvantageMaker::wide)
+                        .toArray(double[][]::new);
     }
 
     private double beta() { return method.kl().beta() == 0 ? 0 : kl.beta(); }
 
-    /**
-     * What is far from the reference costs as much as it takes off the rewards, so that its price is no matter of λ.
-     */
-    private double[] costs(Answer answer) { return method.shaping().rewards(answer.cost, -beta(), answer.kl); }
+    /** The shaped rewards of each completion's tokens. */
+    private double[][] rewards(List<RolloutGroup> groups, List<double[]> kl) {
+        Iterator<double[]> next = kl.iterator();
+        List<double[]> rewards = new ArrayList<>();
+        for (RolloutGroup group : groups) {
+            for (int i = 0; i < group.rollouts().size(); i++) {
+                double cost = group.costs().isEmpty() ? 0 : group.costs().get(i).total();
+                rewards.add(rewards(group.scores().get(i), cost, ended(group.rollouts().get(i)), next.next()));
+            }
+        }
+        return rewards.toArray(double[][]::new);
+    }
 
-    private double[] rewards(Answer answer) {
-        double worth = answer.score.total() - method.costPrice() * answer.cost;
-        double[] rewards = method.shaping().rewards(method.shaping().score(worth, answer.ended()), beta(), answer.kl);
-        if (answer.score instanceof Score.Dense(float[] dense)) {
-            double total = answer.score.total();
-            rewards[rewards.length - 1] -= total;
+    private double[] rewards(Score score, double cost, boolean ended, double[] kl) {
+        double total = score.total() - method.costPrice() * cost;
+        double[] rewards = method.shaping().rewards(method.shaping().score(total, ended), beta(), kl);
+        if (score instanceof Score.Dense(float[] dense)) {
+            rewards[rewards.length - 1] -= score.total();
             for (int t = 0; t < dense.length; t++) { rewards[t] += dense[t]; }
         }
         return rewards;
     }
 
-    private List<Example> judged(List<Example> rows, List<List<Answer>> answers, Estimates estimates) {
-        List<Example> judged = new ArrayList<>();
+    private static boolean ended(Rollout rollout) { return rollout.stop() != StopReason.LENGTH; }
+
+    /** Adds advantages, loss weights and targets of the critics, and removes columns that no step reads. */
+    private List<Example> finished(List<RolloutGroup> groups, List<Example> rows, Estimates estimates) {
+        List<Example> finished = new ArrayList<>();
         int place = 0;
         for (int g = 0; g < rows.size(); g++) {
-            List<Answer> own = answers.get(g);
+            List<Rollout> answers = groups.get(g).rollouts();
             int first = place;
-            place += own.size();
-            Example row = rows.get(g)
-                    .with(readsAgain() ? Column.BEHAVIOUR : Column.SAMPLED, each(own, i -> own.get(i).logProbs))
-                    .with(Column.ADVANTAGE, each(own, i -> narrow(estimates.advantages()[first + i])))
-                    .with(Column.WEIGHT, each(own, i -> weights(own.get(i), estimates.rewards().usable()[first + i])));
+            place += answers.size();
+            Example row = rows.get(g).without(Column.WHOLE);
+            if (readsAgain() && method.asynchronous().correction() == Correction.NONE) {
+                row = row.without(Column.SAMPLED);
+            }
+            if (!method.referenceInLoss()) { row = row.without(Column.REFERENCE); }
+            row = row.with(Column.ADVANTAGE, each(answers, i -> narrow(estimates.advantages()[first + i])))
+                    .with(Column.WEIGHT,
+                            each(answers, i -> weights(answers.get(i), estimates.rewards().usable()[first + i])));
             for (int c = 0; c < model.critics().size(); c++) {
                 int critic = c;
-                row = row.with(RolloutInputBuilder.VALUES.get(c), each(own, i -> own.get(i).values.get(critic)))
-                        .with(RolloutInputBuilder.RETURNS.get(c),
-                                each(own, i -> narrow(estimates.all().get(critic).returns()[first + i])));
+                row = row.with(RolloutInputBuilder.RETURNS.get(c),
+                        each(answers, i -> narrow(estimates.all().get(critic).returns()[first + i])));
             }
-            judged.add(row);
+            finished.add(row);
         }
-        return judged;
+        return finished;
     }
 
-    private static List<float[]> each(List<Answer> answers, IntFunction<float[]> numbers) {
+    private static List<float[]> each(List<Rollout> answers, IntFunction<float[]> numbers) {
         return IntStream.range(0, answers.size()).mapToObj(numbers).toList();
     }
 
-    private float[] weights(Answer answer, boolean usable) {
-        float[] weights = new float[answer.logProbs.length];
-        Arrays.fill(weights, usable && (answer.ended() || !rollouts.maskTruncatedCompletions()) ? 1 : 0);
+    private float[] weights(Rollout answer, boolean usable) {
+        float[] weights = new float[answer.completionIds().length];
+        Arrays.fill(weights, usable && (ended(answer) || !rollouts.maskTruncatedCompletions()) ? 1 : 0);
         return weights;
     }
 

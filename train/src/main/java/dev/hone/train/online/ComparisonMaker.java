@@ -10,26 +10,26 @@ import dev.hone.text.encode.Column;
 import dev.hone.text.encode.Example;
 
 /**
- * Sets two judged answers to one prompt beside each other. Without a rival they are the best and the worst of the
- * policy's own, and prompts whose answers are all worth the same are left out, where TRL takes the first answer for the
- * better one; else each of the policy's answers meets one of the rival's to the same prompt.
+ * Pairs completions of the same prompt. Without a rival, it pairs the best and the worst completion of the policy and
+ * skips prompts with equal scores; TRL treats the first completion as the better one. With a rival, it compares each
+ * completion of the policy with one of the rival.
  *
- * @param penalty taken off for not coming to an end
- * @param endedOnly whether answers of the policy's that were cut off are not learned from
- * @param rival writes the other answers
- * @param mixture whom the rival stands for, where the policy learns from its chances to win; else from pairs
- * @param shares whether answers share the forward of their prompt
- * @param referred gives examples the reference's log-probs, where they are needed
+ * @param penalty subtracted if a completion does not end
+ * @param endedOnly whether to ignore truncated completions of the policy
+ * @param rival generates the other completions
+ * @param mixture settings of the rival if the policy learns from its win probability; empty to learn from pairs
+ * @param sharesPrompt whether completions share the forward pass of their prompt
+ * @param referred adds the reference's log-probs if the loss needs them
  */
 record ComparisonMaker(MissingEosPenalty penalty, boolean endedOnly, Optional<RolloutCollector> rival,
         Optional<MixturePolicy> mixture, boolean sharesPrompt,
         UnaryOperator<List<Example>> referred) implements ExperienceMaker {
-    /** An answer of the policy's and the one that it is compared with. */
+    /** A completion of the policy and its opponent. */
     private record Match(Rollout own, Rollout other, double ownScore, double otherScore) {
         double margin() { return ownScore - otherScore; }
     }
 
-    /** The score of an answer; empty where it could not be judged, or shall not be learned from. */
+    /** The score of a completion; empty if it has none or is ignored. */
     private OptionalDouble score(RolloutGroup group, int answer, boolean onlyEnded) {
         boolean ended = group.rollouts().get(answer).stop() != StopReason.LENGTH;
         return group.scores().get(answer).usable() && (ended || !onlyEnded)
@@ -70,11 +70,11 @@ record ComparisonMaker(MissingEosPenalty penalty, boolean endedOnly, Optional<Ro
     }
 
     private Match match(RolloutGroup own, int answer, RolloutGroup other, int another) {
-        return new Match(own.rollouts().get(answer), other.rollouts().get(another),
+        return new Match(own.attempts().get(answer).rows().getLast(), other.attempts().get(another).rows().getLast(),
                 score(own, answer, false).orElseThrow(), score(other, another, false).orElseThrow());
     }
 
-    /** The rival's answers to the same prompts, judged by the same rewards. */
+    /** The rival's completions of the same prompts, scored by the same rewards. */
     private static List<RolloutGroup> answers(RolloutCollector rival, List<RolloutGroup> groups, Turn turn,
             Map<String, Double> metrics) {
         RolloutCollector.Result found = rival.collect(groups.stream().map(RolloutGroup::prompt).toList(),
@@ -87,7 +87,7 @@ record ComparisonMaker(MissingEosPenalty penalty, boolean endedOnly, Optional<Ro
         return found.groups();
     }
 
-    /** Answer by answer; a rival's that was cut off is beaten, not left out. */
+    /** Pairs completions by index. Truncated completions of the rival are included, with the penalty. */
     private List<Match> pairs(RolloutGroup own, RolloutGroup other, List<List<Map<String, Double>>> log) {
         log.add(IntStream.range(0, other.rollouts().size()).mapToObj(i -> score(other, i, false)).map(
                 score -> score.isPresent() ? Map.of("rival_reward", score.getAsDouble()) : Map.<String, Double>of())
@@ -105,17 +105,17 @@ record ComparisonMaker(MissingEosPenalty penalty, boolean endedOnly, Optional<Ro
                 : matches.stream().filter(match -> match.margin() != 0).map(match -> pair(prompt, match)).toList();
     }
 
-    /** Both answers, the better one first. */
+    /** Both completions, the better one first. */
     private Example pair(int[] prompt, Match match) {
         boolean lost = match.margin() < 0;
-        int[] own = match.own().completionIds();
-        int[] other = match.other().completionIds();
-        return Example.of(prompt, lost ? List.of(other, own) : List.of(own, other)).shared(sharesPrompt)
+        return Attempt.example(prompt, lost
+                ? List.of(match.other(), match.own())
+                : List.of(match.own(), match.other())).shared(sharesPrompt)
                 .with(Label.MARGIN, List.of(Math.abs(match.margin())))
                 .with(Label.RIVAL, lost ? List.of(1.0, 0.0) : List.of(0.0, 1.0));
     }
 
-    /** The policy's answers with P − ½ as the advantage of all tokens, P the probability to win. */
+    /** The policy's completions. Each token has the advantage P − ½; P is the win probability of the completion. */
     private Example chances(int[] prompt, List<Match> matches) {
         List<float[]> advantages = matches.stream().map(match -> {
             float[] advantage = new float[match.own().completionIds().length];

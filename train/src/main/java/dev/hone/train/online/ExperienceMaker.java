@@ -4,18 +4,13 @@ import module java.base;
 import dev.hone.text.encode.Example;
 import dev.hone.train.checkpoint.Stateful;
 
-/**
- * Makes rows to learn from of judged answers: advantages, pairs, or the best alone.
- *
- */
+/** Makes training rows from scored completions: with advantages, as pairs, or only the best ones. */
 interface ExperienceMaker extends Stateful {
     /**
-     * What a generation came to.
-     *
-     * @param rows to learn from; none where nothing can be learned
-     * @param metrics what the making showed
-     * @param log what is kept of each answer, by group and answer
-     * @param rivals what another answered to the same prompts, where answers were compared with those
+     * @param rows training rows; empty if there is no training signal
+     * @param metrics of making the rows
+     * @param log numbers for {@code rollouts.jsonl}, by group and completion
+     * @param rivals opponents of the policy's completions
      */
     record Result(List<Example> rows, Map<String, Double> metrics, List<List<Map<String, Double>>> log,
             List<RolloutGroup> rivals) {
@@ -26,16 +21,15 @@ interface ExperienceMaker extends Stateful {
     }
 
     /**
-     * A try at a generation.
+     * One attempt at a generation.
      *
-     * @param generation its number
-     * @param attempt how often prompts were asked for it before
+     * @param attempt number of earlier attempts
      */
     record Turn(long generation, int attempt) {}
 
     /** @param groups at least one */
     Result make(List<RolloutGroup> groups, Turn turn);
 
-    /** Generations in a row that answer the same prompts. */
+    /** The number of consecutive generations that use the same prompts. */
     default int cycle() { return 1; }
 }

@@ -12,40 +12,39 @@ import dev.hone.tensor.autograd.Tape;
 import dev.hone.text.encode.Column;
 import dev.hone.text.encode.Example;
 import dev.hone.text.encode.Packer;
-import dev.hone.train.data.ReadTokens;
+import dev.hone.train.loop.ReadTokens;
 import dev.hone.train.offline.ReferenceModel;
 
 /**
- * The model that has seen a right answer, asked at each step what it thinks of all tokens that could stand at each place.
+ * Compares the policy with a teacher over the whole vocabulary at each token. The teacher's prompt contains a correct
+ * solution.
  *
- * @param model is there when the first step is taken
- * @param objective compares
- * @param temperature at which answers are drawn
+ * @param objective computes the distance of two distributions
+ * @param temperature of sampling
  */
-record HintedTeacher(Supplier<ReferenceModel> model, TaughtObjective objective, double temperature) {
+record HintedTeacher(ReferenceModel model, TaughtObjective objective, double temperature) {
     /**
-     * [P] how far the policy is from it at each token that carries loss, differentiable; anything where it was shown nothing.
+     * [P] distance from the teacher at each trained token, differentiable; undefined for rows without a solution.
      *
-     * @param hidden the policy's states of these rows
-     * @param microbatch each with its {@linkplain Example#mismatched answers behind the teacher's prompts}
+     * @param hidden the policy's hidden states of these rows
+     * @param microbatch each row has its {@linkplain Example#mismatched completions with the teacher's prompts}
      */
     Tensor distances(Tape tape, Decoder policy, Tensor hidden, TokenBatch rows, List<Example> microbatch) {
         List<Example> read = microbatch.stream().flatMap(row -> row.mismatched().stream()).toList();
         if (read.isEmpty()) { return Tensors.zeros(DType.FLOAT32, hidden.device(), rows.predicted()); }
-        ReferenceModel teacher = model.get();
-        Decoder decoder = teacher.decoder();
+        Decoder decoder = model.decoder();
         TokenBatch own = TokenBatch.rounded(Packer.join(read.stream().map(Example::packed).toList()),
                 decoder.vocabulary(), decoder.device());
-        Tensor said = teacher.reading(() -> decoder.hidden(Tape.inference(), own, ForwardOptions.PLAIN));
-        Tensor places = TokenBatch.index(places(microbatch, read, Math.toIntExact(rows.predicted())), said.device());
+        Tensor states = model.reading(() -> decoder.hidden(Tape.inference(), own, ForwardOptions.PLAIN));
+        Tensor places = TokenBatch.index(places(microbatch, read, Math.toIntExact(rows.predicted())), states.device());
         return policy.head().compared(tape, hidden, rows, temperature, (scores, first) -> {
-            Tensor there = said.indexSelect(0, places.narrow(0, first, scores.size(0)));
-            Tensor others = teacher.reading(() -> decoder.head().logits(there)).to(DType.FLOAT32).div(temperature);
+            Tensor there = states.indexSelect(0, places.narrow(0, first, scores.size(0)));
+            Tensor others = model.reading(() -> decoder.head().logits(there)).to(DType.FLOAT32).div(temperature);
             return objective.distance(scores.logSoftmax(-1), others.logSoftmax(-1));
         });
     }
 
-    /** Which of the teacher's states speaks of each token; the first one where it was shown nothing. */
+    /** The index of the teacher's hidden state for each token; 0 for rows without a solution. */
     private static int[] places(List<Example> microbatch, List<Example> read, int count) {
         int[] predictors = new ReadTokens(read).predictors();
         int[] places = new int[count];

@@ -4,15 +4,16 @@ import module java.base;
 import dev.hone.rollout.GenerationConfig;
 import dev.hone.rollout.PromptTokens;
 import dev.hone.rollout.Rollout;
+import dev.hone.rollout.StopReason;
 import dev.hone.train.checkpoint.CheckpointException;
 import dev.hone.train.checkpoint.FileDigest;
 import dev.hone.train.checkpoint.RecordBytes;
 import dev.hone.train.checkpoint.RunFiles;
+import dev.hone.text.tokenizer.TokenSet;
 
 /**
- * Answers of a model that does not learn, each prompt's written once: a run that goes on, or another run that asks some of
- * the same prompts, finds them on disk. They are judged anew each time, so that no reward of another run is believed. A
- * damaged file counts as none.
+ * Stores the completions of a frozen model on disk, so that each prompt is completed once. Each run scores them again.
+ * Damaged files are ignored.
  */
 final class KeptAnswers implements RolloutCollector.Writer {
     private static final String SUFFIX = ".answers";
@@ -22,15 +23,29 @@ final class KeptAnswers implements RolloutCollector.Writer {
     private final RolloutCollector.Writer writer;
     private final Map<IntBuffer, List<Rollout>> known = new HashMap<>();
 
-    /** The answers to one prompt, without what no reward reads. */
-    private record Kept(int[] prompt, List<Rollout> answers) {}
+    /** The completions of one prompt. */
+    private record Kept(int[] prompt, List<Answer> answers) {}
+
+    /** A {@link Rollout} without the parts that rewards do not need. Its components define the file format. */
+    private record Answer(int prompt, int sample, int[] promptIds, int[] completionIds, float[] logProbs,
+            float[] policyLogProbs, List<TokenSet> supports, StopReason stop, Optional<String> text) {
+        static Answer of(Rollout whole) {
+            return new Answer(whole.prompt(), whole.sample(), new int[0], whole.completionIds(), whole.logProbs(),
+                    new float[0], List.of(), whole.stop(), whole.text());
+        }
+
+        Rollout rollout() {
+            return new Rollout(prompt, sample, promptIds, completionIds, logProbs, policyLogProbs, supports, stop,
+                    text);
+        }
+    }
 
     /**
-     * Reads what is there.
+     * Reads the stored files.
      *
-     * @param cache the folder of all models
-     * @param form what decides the answers: digests of weights, and how tokens are drawn
-     * @param writer is asked for what is missing
+     * @param cache folder for all models
+     * @param form identifies model and sampling: digests of weights, and settings
+     * @param writer generates missing completions
      */
     KeptAnswers(Path cache, String form, RolloutCollector.Writer writer) {
         this.folder = cache.resolve(name(form.getBytes(StandardCharsets.UTF_8)));
@@ -52,11 +67,13 @@ final class KeptAnswers implements RolloutCollector.Writer {
         try {
             RecordBytes.read(Files.readAllBytes(file), Kept.class).forEach(this::take);
         } catch (IOException | CheckpointException damaged) {
-            // as if it were not there: its prompts are answered anew
+            // ignore the file: its prompts are completed again
         }
     }
 
-    private void take(Kept kept) { known.put(IntBuffer.wrap(kept.prompt()), kept.answers()); }
+    private void take(Kept kept) {
+        known.put(IntBuffer.wrap(kept.prompt()), kept.answers().stream().map(Answer::rollout).toList());
+    }
 
     @Override public List<Rollout> generate(List<PromptTokens> prompts, GenerationConfig generation) {
         List<PromptTokens> missing = prompts.stream().filter(each -> !known.containsKey(IntBuffer.wrap(each.ids())))
@@ -64,17 +81,12 @@ final class KeptAnswers implements RolloutCollector.Writer {
         Iterator<Rollout> written = writer.generate(missing, generation).iterator(); // other ranks may need this one
         if (!missing.isEmpty()) {
             List<Kept> fresh = missing.stream().map(each -> new Kept(each.ids(), Stream.generate(written::next)
-                    .limit(generation.samplesPerPrompt()).map(KeptAnswers::bare).toList())).toList();
+                    .limit(generation.samplesPerPrompt()).map(Answer::of).toList())).toList();
             fresh.forEach(this::take);
             byte[] content = RecordBytes.of(fresh);
             RunFiles.replace(folder.resolve(name(content) + SUFFIX), content);
         }
         return prompts.stream().flatMap(each -> known.getOrDefault(IntBuffer.wrap(each.ids()), List.of()).stream())
                 .toList();
-    }
-
-    private static Rollout bare(Rollout whole) {
-        return new Rollout(whole.prompt(), whole.sample(), new int[0], whole.completionIds(), whole.logProbs(),
-                new float[0], List.of(), whole.stop(), whole.text());
     }
 }

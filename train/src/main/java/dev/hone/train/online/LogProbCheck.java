@@ -4,15 +4,14 @@ import module java.base;
 import dev.hone.model.ModelException;
 import dev.hone.tensor.DType;
 import dev.hone.train.data.Batch;
+import dev.hone.train.loop.StepCallback;
 import dev.hone.train.loop.TrainStep;
-import dev.hone.train.loop.StepAround;
 
 /**
- * Compares what the sampler drew with what the trainer reads, and the policy with a reference that is the same model,
- * before the first step: where they differ, ratios and distances are wrong from the beginning, and nothing that is
- * learned can be trusted.
+ * Checks in the first step that sampler and trainer compute the same log-probs, and that the policy matches a reference
+ * with the same weights. If they differ, ratios and KL divergences are wrong.
  */
-public final class LogProbCheck extends StepAround {
+public final class LogProbCheck implements StepCallback {
     public static final String DIFFERENCE = "sampling/sampling_logp_difference/mean";
     private static final String RATIO = "val/ratio";
     private static final String LENGTH = "completions/mean_length";
@@ -23,17 +22,15 @@ public final class LogProbCheck extends StepAround {
     private final boolean sameReference;
 
     /**
-     * @param dtype of forward and backward, which decides how near both must be: mean |Δ log π|, nats
-     * @param sameReference whether the reference, where there is one, is the policy as it begins
+     * @param dtype determines the largest allowed mean |Δ log π|, in nats
+     * @param sameReference whether the reference, if there is one, is the initial policy
      */
-    LogProbCheck(TrainStep trainStep, DType dtype, boolean sameReference) {
-        super(trainStep);
+    LogProbCheck(DType dtype, boolean sameReference) {
         this.bound = dtype == DType.FLOAT32 || dtype == DType.FLOAT64 ? WIDE : NARROW;
         this.sameReference = sameReference;
     }
 
-    @Override public Result train(Batch batch, long seed, long step) {
-        Result result = super.train(batch, seed, step);
+    @Override public TrainStep.Result after(Batch batch, long step, TrainStep.Result result) {
         if (step == 0) {
             Map<String, Double> metrics = new HashMap<>(batch.metrics());
             metrics.putAll(result.metrics().reported());
@@ -48,7 +45,7 @@ public final class LogProbCheck extends StepAround {
         return result;
     }
 
-    /** NaN is no small difference. */
+    /** Fails if the gap is too large or NaN. */
     private void require(String what, double gap) {
         if (!(Math.abs(gap) <= bound)) {
             throw new ModelException(String.format(Locale.ROOT, what

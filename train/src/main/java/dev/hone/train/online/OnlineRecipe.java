@@ -1,32 +1,34 @@
 package dev.hone.train.online;
 
 import module java.base;
-import dev.hone.text.encode.ExampleEncoder;
-import dev.hone.text.encode.EncodeOptions;
 import dev.hone.config.ConfigException;
 import dev.hone.config.Problem;
+import dev.hone.environment.EpisodeSource;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.hub.Models;
-import dev.hone.objective.advantage.Advantage.OptimalValue;
+import dev.hone.objective.advantage.Selection;
 import dev.hone.reward.NamedReward;
 import dev.hone.rollout.EndTokens;
 import dev.hone.rollout.GenerationDefaults;
-import dev.hone.rollout.RolloutEngine;
 import dev.hone.rollout.StoppingCriteria;
-import dev.hone.rollout.sampling.AllowedTokens;
-import dev.hone.rollout.sampling.LogitsProcessor;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
-import dev.hone.tensor.collective.Collective;
+import dev.hone.text.DataException;
+import dev.hone.text.encode.EncodeOptions;
 import dev.hone.text.encode.Example;
-import dev.hone.text.tokenizer.TokenSet;
+import dev.hone.text.encode.ExampleEncoder;
 import dev.hone.train.checkpoint.RunFolder;
-import dev.hone.train.data.ModelPlacement;
+import dev.hone.train.data.PromptOrder;
+import dev.hone.train.data.PromptRow;
 import dev.hone.train.data.PromptText;
-import dev.hone.train.loop.OwningStep;
+import dev.hone.train.data.RowsDigest;
+import dev.hone.train.loop.ModelEvaluation;
 import dev.hone.train.loop.Recipe;
-import dev.hone.train.loop.Supply;
+import dev.hone.train.loop.Run;
+import dev.hone.train.loop.StepPlan;
+import dev.hone.train.loop.StepSize;
+import dev.hone.train.loop.Training;
 import dev.hone.train.offline.ModelOpening;
 import dev.hone.train.offline.ReferenceModel;
 import dev.hone.train.offline.SampleTexts;
@@ -36,36 +38,45 @@ import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.RewardSettings;
 import dev.hone.train.settings.RolloutSettings;
 
-/** What recipes share in which a policy writes the answers itself: prompts, rewards, and how answers are drawn. */
+/** Base class of recipes that learn from completions of the policy. It provides prompts, rewards and sampling. */
 public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
-    /** Another's draws are not the policy's own. */
-    private static final long OTHER = 0x5DEECE66DL;
-
     final JobSettings settings;
     final RolloutSettings rollouts;
     final ModelOpening opening;
-    private final PromptText text;
-    private final RewardSource rewards;
-    private final Optional<RewardSource> costs;
-    ModelPlacement placement = ModelPlacement.everywhere(Collective.ALONE);
-    private Optional<Collective> writers = Optional.empty();
+    final PromptText text;
+    private final Given given;
+    private final Optional<RolloutCollectors.Episodes> episodes;
 
     /**
-     * What the program gives beside what the settings name.
+     * Rewards and costs that the program adds to those in the settings.
      *
-     * @param costs none for methods that know only rewards
+     * @param costs empty for methods without costs
+     * @param episodes plays episodes instead of the environment in the settings
      */
-    public record Given(List<NamedReward> rewards, List<NamedReward> costs) {
+    public record Given(List<NamedReward> rewards, List<NamedReward> costs, Optional<EpisodeSource> episodes) {
         public static final Given NOTHING = new Given(List.of(), List.of());
 
-        /** Without costs. */
-        static Given rewards(List<NamedReward> rewards) { return new Given(rewards, List.of()); }
+        /** Without a source of episodes. */
+        public Given(List<NamedReward> rewards, List<NamedReward> costs) { this(rewards, costs, Optional.empty()); }
+
+        private boolean plays(JobSettings settings) {
+            return episodes.isPresent() || settings.find(RolloutSettings.Environment.class)
+                    .filter(each -> each.environment().isPresent()).isPresent();
+        }
+
+        /** Adds the reward of the environment, if there is one. */
+        private Given withEnvironment(JobSettings settings) {
+            if (!plays(settings)) { return this; }
+            boolean alone = rewards.isEmpty() && settings.own(RewardSettings.class).chosen().isEmpty();
+            return new Given(Stream.concat(rewards.stream(), Stream.of(Attempt.environmentReward(alone))).toList(),
+                    costs, episodes);
+        }
     }
 
     /**
-     * @param rollouts of the run, complete
-     * @param rules of the lesson's own, which throw what they find
-     * @throws ConfigException with every mistake of the settings
+     * @param rollouts the settings with the defaults of the method
+     * @param rules checks of the method; they throw a {@link ConfigException}
+     * @throws ConfigException with all errors in the settings
      */
     OnlineRecipe(JobSettings settings, RolloutSettings rollouts, Given given, Runnable... rules) {
         List<Runnable> all = new ArrayList<>(List.of(rules));
@@ -75,18 +86,25 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
         this.settings = settings;
         this.rollouts = rollouts;
         this.opening = ModelOpening.of(settings);
-        RewardSettings judges = settings.own(RewardSettings.class);
-        this.rewards = new RewardSource(judges, judges.chosen(), given.rewards(), judges.gateData());
-        this.costs = settings.find(CostSettings.class)
-                .map(each -> new RewardSource(judges, each.chosen(), given.costs(), List.of()));
+        this.given = given.withEnvironment(settings);
         this.text = PromptText.load(settings.model().text(), settings.data());
+        this.episodes = given.plays(settings)
+                ? Optional.of(new RolloutCollectors.Episodes(
+                        given.episodes().or(() -> settings.own(RolloutSettings.Environment.class).source())
+                                .orElseThrow(),
+                        text.tokenizer(), text.template().orElseThrow(() -> new DataException("environments need a chat"
+                                + " template, which writes the results of tools: choose one with chat_template")),
+                        new EpisodeStore(new RunFolder(settings.run().out()), rollouts.steps())))
+                : Optional.empty();
     }
 
-    /** @throws ConfigException with every mistake that shows before a file is read */
+    /** @throws ConfigException with all errors that can be found without reading files */
     public static void require(JobSettings settings, Given given) {
-        RewardSettings judges = settings.own(RewardSettings.class);
-        List<Runnable> rules = new ArrayList<>(List.of(() -> judges.require(given.rewards()), judges::chosen,
-                () -> OnlinePlan.require(settings)));
+        RewardSettings rewards = settings.own(RewardSettings.class);
+        List<Runnable> rules = new ArrayList<>(List.of(
+                () -> rewards.require(given.withEnvironment(settings).rewards()), rewards::chosen,
+                () -> OnlinePlan.require(settings), () -> OnlinePlan.requireAsynchronous(settings)));
+        if (given.plays(settings)) { rules.add(() -> OnlinePlan.requireEpisodes(settings)); }
         settings.find(CostSettings.class).ifPresent(costs -> {
             rules.add(() -> costs.require(given.costs()));
             rules.add(costs::chosen);
@@ -94,7 +112,7 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
         together(rules);
     }
 
-    /** Every mistake is told at once, whoever finds it. */
+    /** Runs all checks and reports their errors together. */
     private static void together(List<Runnable> rules) {
         List<Problem> problems = new ArrayList<>();
         for (Runnable rule : rules) {
@@ -108,114 +126,120 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
     }
 
     @Override public final Reading reading() {
-        return new Reading(text.tokenizer(), text.template(),
-                text.describe(), text.warnings());
+        return new Reading(text.tokenizer(), text.template(), text.describe(), text.warnings());
     }
 
     Decoder policy(DType dtype, Device device) { return opening.policy(dtype, device, text.tokenizer()); }
 
     /**
-     * The model before the first step, or the one that is named; the caller closes it.
+     * The initial policy, or {@code ref_model}.
      *
-     * @param beside whether it is asked while the policy writes, and must be a model of its own
+     * @param apart whether the reference must be a separate model, because it is read while the policy generates
      */
-    ReferenceModel reference(Decoder policy, boolean beside) {
+    ReferenceModel reference(Decoder policy, boolean apart) {
         Optional<Path> named = settings.own(FrozenReference.class).refModel();
-        return named.isEmpty() && policy.adapter().isPresent() && !beside
+        return named.isEmpty() && policy.adapter().isPresent() && !apart
                 ? ReferenceModel.within(policy, opening.former())
                 : ReferenceModel.of(opening.reference(named.orElse(settings.model().model()), policy));
     }
 
-    private Models.Resident resident(Decoder policy) { return new Models.Resident(policy, opening.weights()); }
-
-    @Override public long besideBytes(M model) {
-        if (!(model.backbone() instanceof Decoder policy)) { return 0; }
-        return rewards.bytes(resident(policy)) + costs.map(each -> each.bytes(resident(policy))).orElse(0L);
+    /** Opens the rewards and prepares the rollout collectors. */
+    RolloutCollectors collectors(Run run, Decoder policy) {
+        Judges judges = run.frozen(() -> Judges.open(settings, given,
+                new Models.Resident(policy, opening.weights())));
+        StoppingCriteria stop = new StoppingCriteria(EndTokens.of(GenerationDefaults.read(settings.model().text()),
+                text.tokenizer(), text.template()), rollouts.stopStrings());
+        return RolloutCollectors.of(run, rollouts, text.words(), stop, judges, settings.training().seed(),
+                episodes.map(each -> new RolloutCollectors.Episodes(run.own(each.source()), each.tokenizer(),
+                        each.template(), each.store())));
     }
 
-    /** Opens what judges; the caller closes what is returned, before the policy. */
-    List<AutoCloseable> openRewards(Decoder policy) {
-        Optional<Models.Resident> resident = Optional.of(resident(policy));
-        return OwningStep.opening(owned -> {
-            owned.addAll(rewards.open(resident));
-            costs.ifPresent(each -> owned.addAll(each.open(resident)));
-            return owned;
-        });
+    /**
+     * Whether completions share the forward pass of their prompt. They cannot if each sequence draws separate dropout
+     * or noise.
+     */
+    boolean sharesPrompt(Run run, Decoder policy) {
+        return policy.sharesPrefixes(run.dropout()) && settings.training().neftuneNoiseAlpha() == 0;
     }
 
-    /** Answers of the policy's own. */
-    RolloutCollector collector(Decoder policy, Collective ranks) {
-        return collector(policy, ranks,
-                new RolloutCollector.Drawing(rollouts, stop(), settings.training().seed()));
+    /**
+     * @param shared whether completions share the forward pass of their prompt
+     * @param completions number of completions per row
+     * @param rows maximum number of rows per prompt
+     * @param demonstrations additional training rows in each step
+     */
+    StepSize size(boolean shared, int completions, int rows, List<Example> demonstrations) {
+        int prompt = longestPrompt();
+        int completion = rollouts.maxCompletionLength();
+        int shown = demonstrations.stream().mapToInt(row -> row.packed().tokens()).max().orElse(1);
+        int longest = Math.max(shown, (shared ? prompt : completions * prompt) + completions * completion);
+        OnlinePlan plan = OnlinePlan.of(settings);
+        long steps = Math.ceilDiv(order().size(), plan.prompts()) * rollouts.steps()
+                * settings.find(Selection.class).map(Selection::cycle).orElse(1);
+        return new StepSize(longest, Math.max(shown, prompt + completion),
+                (long) longest * rows * Math.ceilDiv(settings.training().rowsPerStep(), plan.samples()),
+                Math.max(1, steps), content(demonstrations));
     }
 
-    /** Answers of the policy's own, of what a mask leaves. */
-    RolloutCollector collector(Decoder policy, MaskPolicy mask, Collective ranks) {
-        TokenSet ends = TokenSet.of(stop().tokens().stream().mapToInt(Integer::intValue).toArray());
-        return collector(policy, ranks, new RolloutCollector.Drawing(rollouts, stop(), settings.training().seed(),
-                generation -> mask.before(generation, rollouts.minNewTokens(), ends)));
+    /** The tools of an environment make prompts longer. */
+    private int longestPrompt() {
+        PromptRow longest = text.training().stream().max(Comparator.comparingInt(row -> row.ids().length))
+                .orElseThrow();
+        return episodes.map(each -> Math.max(longest.ids().length,
+                each.source().promptLength(RolloutCollector.task(longest, longest.index()), each.tokenizer(),
+                        each.template())))
+                .orElse(longest.ids().length);
     }
 
-    /** Answers of another's, drawn independently of the policy's own. */
-    RolloutCollector rival(Decoder model, LogitsProcessor constraint, Collective ranks) {
-        AllowedTokens support = AllowedTokens.WHOLE.withMinNewTokens(rollouts.minNewTokens())
-                .withConstraint(constraint);
-        return collector(model, ranks,
-                new RolloutCollector.Drawing(rollouts, stop(), settings.training().seed() ^ OTHER,
-                        generation -> support));
+    private Map<String, Object> content(List<Example> demonstrations) {
+        Map<String, Object> content = new LinkedHashMap<>();
+        content.put("training prompts", PromptText.digest(text.training()));
+        text.mixture().ifPresent(mixture -> content.put("mixture", mixture.identity()));
+        content.put("evaluation prompts", text.evaluation().isEmpty() ? "none" : PromptText.digest(text.evaluation()));
+        if (!demonstrations.isEmpty()) { content.put("demonstrations", RowsDigest.of(demonstrations)); }
+        return content;
     }
 
-    /** What the training prompts are worth, from answers of a reference that are kept, or written now. */
-    OptimalValues worth(OptimalValue method, ReferenceModel other, Supply.Way way) {
-        String form = other.decoder().dtype() + opening.form() + " "
-                + opening.sources(settings.own(FrozenReference.class).refModel()).stream().map(way.weights()::of)
-                        .toList()
-                + " " + method.numValueSamples() + " " + rollouts.sampling(0) + " " + rollouts.maxCompletionLength()
-                + " " + rollouts.minNewTokens() + " " + rollouts.shortestLimit() + " " + rollouts.stopStrings();
-        RolloutCollector writes = rival(other.decoder(), LogitsProcessor.NONE, way.microbatches().ranks());
-        KeptAnswers kept = new KeptAnswers(
-                method.valueCache().orElse(new RunFolder(settings.run().out()).reference()), form, writes.writer());
-        return other.reading(() -> OptimalValues.of(text.training(), method, writes.with(kept), way.log()));
+    PromptOrder order() { return text.order(settings.data().shuffleDataset(), settings.training().seed()); }
+
+    RolloutBatches batches(PromptOrder prompts, RolloutCollector collector, ExperienceMaker maker, StepPlan plan,
+            Run run) {
+        return batches(prompts, new RolloutBatches.Samplers(collector, List.of()), maker, plan, run);
     }
 
-    private RolloutCollector collector(Decoder model, Collective ranks, RolloutCollector.Drawing drawing) {
-        return new RolloutCollector(writer(model, ranks), drawing, rewards.rewards(), costs.map(RewardSource::rewards),
-                ranks, placement.isApart() && readsRewardModels() ? placement : ModelPlacement.everywhere(ranks));
+    RolloutBatches batches(PromptOrder prompts, RolloutBatches.Samplers samplers, ExperienceMaker maker, StepPlan plan,
+            Run run) {
+        return run.own(new RolloutBatches(prompts, samplers, maker, OnlinePlan.of(settings), rollouts, plan,
+                run.listener()));
     }
 
-    /** Whether models judge the answers, in this process. */
-    boolean readsRewardModels() {
-        return rewards.readsModels() || costs.filter(RewardSource::readsModels).isPresent();
+    /** The mean reward of one completion per held-out prompt; empty without held-out prompts. */
+    Optional<ModelEvaluation> evaluation(RolloutCollector collector) {
+        List<PromptRow> held = text.evaluation();
+        return held.isEmpty() ? Optional.empty() : Optional.of(() -> evaluated(collector, held));
     }
 
-    private RolloutCollector.Writer writer(Decoder model, Collective ranks) {
-        int together = rollouts.tensorParallelSize();
-        if (together == 1 || !model.splits(together)) { return new RolloutEngine(model, text.words())::generate; }
-        Collective neighbours = writers.orElseGet(() -> ranks.split(ranks.rank() / together));
-        writers = Optional.of(neighbours);
-        return new JointWriter(model, text.words(), neighbours);
+    private static ModelEvaluation.Result evaluated(RolloutCollector collector, List<PromptRow> held) {
+        Map<String, Double> metrics = new LinkedHashMap<>();
+        RolloutCollector.Result found = collector.collect(held, 1, -1, 0);
+        double loss = -found.metrics().getOrDefault("reward", Double.NaN);
+        metrics.put("eval_loss", loss);
+        found.metrics().forEach((name, value) -> metrics.put("eval_" + name, value));
+        return new ModelEvaluation.Result(loss, metrics);
     }
 
-    /** Writes prompts of any length as the policy reads them. */
+    /** An encoder without a length limit. */
     ExampleEncoder encoder() {
         return ExampleEncoder.of(text.tokenizer(), text.template(), EncodeOptions.of(Integer.MAX_VALUE));
     }
 
-    private StoppingCriteria stop() {
-        return new StoppingCriteria(EndTokens.of(GenerationDefaults.read(settings.model().text()), text.tokenizer(),
-                text.template()), rollouts.stopStrings());
-    }
-
+    /** The number of completions per prompt. */
     int samples() { return OnlinePlan.of(settings).samples(); }
 
-    /** As {@link OnlineSupply} says of each. */
-    OnlineSupply supply(boolean sharesPrompt, int answers, int rows, Function<Supply.Way, OnlineSupply.Parts> parts,
-            List<Example> beside) {
-        return new OnlineSupply(settings, text, OnlinePlan.of(settings), sharesPrompt, answers, rows, parts, beside);
-    }
-
-    SampleTexts shown(int count) {
+    Training.Samples samples(Decoder policy) {
         return new SampleTexts(text.tokenizer(), text.template())
-                .fromPrompts(text.evaluation().isEmpty() ? text.training() : text.evaluation(), count);
+                .fromPrompts(text.evaluation().isEmpty() ? text.training() : text.evaluation(),
+                        settings.run().samples())
+                .by(policy);
     }
 }

@@ -7,39 +7,39 @@ import dev.hone.text.DataException;
 import dev.hone.train.data.PromptRow;
 
 /**
- * What the best policy near a reference would earn with each prompt, by the prompt's number; nothing of those that teach
- * nothing.
+ * The expected reward of the optimal policy near a reference, by prompt index. Prompts without a value are not used in
+ * training.
  */
 record OptimalValues(Map<Integer, Double> byPrompt) {
-    /** Where nobody asks. */
+    /** For methods that do not use values. */
     static final OptimalValues NONE = new OptimalValues(Map.of());
 
-    /** Answers between two looks at the clock, and what a killed run may lose. */
+    /** Completions per batch. A killed run loses at most one batch. */
     private static final int TOGETHER = 512;
     private static final long BETWEEN_WORDS = Duration.ofSeconds(30).toNanos();
 
     /**
-     * Has the reference answer all prompts.
+     * Computes the values from completions of the reference.
      *
-     * @param reference writes and judges
-     * @param log is told how far it is
-     * @throws DataException where no prompt is left to learn from
+     * @param reference generates and scores completions
+     * @param log receives progress messages
+     * @throws DataException if no prompt has a value
      */
     static OptimalValues of(List<PromptRow> prompts, OptimalValue method, RolloutCollector reference,
             Consumer<String> log) {
         Map<Integer, Double> values = new HashMap<>();
         int part = Math.max(reference.ranks().size(), Math.ceilDiv(TOGETHER, method.numValueSamples()));
-        long told = System.nanoTime();
+        long reported = System.nanoTime();
         for (int from = 0; from < prompts.size(); from += part) {
-            List<PromptRow> asked = prompts.subList(from, Math.min(from + part, prompts.size()));
-            for (RolloutGroup group : reference.collect(asked, method.numValueSamples(), 0, 0).groups()) {
+            List<PromptRow> batch = prompts.subList(from, Math.min(from + part, prompts.size()));
+            for (RolloutGroup group : reference.collect(batch, method.numValueSamples(), 0, 0).groups()) {
                 method.value(group.scores().stream().filter(Score::usable).mapToDouble(Score::total).toArray())
                         .ifPresent(value -> values.put(group.prompt().index(), value));
             }
-            if (System.nanoTime() - told > BETWEEN_WORDS) {
+            if (System.nanoTime() - reported > BETWEEN_WORDS) {
                 log.accept(String.format(Locale.ROOT, "the reference has answered %,d of %,d prompts",
-                        from + asked.size(), prompts.size()));
-                told = System.nanoTime();
+                        from + batch.size(), prompts.size()));
+                reported = System.nanoTime();
             }
         }
         if (values.isEmpty()) {
@@ -55,9 +55,9 @@ record OptimalValues(Map<Integer, Double> byPrompt) {
 
     boolean isEmpty() { return byPrompt.isEmpty(); }
 
-    /** Whether a prompt teaches something. */
+    /** Whether the prompt can be used in training. */
     boolean has(PromptRow prompt) { return isEmpty() || byPrompt.containsKey(prompt.index()); }
 
-    /** 0 where nobody asks. */
+    /** The value of a prompt; 0 for methods that do not use values. */
     double of(PromptRow prompt) { return byPrompt.getOrDefault(prompt.index(), 0.0); }
 }

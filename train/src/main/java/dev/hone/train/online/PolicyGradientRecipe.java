@@ -1,14 +1,9 @@
 package dev.hone.train.online;
 
 import module java.base;
-import dev.hone.train.offline.PolicyCopy;
-import dev.hone.train.distillation.FollowingTeacher;
-import dev.hone.objective.policy.SolutionHint;
-import dev.hone.objective.policy.TaughtObjective;
 import dev.hone.config.Checks;
 import dev.hone.model.ModelException;
 import dev.hone.model.backbone.Decoder;
-import dev.hone.model.backbone.ForwardOptions;
 import dev.hone.model.head.ActorCritic;
 import dev.hone.model.head.Critic;
 import dev.hone.model.head.HeadOptions;
@@ -18,29 +13,40 @@ import dev.hone.objective.KlEstimator;
 import dev.hone.objective.Need;
 import dev.hone.objective.Objective;
 import dev.hone.objective.RolloutInputs;
-import dev.hone.objective.advantage.Advantage;
+import dev.hone.objective.TokenInputs;
 import dev.hone.objective.advantage.Advantage.OptimalValue;
+import dev.hone.objective.advantage.Advantage;
 import dev.hone.objective.advantage.KlController;
 import dev.hone.objective.advantage.MissingEosPenalty;
 import dev.hone.objective.advantage.RewardShaping;
 import dev.hone.objective.advantage.ValueBins;
 import dev.hone.objective.policy.Lagrangian;
 import dev.hone.objective.policy.MixturePolicy;
+import dev.hone.objective.policy.Sft;
+import dev.hone.objective.policy.SolutionHint;
+import dev.hone.objective.policy.TaughtObjective;
 import dev.hone.objective.policy.TopMask;
 import dev.hone.objective.policy.TrustRegionObjective;
 import dev.hone.rollout.sampling.GeometricMixture;
+import dev.hone.rollout.sampling.LogitsProcessor;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
+import dev.hone.text.encode.Example;
+import dev.hone.train.checkpoint.RunFolder;
+import dev.hone.train.data.EpochBatches;
 import dev.hone.train.data.SampleOrder;
-import dev.hone.train.data.Microbatches;
-import dev.hone.train.data.ModelPlacement;
 import dev.hone.train.data.TrainingData;
-import dev.hone.train.loop.OwningStep;
+import dev.hone.train.loop.Resources;
+import dev.hone.train.loop.Run;
 import dev.hone.train.loop.SequenceStep;
-import dev.hone.train.loop.Supply;
+import dev.hone.train.loop.StepPlan;
+import dev.hone.train.loop.TokenStep;
 import dev.hone.train.loop.TrainStep;
+import dev.hone.train.loop.Training;
 import dev.hone.train.offline.CompletionReader;
+import dev.hone.train.offline.FollowingCopy;
 import dev.hone.train.offline.ReferenceModel;
+import dev.hone.train.online.async.ImportanceWeights;
 import dev.hone.train.settings.CostSettings;
 import dev.hone.train.settings.CriticSettings;
 import dev.hone.train.settings.DataSettings;
@@ -51,8 +57,9 @@ import dev.hone.train.settings.ModelRole;
 import dev.hone.train.settings.PtxSettings;
 import dev.hone.train.settings.RewardSettings;
 import dev.hone.train.settings.RolloutSettings;
+import dev.hone.train.settings.RolloutSettings.Asynchronous;
 
-/** Prompts to answer and rewards for the answers, to a policy. */
+/** Trains a policy with rewards for its completions. */
 public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
     private static final double COMPARED = 0.9;
     private static final RewardShaping PLAIN = new RewardShaping(KlEstimator.K1, Optional.empty(), List.of(),
@@ -60,17 +67,15 @@ public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
 
     private final Objective<RolloutInputs> objective;
     private final Optional<TrainingData> demonstrations;
-    private Optional<ReferenceModel> reference = Optional.empty();
-    private Optional<MixedStep> ptx = Optional.empty();
-    private Optional<MaskPolicy> mask = Optional.empty();
-    private Optional<ReferenceModel> teacher = Optional.empty();
+    private final Asynchronous asynchronous;
 
-    /** @param given rewards and costs of the program's own */
+    /** @param given rewards and costs defined by the program */
     public PolicyGradientRecipe(JobSettings settings, Objective<RolloutInputs> objective, Given given) {
         RolloutSettings chosen = settings.own(RolloutSettings.class);
         super(settings, settings.find(MixturePolicy.class).isPresent() ? chosen.usually(COMPARED) : chosen, given);
         this.objective = objective;
         this.demonstrations = demonstrations(settings);
+        this.asynchronous = settings.own(Asynchronous.class);
     }
 
     private static Optional<TrainingData> demonstrations(JobSettings settings) {
@@ -83,24 +88,15 @@ public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
 
     @Override public String title() { return "Learning from rewards"; }
 
-    @Override public void place(ModelPlacement chosen) {
-        ModelRole.requireOnly(chosen.models(), roles());
-        new Checks().require(!chosen.isApart() || demonstrations.isEmpty(), "ptx_data",
-                settings.own(PtxSettings.class).ptxData(), "nothing with model_placement",
-                "Demonstrations are learned by all devices.").done();
-        placement = chosen;
-    }
-
-    /** Models of the run that may have ranks of their own. */
-    private Set<ModelRole> roles() {
+    @Override public Set<ModelRole> models() {
         Set<ModelRole> roles = EnumSet.of(ModelRole.POLICY);
         if (readsValues() && settings.own(CriticSettings.class).critic() == CriticSettings.Kind.SEPARATE) {
             roles.add(ModelRole.CRITIC);
         }
         boolean own = settings.own(FrozenReference.class).refModel().isPresent()
                 || !settings.adapter().trainMode().adapts();
-        if (wantsReference() && own) { roles.add(ModelRole.REFERENCE); }
-        if (readsRewardModels()) { roles.add(ModelRole.REWARD); }
+        if (readsReference() && own) { roles.add(ModelRole.REFERENCE); }
+        if (Judges.readModels(settings)) { roles.add(ModelRole.REWARD); }
         return roles;
     }
 
@@ -110,17 +106,15 @@ public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
     }
 
     @Override public ActorCritic open(DType dtype, Device device) {
-        return OwningStep.opening(owned -> {
-            Decoder policy = policy(dtype, device);
-            owned.add(policy);
-            return new ActorCritic(policy, critics(policy, owned));
+        return Resources.opening(open -> {
+            Decoder policy = open.add(policy(dtype, device));
+            return new ActorCritic(policy, critics(policy, open));
         });
     }
 
-    private List<Critic> critics(Decoder policy, List<AutoCloseable> owned) {
+    private List<Critic> critics(Decoder policy, Resources open) {
         if (!readsValues()) { return List.of(); }
-        Critic rewards = critic("critic", policy, settings.own(CriticSettings.class).valueModel());
-        owned.add(rewards);
+        Critic rewards = open.add(critic("critic", policy, settings.own(CriticSettings.class).valueModel()));
         return bounded().isEmpty()
                 ? List.of(rewards)
                 : List.of(rewards, critic("cost_critic", policy, settings.own(CostSettings.class).costValueModel()));
@@ -137,7 +131,7 @@ public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
         };
     }
 
-    /** The bound on costs, where a multiplier follows one. */
+    /** The bound on costs, if the settings have one. */
     private Optional<Lagrangian> bounded() {
         return settings.find(Lagrangian.class).filter(bound -> settings.own(CostSettings.class).bounded());
     }
@@ -159,125 +153,147 @@ public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
         return Critic.separate(role, model);
     }
 
-    /** The reference is wanted in the rewards, or in the loss. */
-    private boolean wantsReference() {
+    /** Whether the rewards or the loss compare the policy with a reference. */
+    private boolean readsReference() {
         return objective.needs().contains(Need.REFERENCE)
                 || settings.find(KlSettings.class).filter(kl -> kl.klCoef() > 0 || kl.klLimit() > 0).isPresent();
     }
 
-    @Override public TrainStep trainStep(ActorCritic model, ForwardOptions options) {
-        return OwningStep.opening(owned -> {
-            if (wantsReference()) {
-                ReferenceModel other = reference(model.policy(), settings.find(MixturePolicy.class).isPresent());
-                owned.add(other);
-                reference = Optional.of(other);
-            }
-            mask = settings.find(TopMask.class).filter(chosen -> chosen.topMask() < 1).map(
-                    chosen -> new MaskPolicy(policy(model.dtype(), model.policy().device()), model.policy(), chosen));
-            mask.ifPresent(owned::add);
-            owned.addAll(openRewards(model.policy()));
-            TrainStep steps = taught(steps(model, options), model, owned);
-            return new OwningStep(guarded(mask.map(each -> each.beside(steps, rollouts.steps())).orElse(steps), model),
-                    owned);
-        });
-    }
-
-    /** The model that is shown right answers is the policy as it was, or follows it. */
-    private TrainStep taught(TrainStep steps, ActorCritic model, List<AutoCloseable> owned) {
-        if (!objective.needs().contains(Need.TEACHER)) { return steps; }
-        SolutionHint hint = settings.own(SolutionHint.class);
-        if (hint.teacherUpdateRate() == 0) {
-            ReferenceModel still = reference(model.policy(), false);
-            owned.add(still);
-            teacher = Optional.of(still);
-            return steps;
-        }
-        if (hint.teacherUpdateRate() == 1 && hint.teacherSyncSteps() == 1) {
-            teacher = Optional.of(ReferenceModel.itself(model.policy()));
-            return steps;
-        }
-        PolicyCopy copy = new PolicyCopy(policy(model.dtype(), model.policy().device()), model.policy());
-        teacher = Optional.of(ReferenceModel.itself(copy.decoder()));
-        return new FollowingTeacher(steps, copy, hint.teacherUpdateRate(), hint.teacherSyncSteps());
-    }
-
-    private Optional<HintedTeacher> comparing() {
-        return objective instanceof TaughtObjective taught && taught.comparesAll()
-                ? Optional.of(new HintedTeacher(() -> teacher.orElseThrow(), taught, rollouts.drawnAt()))
+    @Override public Training prepare(Run run, ActorCritic model) {
+        Decoder policy = model.policy();
+        boolean shared = sharesPrompt(run, policy);
+        Optional<MixturePolicy> opponent = settings.find(MixturePolicy.class);
+        Optional<ReferenceModel> reference = readsReference()
+                ? Optional.of(run.frozen(() -> reference(policy, opponent.isPresent())))
                 : Optional.empty();
-    }
+        Optional<MaskPolicy> mask = settings.find(TopMask.class).filter(chosen -> chosen.topMask() < 1).map(
+                chosen -> run.own(new MaskPolicy(copy(policy), policy, chosen, rollouts.steps())));
+        RolloutCollectors collectors = collectors(run, policy);
+        Optional<FollowingCopy> following = following(run, policy);
+        Optional<ReferenceModel> teacher = teacher(run, policy, following);
+        List<RolloutBatches.BackgroundSampler> copies = copies(run, policy, collectors);
+        List<Example> shown = demonstrations.map(data -> data.training().examples()).orElse(List.of());
+        StepPlan plan = run.plan(size(shared, samples(), 1, shown));
 
-    private ExperienceMaker taught(ExperienceMaker maker, Microbatches microbatches) {
-        return objective.needs().contains(Need.TEACHER)
-                ? new SolutionTeacher(maker, () -> teacher.orElseThrow(), settings.own(SolutionHint.class), encoder(),
-                        rollouts.drawnAt(), comparing().isPresent(), microbatches)
-                : maker;
-    }
+        OptimalValues values = settings.find(OptimalValue.class)
+                .map(method -> values(method, reference.orElseThrow(), collectors, plan, run))
+                .orElse(OptimalValues.NONE);
+        ExperienceMaker maker = opponent.isPresent()
+                ? comparisons(opponent.get(), policy, reference.orElseThrow().decoder(), collectors, plan, shared)
+                : new AdvantageMaker(model, reference, method(values), rollouts, plan.microbatches(), run.placement(),
+                        shared);
+        if (teacher.isPresent()) {
+            maker = new SolutionTeacher(maker, teacher.get(), settings.own(SolutionHint.class), encoder(),
+                    rollouts.drawnAt(), comparesAll(), plan.microbatches());
+        }
+        if (rollouts.replayBufferSize() > 0) {
+            maker = new ReplayBuffer(maker, rollouts.replayBufferSize(), settings.training().seed());
+        }
+        RolloutCollector plain = collectors.of(policy); // evaluates without a mask, like the saved model
+        RolloutBatches batches = batches(order().only(values::has), new RolloutBatches.Samplers(
+                mask.map(chosen -> collectors.masked(policy, chosen)).orElse(plain), copies), maker, plan, run);
 
-    /** What gives a step its gradients. */
-    private TrainStep steps(ActorCritic model, ForwardOptions options) {
-        RolloutInputBuilder.Reading reading = new RolloutInputBuilder.Reading(rollouts.drawnAt(),
-                rollouts.maxCompletionLength(), objective.needs().contains(Need.ENTROPY), bins(), comparing());
-        TrainStep earning = objective instanceof TrustRegionObjective searched
-                ? new TrustRegionStep(model, options, reading, searched, rollouts.steps())
-                : new SequenceStep<>(new RolloutInputBuilder(model, options, reading, placement), objective);
-        if (demonstrations.isEmpty()) { return earning; }
-        TrainingData shown = demonstrations.get();
-        MixedStep both = new MixedStep(earning, model.policy(), options, shown.training().examples(), shown.order(),
-                settings.own(PtxSettings.class));
-        ptx = Optional.of(both);
-        return both;
-    }
-
-    private TrainStep guarded(TrainStep steps, ActorCritic model) {
+        RolloutInputBuilder inputs = new RolloutInputBuilder(model, plan.options(), reading(teacher), run.placement());
+        TrainStep step = objective instanceof TrustRegionObjective searched
+                ? new TrustRegionStep(inputs, searched, rollouts.steps())
+                : new SequenceStep<>(inputs, objective);
+        if (!shown.isEmpty()) { step = mixed(step, policy, plan); }
         boolean same = settings.own(FrozenReference.class).refModel().isEmpty() && opening.startsAsReference();
-        return new KlLimit(new LogProbCheck(steps, model.dtype(), same), model.parameters(),
-                new KlLimit.Limits(settings.find(KlSettings.class).map(KlSettings::klLimit).orElse(0.0),
-                        rollouts.generationKlLimit(), rollouts.steps()));
+        return new Training(batches, step, evaluation(plain), samples(policy)).with(following).with(mask)
+                .with(new LogProbCheck(model.dtype(), same)).with(new KlLimit(model.parameters(), limits()));
     }
 
-    @Override public Supply supply(ActorCritic model) {
-        boolean sharesPrompt = model.policy().sharesPrefixes(true);
-        return supply(sharesPrompt, samples(), 1, way -> {
-            Microbatches microbatches = way.microbatches();
-            ptx.ifPresent(each -> each.cut(microbatches.tokens(), settings.training().seed()));
-            OptimalValues worth = settings.find(OptimalValue.class)
-                    .map(each -> worth(each, reference.orElseThrow(), way)).orElse(OptimalValues.NONE);
-            RolloutCollector examiner = collector(model.policy(), microbatches.ranks()); // what is saved has no mask
-            return new OnlineSupply.Parts(
-                    mask.map(each -> collector(model.policy(), each, microbatches.ranks())).orElse(examiner),
-                    settings.find(MixturePolicy.class).map(opponent -> duel(model.policy(), opponent, microbatches))
-                            .orElseGet(
-                                    () -> replayed(
-                                            taught(new AdvantageMaker(model, () -> reference, method(worth), rollouts,
-                                                    microbatches, placement), microbatches))),
-                    examiner, worth::has);
-        }, demonstrations.map(shown -> shown.training().examples()).orElse(List.of()));
+    /** Copies of the policy for the generations in the background. */
+    private List<RolloutBatches.BackgroundSampler> copies(Run run, Decoder policy, RolloutCollectors collectors) {
+        int count = asynchronous.maxStaleness();
+        new Checks().require(count == 0 || run.ranks().size() == 1, "max_staleness", count, "0 with several devices",
+                "Only one device can generate and train at the same time.").done();
+        return IntStream.range(0, count).mapToObj(place -> {
+            FollowingCopy copy = run.own(new FollowingCopy("sampler", opening.copy(policy, text.tokenizer()), policy, 1,
+                    0));
+            return new RolloutBatches.BackgroundSampler(copy, collectors.background(copy.decoder(), count));
+        }).toList();
     }
 
-    private ExperienceMaker replayed(ExperienceMaker maker) {
-        return rollouts.replayBufferSize() == 0
-                ? maker
-                : new ReplayBuffer(maker, rollouts.replayBufferSize(), settings.training().seed());
+    private Decoder copy(Decoder policy) { return policy(policy.dtype(), policy.device()); }
+
+    /** The teacher that averages earlier policies, if the settings request one (SDPO). */
+    private Optional<FollowingCopy> following(Run run, Decoder policy) {
+        return settings.find(SolutionHint.class).filter(hint -> objective.needs().contains(Need.TEACHER))
+                .filter(hint -> hint.teacherUpdateRate() > 0
+                        && (hint.teacherUpdateRate() < 1 || hint.teacherSyncSteps() > 1))
+                .map(hint -> run.own(new FollowingCopy("teacher", copy(policy), policy, hint.teacherUpdateRate(),
+                        hint.teacherSyncSteps())));
     }
 
-    private ExperienceMaker duel(Decoder policy, MixturePolicy opponent, Microbatches microbatches) {
-        Decoder other = reference.orElseThrow().decoder();
-        RolloutCollector rival = rival(policy, new GeometricMixture(other, opponent.mixtureCoef()),
-                microbatches.ranks());
+    /**
+     * The model that reads correct solutions: an average of earlier policies, the initial policy, or the current one.
+     */
+    private Optional<ReferenceModel> teacher(Run run, Decoder policy, Optional<FollowingCopy> following) {
+        if (!objective.needs().contains(Need.TEACHER)) { return Optional.empty(); }
+        if (following.isPresent()) { return following.map(copy -> ReferenceModel.itself(copy.decoder())); }
+        return Optional.of(settings.own(SolutionHint.class).teacherUpdateRate() == 0
+                ? run.frozen(() -> reference(policy, false))
+                : ReferenceModel.itself(policy));
+    }
+
+    private boolean comparesAll() { return objective instanceof TaughtObjective taught && taught.comparesAll(); }
+
+    private RolloutInputBuilder.Reading reading(Optional<ReferenceModel> teacher) {
+        return new RolloutInputBuilder.Reading(rollouts.drawnAt(), rollouts.maxCompletionLength(),
+                objective.needs().contains(Need.ENTROPY), bins(), teacher.filter(model -> comparesAll())
+                        .map(model -> new HintedTeacher(model, (TaughtObjective) objective, rollouts.drawnAt())),
+                ImportanceWeights.of(asynchronous));
+    }
+
+    /**
+     * Computes the values of the training prompts from completions of the reference, which are stored on disk (A*PO).
+     */
+    private OptimalValues values(OptimalValue method, ReferenceModel reference, RolloutCollectors collectors,
+            StepPlan plan, Run run) {
+        String form = reference.decoder().dtype() + opening.form() + " "
+                + opening.sources(settings.own(FrozenReference.class).refModel()).stream().map(plan.weights()::of)
+                        .toList()
+                + " " + method.numValueSamples() + " " + rollouts.sampling(0) + " " + rollouts.maxCompletionLength()
+                + " " + rollouts.minNewTokens() + " " + rollouts.shortestLimit() + " " + rollouts.stopStrings();
+        RolloutCollector writes = collectors.rival(reference.decoder(), LogitsProcessor.NONE);
+        KeptAnswers kept = new KeptAnswers(
+                method.valueCache().orElse(new RunFolder(settings.run().out()).reference()), form, writes.writer());
+        return reference.reading(
+                () -> OptimalValues.of(text.training(), method, writes.with(kept), run.listener()::message));
+    }
+
+    /** Compares completions of the policy with completions of a mixture of policy and reference (Nash-MD). */
+    private ExperienceMaker comparisons(MixturePolicy opponent, Decoder policy, Decoder reference,
+            RolloutCollectors collectors, StepPlan plan, boolean shared) {
+        RolloutCollector rival = collectors.rival(policy, new GeometricMixture(reference, opponent.mixtureCoef()));
         return new ComparisonMaker(settings.own(MissingEosPenalty.class), rollouts.maskTruncatedCompletions(),
-                Optional.of(rival), Optional.of(opponent), policy.sharesPrefixes(true),
-                rows -> new CompletionReader(other, rollouts.drawnAt()).withReference(rows, microbatches));
+                Optional.of(rival), Optional.of(opponent), shared,
+                rows -> new CompletionReader(reference, rollouts.drawnAt()).withReference(rows, plan.microbatches()));
     }
 
-    private AdvantageMaker.Method method(OptimalValues worth) {
+    private AdvantageMaker.Method method(OptimalValues values) {
         return new AdvantageMaker.Method(settings.find(RewardShaping.class).orElse(PLAIN),
                 settings.find(KlSettings.class).map(KlSettings::controller).orElse(KlController.fixed(0)),
                 settings.own(Advantage.class), bins(), objective.needs().contains(Need.REFERENCE),
                 settings.own(RewardSettings.class).scaleRewardsRunning(),
                 settings.find(CostSettings.class).flatMap(CostSettings::costPenalty).orElse(0.0), bounded(),
-                worth);
+                values, asynchronous);
     }
 
-    @Override public Samples<ActorCritic> samples(int count) { return shown(count).by(ActorCritic::policy); }
+    /** Adds demonstrations to each step (PPO-ptx). */
+    private TrainStep mixed(TrainStep step, Decoder policy, StepPlan plan) {
+        PtxSettings ptx = settings.own(PtxSettings.class);
+        TrainingData data = demonstrations.orElseThrow();
+        Objective<TokenInputs> imitation = new Sft(Sft.LossType.NLL, 0);
+        EpochBatches batches = new EpochBatches(data.training().examples(), data.order(), new EpochBatches.Plan(
+                ptx.ptxBatchSize(), 1, plan.microbatches().tokens(), true, settings.training().seed()));
+        return new MixedStep(step, batches, new TokenStep(policy,
+                inputs -> imitation.compute(inputs).mul(ptx.ptxCoef()), plan.options()), ptx.ptxCoef());
+    }
+
+    private KlLimit.Limits limits() {
+        return new KlLimit.Limits(settings.find(KlSettings.class).map(KlSettings::klLimit).orElse(0.0),
+                rollouts.generationKlLimit(), rollouts.steps());
+    }
 }

@@ -8,9 +8,9 @@ import dev.hone.text.encode.Example;
 import dev.hone.train.checkpoint.StateDict;
 
 /**
- * Learns from an earlier group again where all answers of a new one earned the same, as TRL's GRPO with a replay buffer:
- * Σ|A| times the spread of the rewards says which groups are kept, and how often each is drawn. Their log-probs stay those of
- * the policy that wrote them, so that ratios are right.
+ * Replaces groups with equal rewards by earlier groups, as TRL's GRPO with a replay buffer does. The priority of a
+ * group is Σ|A| times the standard deviation of its rewards. It determines which groups are stored and how often each
+ * is drawn. Groups keep their original log-probs, so that ratios are correct.
  */
 final class ReplayBuffer implements ExperienceMaker {
     private static final String GROUPS = "groups";
@@ -20,10 +20,10 @@ final class ReplayBuffer implements ExperienceMaker {
     private final long seed;
     private List<Kept> kept = List.of();
 
-    /** @param worth above 0 */
-    private record Kept(double worth, Example row) {}
+    /** @param priority above 0 */
+    private record Kept(double priority, Example row) {}
 
-    /** @param size groups that are kept at most */
+    /** @param size maximum number of stored groups */
     ReplayBuffer(ExperienceMaker inner, int size, long seed) {
         this.inner = inner;
         this.size = size;
@@ -39,24 +39,24 @@ final class ReplayBuffer implements ExperienceMaker {
         int again = 0;
         for (int g = 0; g < made.rows().size(); g++) {
             Example row = withBehaviour(made.rows().get(g));
-            double worth = worth(judged.get(g), row);
-            if (worth > 0) { all.add(new Kept(worth, row.without(Column.SAMPLED))); }
-            boolean replaced = worth == 0 && !kept.isEmpty();
+            double priority = priority(judged.get(g), row);
+            if (priority > 0) { all.add(new Kept(priority, row.without(Column.SAMPLED))); }
+            boolean replaced = priority == 0 && !kept.isEmpty();
             rows.add(replaced ? draw(random) : row);
             again += replaced ? 1 : 0;
         }
-        kept = all.stream().sorted(Comparator.comparingDouble((Kept each) -> -each.worth())).limit(size).toList();
+        kept = all.stream().sorted(Comparator.comparingDouble((Kept each) -> -each.priority())).limit(size).toList();
         Map<String, Double> metrics = new LinkedHashMap<>(made.metrics());
         metrics.put("replayed_groups", (double) again);
         return new Result(rows, metrics, made.log(), made.rivals());
     }
 
-    /** Later the policy is another than the one that drew these. */
+    /** Stores the log-probs of the sampler, because the policy will have changed when the row is replayed. */
     private static Example withBehaviour(Example row) {
         return row.has(Column.BEHAVIOUR) ? row : row.with(Column.BEHAVIOUR, row.column(Column.SAMPLED));
     }
 
-    private static double worth(RolloutGroup group, Example row) {
+    private static double priority(RolloutGroup group, Example row) {
         if (group.flat()) { return 0; }
         double spread = RunningMeanStd.NONE.plus(
                 group.scores().stream().filter(Score::usable).mapToDouble(Score::total).toArray()).standardDeviation();
@@ -65,9 +65,9 @@ final class ReplayBuffer implements ExperienceMaker {
     }
 
     private Example draw(SplittableRandom random) {
-        double left = random.nextDouble() * kept.stream().mapToDouble(Kept::worth).sum();
+        double left = random.nextDouble() * kept.stream().mapToDouble(Kept::priority).sum();
         for (Kept each : kept) {
-            left -= each.worth();
+            left -= each.priority();
             if (left < 0) { return each.row(); }
         }
         return kept.getLast().row();

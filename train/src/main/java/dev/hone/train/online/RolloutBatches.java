@@ -8,40 +8,75 @@ import dev.hone.train.checkpoint.StateDict;
 import dev.hone.train.data.Batch;
 import dev.hone.train.data.BatchSource;
 import dev.hone.train.data.PromptOrder;
-import dev.hone.train.data.PromptRow;
 import dev.hone.train.data.EpochBatches;
+import dev.hone.train.loop.StepPlan;
+import dev.hone.train.offline.FollowingCopy;
+import dev.hone.train.online.GroupCollector.Collected;
+import dev.hone.train.online.GroupCollector.StoredGeneration;
+import dev.hone.train.online.async.GenerationsAhead;
+import dev.hone.train.report.RolloutPicks;
+import dev.hone.train.report.RunListener;
 import dev.hone.train.settings.RolloutSettings;
 
 /**
- * Batches of what the policy itself wrote. A generation of answers serves a fixed number of steps; which prompts it
- * answers and what is drawn follow from its number, so a run that goes on writes what the unbroken one would have
- * written. Answers that are still to be learned from are part of the {@linkplain #stateDict state}.
+ * Batches of completions that the policy generates. Each generation is used for a fixed number of steps. Its index
+ * determines the prompts and the random draws, so a resumed run generates the same completions. Completions that are
+ * still in use are saved in the {@linkplain #stateDict state}.
  */
-final class RolloutBatches implements BatchSource {
-    private static final int MOST_TRIES = 8;
+final class RolloutBatches implements BatchSource, AutoCloseable {
+    private static final String AHEAD = "ahead";
+    private static final String BACKGROUND = "background/";
 
     private final PromptOrder prompts;
     private final RolloutCollector collector;
+    private final GroupCollector groups;
+    private final Optional<GenerationsAhead<Collected>> ahead;
     private final ExperienceMaker maker;
     private final OnlinePlan plan;
     private final RolloutSettings rollouts;
     private final int microbatchTokens;
-    private final Optional<RolloutLog> log;
+    private final RunListener listener;
     private long current = -1;
     private long next;
     private List<Example> rows = List.of();
-    private Map<String, Double> told = Map.of();
+    private Map<String, Double> generationMetrics = Map.of();
 
-    /** @param microbatchTokens tokens that go through the model together */
-    RolloutBatches(PromptOrder prompts, RolloutCollector collector, ExperienceMaker maker, OnlinePlan plan,
-            RolloutSettings rollouts, int microbatchTokens, Optional<RolloutLog> log) {
+    /**
+     * The policy, and its copies that work in the background.
+     *
+     * @param collector of the policy
+     * @param copies one for each generation in the background; empty if generation and training take turns
+     */
+    record Samplers(RolloutCollector collector, List<BackgroundSampler> copies) {}
+
+    /** A copy of the policy that completes generations in the background. */
+    record BackgroundSampler(FollowingCopy copy, RolloutCollector collector) {}
+
+    /** @param steps micro-batches and end of the run */
+    RolloutBatches(PromptOrder prompts, Samplers samplers, ExperienceMaker maker, OnlinePlan plan,
+            RolloutSettings rollouts, StepPlan steps, RunListener listener) {
         this.prompts = prompts;
-        this.collector = collector;
+        this.collector = samplers.collector();
+        this.groups = new GroupCollector(prompts, plan, rollouts.dynamicSampling(), maker.cycle());
+        this.ahead = samplers.copies().isEmpty()
+                ? Optional.empty()
+                : Optional.of(new GenerationsAhead<>(samplers.copies().stream().map(this::place).toList(),
+                        Math.ceilDiv(steps.to(), rollouts.steps())));
         this.maker = maker;
         this.plan = plan;
         this.rollouts = rollouts;
-        this.microbatchTokens = microbatchTokens;
-        this.log = log;
+        this.microbatchTokens = steps.microbatches().tokens();
+        this.listener = listener;
+    }
+
+    private GenerationsAhead.Place<Collected> place(BackgroundSampler sampler) {
+        return new GenerationsAhead.Place<>() {
+            @Override public void update() { sampler.copy().follow(1); }
+
+            @Override public Collected compute(long generation) {
+                return groups.collect(sampler.collector(), generation, Collected.NONE);
+            }
+        };
     }
 
     @Override public long stepsPerEpoch() {
@@ -56,10 +91,11 @@ final class RolloutBatches implements BatchSource {
         List<Example> own = part(within / rollouts.numMiniBatches(), within % rollouts.numMiniBatches());
         double seen = (double) (generation / maker.cycle() + 1) * plan.prompts() / prompts.size();
         return new Batch(microbatches(own), seen,
-                List.of("answers of generation " + (generation + 1)), within == 0 ? told : untimed(told));
+                List.of("answers of generation " + (generation + 1)),
+                within == 0 ? generationMetrics : untimed(generationMetrics));
     }
 
-    /** Groups whose answers are all as good as each other come last and by themselves: no gradient has to go back there. */
+    /** Puts groups without an advantage last, in separate micro-batches, because they need no backward pass. */
     private List<List<Example>> microbatches(List<Example> own) {
         return Stream.of(own.stream().filter(row -> !isFlat(row)), own.stream().filter(RolloutBatches::isFlat))
                 .flatMap(part -> EpochBatches.inOrder(part.toList(), microbatchTokens).stream()).toList();
@@ -71,9 +107,9 @@ final class RolloutBatches implements BatchSource {
         return true;
     }
 
-    /** Time was spent once. */
-    private static Map<String, Double> untimed(Map<String, Double> told) {
-        Map<String, Double> rest = new LinkedHashMap<>(told);
+    /** Sets times to 0, because only the first step of a generation reports them. */
+    private static Map<String, Double> untimed(Map<String, Double> generationMetrics) {
+        Map<String, Double> rest = new LinkedHashMap<>(generationMetrics);
         rest.replaceAll((name, value) -> name.startsWith("time/") ? 0 : value);
         return rest;
     }
@@ -82,53 +118,82 @@ final class RolloutBatches implements BatchSource {
         int[] order = PromptOrder.shuffled(rows.size(), prompts.seed() + 31 * (current + 1), trainStep);
         int from = (int) ((long) rows.size() * part / rollouts.numMiniBatches());
         int to = (int) ((long) rows.size() * (part + 1) / rollouts.numMiniBatches());
-        int first = from == to ? Math.min(from, rows.size() - 1) : from; // fewer answers than parts: some come twice
+        int first = from == to ? Math.min(from, rows.size() - 1) : from; // too few rows: some are used twice
         return IntStream.range(first, Math.max(to, first + 1)).mapToObj(i -> rows.get(order[i]))
                 .sorted(Comparator.comparingInt((Example row) -> -row.packed().tokens())).toList();
     }
 
     private void generate(long generation, long step) {
-        List<RolloutGroup> groups = new ArrayList<>();
-        Map<String, Double> metrics = new LinkedHashMap<>();
-        Map<String, Map<String, Integer>> unusable = new LinkedHashMap<>();
-        int missing = plan.prompts();
-        List<RolloutGroup> learned = List.of();
-        ExperienceMaker.Result made = new ExperienceMaker.Result(List.of(), Map.of(), List.of());
-        for (int attempt = 0; attempt < MOST_TRIES && made.rows().isEmpty(); attempt++) {
-            List<PromptRow> asked = prompts.at(generation / maker.cycle() * plan.prompts()
-                    + (long) attempt * (prompts.size() / 2 + 1), missing);
-            RolloutCollector.Result found = collector.collect(asked, plan.samples(), generation, attempt);
-            found.metrics().forEach((name, value) -> metrics.merge(name, value,
-                    (old, fresh) -> name.startsWith("time/") ? old + fresh : old));
-            unusable.putAll(found.unusable());
-            found.groups().stream().filter(group -> group.usable() && !(rollouts.dynamicSampling() && group.flat()))
-                    .forEach(groups::add);
-            missing = rollouts.dynamicSampling() || groups.isEmpty() ? plan.prompts() - groups.size() : 0;
-            if (!groups.isEmpty() && (missing == 0 || attempt == MOST_TRIES - 1)) {
-                made = maker.make(groups, new ExperienceMaker.Turn(generation, attempt));
-                learned = List.copyOf(groups);
-                groups.clear(); // nothing to learn from these: others are asked
-                missing = plan.prompts();
-            }
+        Collected collected = ahead.isPresent()
+                ? taken(ahead.get(), generation)
+                : groups.collect(collector, generation, Collected.NONE);
+        ExperienceMaker.Result made = make(collected, generation);
+        while (made.rows().isEmpty() && !collected.isLast()) { // no training signal: try other prompts
+            collected = groups.collect(collector, generation, collected);
+            made = make(collected, generation);
         }
         if (made.rows().isEmpty()) {
-            throw new DataException("no answer that could be learned from in " + MOST_TRIES + " tries of "
-                    + plan.prompts() + " prompts: "
-                    + (unusable.isEmpty() ? "all rewards of every group are equal" : "the rewards said " + unusable)
+            throw new DataException("no answer that could be learned from in " + GroupCollector.MOST_TRIES
+                    + " tries of " + plan.prompts() + " prompts: "
+                    + (collected.unusable().isEmpty()
+                            ? "all rewards of every group are equal"
+                            : "the rewards said " + collected.unusable())
                     + ". Look at the reward, or at rollouts.jsonl; what was learned before is intact");
         }
         current = generation;
         rows = made.rows();
-        metrics.putAll(made.metrics());
-        told = metrics;
-        if (log.isPresent()) { log.get().append(step + 1, learned, made); }
+        generationMetrics = new LinkedHashMap<>(collected.metrics());
+        generationMetrics.putAll(made.metrics());
+        listener.answers(step + 1, answers(step + 1, collected.groups(), made));
     }
 
+    private ExperienceMaker.Result make(Collected collected, long generation) {
+        return collected.groups().isEmpty()
+                ? new ExperienceMaker.Result(List.of(), Map.of(), List.of())
+                : maker.make(collected.groups(), new ExperienceMaker.Turn(generation, collected.attempts() - 1));
+    }
+
+    /** The time of this step is the time that the trainer waits. */
+    private static Collected taken(GenerationsAhead<Collected> ahead, long generation) {
+        long begun = System.nanoTime();
+        GenerationsAhead.Result<Collected> result = ahead.take(generation);
+        Map<String, Double> metrics = new LinkedHashMap<>();
+        result.value().metrics().forEach((name, value) -> metrics.put(name.replaceFirst("^time/", BACKGROUND), value));
+        metrics.put("sampling/staleness", (double) result.staleness());
+        metrics.put("time/rollout", (System.nanoTime() - begun) / 1e9);
+        return result.value().with(metrics);
+    }
+
+    /** The completions of the policy. If there is a rival, its completions follow each group. */
+    private static List<Map<String, Object>> answers(long step, List<RolloutGroup> groups,
+            ExperienceMaker.Result made) {
+        List<Map<String, Object>> rows = new ArrayList<>();
+        for (int g = 0; g < groups.size(); g++) {
+            for (int i = 0; i < groups.get(g).rollouts().size(); i++) {
+                boolean logged = g < made.log().size() && i < made.log().get(g).size();
+                rows.add(groups.get(g).row(step, i, logged ? made.log().get(g).get(i) : Map.of()));
+            }
+            if (!made.rivals().isEmpty()) {
+                RolloutGroup rivals = made.rivals().get(g);
+                for (int i = 0; i < rivals.rollouts().size(); i++) {
+                    Map<String, Object> row = rivals.row(step, i, Map.of());
+                    row.put(RolloutPicks.BY, RolloutPicks.RIVAL);
+                    rows.add(row);
+                }
+            }
+        }
+        return rows;
+    }
+
+    /** Waits for the completions in the background, so that a resumed run continues with them. */
     @Override public StateDict stateDict() {
         StateDict learnedAgain = next / rollouts.steps() == current
-                ? StateDict.ofValues(Map.of("generation", current, "told", told)).withRecords("rows", rows)
+                ? StateDict.ofValues(Map.of("generation", current, "told", generationMetrics)).withRecords("rows", rows)
                 : StateDict.NONE;
-        return learnedAgain.with("maker", maker.stateDict());
+        StateDict state = learnedAgain.with("maker", maker.stateDict());
+        return ahead.isEmpty()
+                ? state
+                : state.withRecords(AHEAD, ahead.get().finished().stream().map(StoredGeneration::of).toList());
     }
 
     @Override public void loadStateDict(StateDict state) {
@@ -136,7 +201,12 @@ final class RolloutBatches implements BatchSource {
         if (state.has("generation")) {
             current = state.whole("generation");
             rows = state.records("rows", Example.class);
-            told = state.part("told").numbers();
+            generationMetrics = state.part("told").numbers();
         }
+        ahead.ifPresent(each -> each.restore(state.tensors().containsKey(AHEAD)
+                ? state.records(AHEAD, StoredGeneration.class).stream().map(stored -> stored.result(prompts)).toList()
+                : List.of()));
     }
+
+    @Override public void close() { ahead.ifPresent(GenerationsAhead::close); }
 }

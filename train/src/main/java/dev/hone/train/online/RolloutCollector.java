@@ -1,6 +1,9 @@
 package dev.hone.train.online;
 
 import module java.base;
+import dev.hone.environment.EpisodeSource;
+import dev.hone.environment.Policy;
+import dev.hone.environment.Task;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.RewardScores;
@@ -9,9 +12,9 @@ import dev.hone.reward.Score;
 import dev.hone.rollout.GenerationConfig;
 import dev.hone.rollout.PromptTokens;
 import dev.hone.rollout.Rollout;
-import dev.hone.rollout.StopReason;
 import dev.hone.rollout.StoppingCriteria;
 import dev.hone.rollout.sampling.AllowedTokens;
+import dev.hone.text.data.Passage;
 import dev.hone.train.data.Microbatches;
 import dev.hone.train.data.ModelPlacement;
 import dev.hone.train.data.PromptRow;
@@ -19,37 +22,50 @@ import dev.hone.train.settings.ModelRole;
 import dev.hone.train.settings.RolloutSettings;
 
 /**
- * Lets a policy answer prompts with its own weights, and has the answers judged.
+ * Generates and scores completions.
  *
- * @param writer the policy, or whoever answers
- * @param costs where answers are judged by what they cost, too
- * @param ranks who write together
- * @param judges which of them judge
+ * @param player plays episodes instead of single completions
+ * @param costs empty for methods without costs
+ * @param ranks that generate together
+ * @param judges the ranks that have the reward models
  */
-record RolloutCollector(Writer writer, Drawing drawing, Rewards rewards, Optional<Rewards> costs,
-        Collective ranks, ModelPlacement judges) {
+record RolloutCollector(Writer writer, Optional<Player> player, Drawing drawing, Rewards rewards,
+        Optional<Rewards> costs, Collective ranks, ModelPlacement judges) {
     private static final String COST = "cost/";
     private static final int REPEATED = 1_000_003;
 
-    /** Answers prompts, in the order of prompts, then samples. */
+    /** Generates completions, ordered by prompt, then by sample. */
     @FunctionalInterface
     interface Writer {
         List<Rollout> generate(List<PromptTokens> prompts, GenerationConfig generation);
     }
 
     /**
-     * How answers are drawn.
+     * Plays episodes with the policy.
+     *
+     * @param store for episodes that cannot be played again
+     */
+    record Player(EpisodeSource source, Policy policy, Optional<EpisodeStore> store) {
+        List<Attempt> play(List<Task> tasks, GenerationConfig generation) {
+            policy.engine().weightsChanged();
+            return source.play(tasks, policy, generation).stream()
+                    .map(episode -> Attempt.of(episode, policy.tokenizer())).toList();
+        }
+    }
+
+    /**
+     * How completions are sampled.
      *
      * @param seed of the run
-     * @param support what may be drawn, asked with the number of each generation before it
+     * @param support the tokens that can be sampled; called before each generation with its index
      */
     record Drawing(RolloutSettings settings, StoppingCriteria stop, long seed, LongFunction<AllowedTokens> support) {
-        /** Everything may be drawn. */
+        /** Allows the whole vocabulary. */
         Drawing(RolloutSettings settings, StoppingCriteria stop, long seed) {
             this(settings, stop, seed, generation -> AllowedTokens.WHOLE.withMinNewTokens(settings.minNewTokens()));
         }
 
-        /** Draws of their own for each generation, and each further try at it. */
+        /** The generation settings. Each generation and each attempt has separate random draws. */
         GenerationConfig generation(int samples, long generation, int attempt) {
             return new GenerationConfig(settings.maxCompletionLength(), samples,
                     settings.sampling(seed + 1_000_003 * generation + 7919L * attempt), stop)
@@ -59,17 +75,35 @@ record RolloutCollector(Writer writer, Drawing drawing, Rewards rewards, Optiona
     }
 
     /**
-     * What came of it.
-     *
      * @param groups in the order of the prompts
-     * @param metrics of lengths and rewards, under TRL's names
-     * @param unusable how often each reward had no score, and why
+     * @param metrics of lengths and rewards, with TRL's names
+     * @param unusable number of missing scores, by reward and reason
      */
     record Result(List<RolloutGroup> groups, Map<String, Double> metrics, Map<String, Map<String, Integer>> unusable) {}
 
-    /** What was said of some answers. */
+    /** Rewards and costs of some completions. */
     private record Judged(RewardScores scores, List<RewardScores> costs) {
         static final Judged NONE = new Judged(RewardScores.NONE, List.of());
+
+        /** The scores of all attempts. Those without a score were not judged. */
+        Judged among(List<Attempt> attempts) {
+            return attempts.stream().allMatch(attempt -> attempt.failure().isEmpty())
+                    ? this
+                    : new Judged(among(scores, attempts), costs.stream().map(each -> among(each, attempts)).toList());
+        }
+
+        private static RewardScores among(RewardScores scores, List<Attempt> attempts) {
+            Map<String, List<Score>> byName = new LinkedHashMap<>();
+            scores.byName().forEach((name, all) -> byName.put(name, among(all, attempts)));
+            byName.putIfAbsent(Attempt.ENVIRONMENT, among(Collections.nCopies(scores.totals().size(), Score.of(0)),
+                    attempts)); // its reasons are reported even if nothing was judged
+            return new RewardScores(byName, among(scores.totals(), attempts));
+        }
+
+        private static List<Score> among(List<Score> judged, List<Attempt> attempts) {
+            Iterator<Score> next = judged.iterator();
+            return attempts.stream().map(attempt -> attempt.failure().orElseGet(next::next)).toList();
+        }
 
         Judged plus(Judged other) {
             return new Judged(scores.plus(other.scores),
@@ -79,71 +113,113 @@ record RolloutCollector(Writer writer, Drawing drawing, Rewards rewards, Optiona
         }
     }
 
-    /** The same, with another who answers. */
+    /** A copy with another source of completions. */
     RolloutCollector with(Writer other) {
-        return new RolloutCollector(other, drawing, rewards, costs, ranks, judges);
+        return new RolloutCollector(other, player, drawing, rewards, costs, ranks, judges);
     }
 
     /**
-     * Each rank answers a part of the prompts, and those who judge have a part of the answers judged; all know all.
+     * Generates and scores completions. Each rank completes a part of the prompts, and each rank with reward models
+     * scores a part of the completions. All ranks receive all results.
      *
-     * @param samples answers to each prompt
-     * @param generation its number, on which draws depend
-     * @param attempt how often prompts of this generation were asked before
+     * @param samples completions per prompt
+     * @param generation index of the generation, which determines the random draws
+     * @param attempt number of earlier attempts at this generation
      */
     Result collect(List<PromptRow> prompts, int samples, long generation, int attempt) {
         Map<String, Double> times = new LinkedHashMap<>();
-        GenerationConfig config = drawing.generation(samples, generation, attempt); // renews masks on every rank
+        GenerationConfig config = drawing.generation(samples, generation, attempt); // updates masks on every rank
         long begun = System.nanoTime();
-        // also without a prompt of its own: those who write together need this rank
-        List<Rollout> own = writer.generate(ranks.share(asked(prompts)), config);
-        long written = System.nanoTime();
-        List<Rollout> rollouts = Microbatches.gather(ranks, own, Rollout.class).stream().flatMap(List::stream).toList();
-        Judged all = judged(prompts, rollouts);
-        times.put("time/rollout", (written - begun) / 1e9);
-        times.put("time/reward", (System.nanoTime() - written) / 1e9);
+        List<Attempt> attempts = attempts(tasks(prompts), config, generation, attempt);
+        long ended = System.nanoTime();
+        Judged all = judged(prompts, attempts);
+        times.put("time/rollout", (ended - begun) / 1e9);
+        times.put("time/reward", (System.nanoTime() - ended) / 1e9);
         RewardScores scores = all.scores();
         Optional<RewardScores> caused = all.costs().stream().findFirst();
         Map<String, Double> metrics = new LinkedHashMap<>(scores.metrics());
         caused.ifPresent(each -> each.metrics()
                 .forEach((name, value) -> metrics.put(name.replaceFirst("^reward", "cost"), value)));
-        metrics.putAll(lengths(rollouts));
+        metrics.putAll(Rollout.lengths(
+                attempts.stream().filter(each -> !each.rows().isEmpty()).map(Attempt::whole).toList()));
+        metrics.putAll(means(attempts));
         metrics.putAll(times);
         Map<String, Map<String, Integer>> unusable = new LinkedHashMap<>(scores.unusable());
         caused.ifPresent(each -> each.unusable().forEach((name, reasons) -> unusable.put(COST + name, reasons)));
         return new Result(
-                groups(prompts, samples, rollouts, caused.map(each -> with(scores, each)).orElse(scores),
+                groups(prompts, samples, attempts, caused.map(each -> with(scores, each)).orElse(scores),
                         caused.map(RewardScores::totals).orElse(List.of())),
                 metrics, unusable);
     }
 
-    private Judged judged(List<PromptRow> prompts, List<Rollout> rollouts) {
-        int samples = rollouts.size() / prompts.size();
+    /** The means of the metrics of episodes. */
+    private static Map<String, Double> means(List<Attempt> attempts) {
+        List<Map<String, Double>> all = attempts.stream().map(Attempt::metrics).filter(own -> !own.isEmpty()).toList();
+        Map<String, Double> sums = new LinkedHashMap<>();
+        all.forEach(own -> own.forEach((name, value) -> sums.merge(name, value, Double::sum)));
+        sums.replaceAll((name, sum) -> sum / all.size());
+        return sums;
+    }
+
+    /** The completions or episodes of all ranks. Evaluations, which have a negative generation, are not stored. */
+    private List<Attempt> attempts(List<Task> tasks, GenerationConfig config, long generation, int attempt) {
+        Optional<EpisodeStore> store = player.filter(each -> generation >= 0).flatMap(Player::store);
+        if (store.isPresent()) {
+            List<Attempt> known = gathered(
+                    ranks.isFirst() ? store.get().read(generation, attempt, tasks) : List.of());
+            if (!known.isEmpty()) { return known; }
+        }
+        // needed even without prompts: other ranks may generate together with this one
+        List<Task> own = ranks.share(tasks);
+        List<Attempt> all = gathered(player.map(each -> each.play(own, config)).orElseGet(
+                () -> writer
+                        .generate(own.stream().map(task -> new PromptTokens(task.index(), task.promptIds())).toList(),
+                                config)
+                        .stream().map(Attempt::of).toList()));
+        if (ranks.isFirst()) { store.ifPresent(each -> each.write(generation, attempt, tasks, all)); }
+        return all;
+    }
+
+    private List<Attempt> gathered(List<Attempt> own) {
+        return Microbatches.gather(ranks, own, Attempt.class).stream().flatMap(List::stream).toList();
+    }
+
+    private Judged judged(List<PromptRow> prompts, List<Attempt> attempts) {
+        int samples = attempts.size() / prompts.size();
         return judges.reads(ModelRole.REWARD, Judged.class, () -> {
             List<RewardInput> own = judges.peers().share(IntStream.range(0, prompts.size()).boxed().toList()).stream()
-                    .flatMap(place -> rollouts.subList(place * samples, (place + 1) * samples).stream()
-                            .map(rollout -> RewardInput.of(prompts.get(place).prompt().messages(), rollout,
-                                    prompts.get(place).prompt().fields()).after(prompts.get(place).opening())))
+                    .flatMap(place -> attempts.subList(place * samples, (place + 1) * samples).stream()
+                            .filter(attempt -> attempt.failure().isEmpty())
+                            .map(attempt -> attempt.input(prompts.get(place))))
                     .toList();
             List<Judged> judged = own.isEmpty() ? List.of() : List.of(judged(own));
             return Microbatches.gather(judges.peers(), judged, Judged.class).stream().flatMap(List::stream).toList();
-        }).get().stream().reduce(Judged.NONE, Judged::plus);
+        }).get().stream().reduce(Judged.NONE, Judged::plus).among(attempts);
     }
 
+    /** Generations in the background take turns, because rewards are called by one thread at a time. */
     private Judged judged(List<RewardInput> inputs) {
-        return new Judged(rewards.score(inputs), costs.map(each -> each.score(inputs)).stream().toList());
+        synchronized (rewards) {
+            return new Judged(rewards.score(inputs), costs.map(each -> each.score(inputs)).stream().toList());
+        }
     }
 
-    /** A prompt that comes twice, as where a generation is longer than an epoch, is answered by other draws. */
-    private static List<PromptTokens> asked(List<PromptRow> prompts) {
+    /** Gives repeated prompts in a generation different random draws. */
+    private static List<Task> tasks(List<PromptRow> prompts) {
         Map<Integer, Integer> seen = new HashMap<>();
         return prompts.stream().map(prompt -> {
             int before = seen.merge(prompt.index(), 1, Integer::sum) - 1;
-            return new PromptTokens((prompt.index() + REPEATED * before) & Integer.MAX_VALUE, prompt.ids());
+            return task(prompt, (prompt.index() + REPEATED * before) & Integer.MAX_VALUE);
         }).toList();
     }
 
-    /** All that was said by name; what an answer earns does not count where nobody knows what it costs. */
+    static Task task(PromptRow prompt, int index) {
+        return new Task(index, prompt.prompt().messages(),
+                prompt.prompt().prompt() instanceof Passage.Dialogue dialogue ? dialogue.tools() : List.of(),
+                prompt.ids(), prompt.prompt().fields());
+    }
+
+    /** The scores of all rewards and costs by name. A completion with an unknown cost has no total. */
     private static RewardScores with(RewardScores scores, RewardScores costs) {
         Map<String, List<Score>> byName = new LinkedHashMap<>(scores.byName());
         costs.byName().forEach((name, all) -> byName.put(COST + name, all));
@@ -154,7 +230,7 @@ record RolloutCollector(Writer writer, Drawing drawing, Rewards rewards, Optiona
         return new RewardScores(byName, totals);
     }
 
-    private static List<RolloutGroup> groups(List<PromptRow> prompts, int samples, List<Rollout> rollouts,
+    private static List<RolloutGroup> groups(List<PromptRow> prompts, int samples, List<Attempt> attempts,
             RewardScores scores, List<Score> costs) {
         List<RolloutGroup> groups = new ArrayList<>();
         for (int p = 0; p < prompts.size(); p++) {
@@ -162,22 +238,11 @@ record RolloutCollector(Writer writer, Drawing drawing, Rewards rewards, Optiona
             int to = from + samples;
             Map<String, List<Score>> byName = new HashMap<>();
             scores.byName().forEach((name, all) -> byName.put(name, all.subList(from, to)));
-            groups.add(new RolloutGroup(prompts.get(p), rollouts.subList(from, to), scores.totals().subList(from, to),
-                    costs.isEmpty() ? List.of() : costs.subList(from, to), byName));
+            List<Attempt> own = attempts.subList(from, to);
+            groups.add(new RolloutGroup(prompts.get(p), own.stream().map(Attempt::whole).toList(),
+                    scores.totals().subList(from, to), costs.isEmpty() ? List.of() : costs.subList(from, to), byName,
+                    own));
         }
         return groups;
-    }
-
-    private static Map<String, Double> lengths(List<Rollout> rollouts) {
-        Map<String, Double> metrics = new LinkedHashMap<>();
-        var all = rollouts.stream().mapToInt(rollout -> rollout.completionIds().length).summaryStatistics();
-        var ended = rollouts.stream().filter(rollout -> rollout.stop() != StopReason.LENGTH)
-                .mapToInt(rollout -> rollout.completionIds().length).summaryStatistics();
-        metrics.put("completions/mean_length", all.getAverage());
-        metrics.put("completions/min_length", (double) all.getMin());
-        metrics.put("completions/max_length", (double) all.getMax());
-        metrics.put("completions/clipped_ratio", 1 - ended.getCount() / (double) all.getCount());
-        if (ended.getCount() > 0) { metrics.put("completions/mean_terminated_length", ended.getAverage()); }
-        return metrics;
     }
 }

@@ -1,63 +1,69 @@
 package dev.hone.train.online;
 
 import module java.base;
-import dev.hone.text.encode.Column;
-import dev.hone.text.encode.Example;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.backbone.ForwardOptions;
 import dev.hone.model.backbone.TokenHead;
 import dev.hone.model.head.ActorCritic;
 import dev.hone.model.head.Critic;
 import dev.hone.objective.CompletionInputs;
+import dev.hone.objective.LossDivisors;
 import dev.hone.objective.Metrics;
 import dev.hone.objective.RolloutInputs;
 import dev.hone.objective.advantage.ValueBins;
-import dev.hone.tensor.RunningMeanStd;
-import dev.hone.objective.LossDivisors;
-import dev.hone.text.tokenizer.TokenSet;
 import dev.hone.tensor.Device;
+import dev.hone.tensor.RunningMeanStd;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.tensor.kernel.FusedCrossEntropy;
+import dev.hone.text.encode.Column;
+import dev.hone.text.encode.Example;
 import dev.hone.text.encode.Packed;
 import dev.hone.text.encode.Packer;
+import dev.hone.text.tokenizer.TokenSet;
 import dev.hone.train.data.ModelPlacement;
-import dev.hone.train.data.ReadTokens;
-import dev.hone.train.loop.Outputs;
 import dev.hone.train.loop.LossInputBuilder;
+import dev.hone.train.loop.Outputs;
+import dev.hone.train.loop.ReadTokens;
+import dev.hone.train.loop.Signal;
+import dev.hone.train.online.async.ImportanceWeights;
 import dev.hone.train.settings.ModelRole;
+import dev.hone.train.settings.RolloutSettings.Asynchronous;
 
-/** Answers of the policy's own, read again by the policy as it is, and by its critics. */
+/** Computes the loss inputs of completions with the current policy and its critics. */
 record RolloutInputBuilder(ActorCritic model, ForwardOptions options, Reading reading,
         ModelPlacement placement) implements LossInputBuilder<RolloutInputs> {
-    private static final int ENTROPY = 0;
-    private static final int WHOLE = 1;
     private static final double LEAST = -1e30;
 
-    /** On a rank that has all models. */
+    /** For a rank that has all models. */
     RolloutInputBuilder(ActorCritic model, ForwardOptions options, Reading reading) {
         this(model, options, reading, ModelPlacement.everywhere(Collective.ALONE));
     }
 
-    /** By the number of the critic: of rewards, of costs. */
+    RolloutInputBuilder with(ActorCritic other) { return new RolloutInputBuilder(other, options, reading, placement); }
+
+    /** Columns by critic: rewards, then costs. */
     static final List<Column> VALUES = List.of(Column.VALUE, Column.COST_VALUE);
     static final List<Column> RETURNS = List.of(Column.RETURN, Column.COST_RETURN);
+    private static final List<Signal> CRITICS = List.of(Signal.VALUES, Signal.COST_VALUES);
 
     /**
-     * How answers are read.
+     * How completions are read.
      *
-     * @param temperature at which they were sampled
-     * @param limit tokens that an answer could have had
-     * @param entropy whether the loss is differentiated by entropy
-     * @param bins over which critics spread values
-     * @param teacher where the loss compares whole distributions
+     * @param temperature of sampling
+     * @param limit maximum length of a completion
+     * @param entropy whether the loss needs the gradient of the entropy
+     * @param bins value bins of the critics
+     * @param teacher for losses that compare whole distributions
+     * @param importance weights of completions from other weights than the policy's
      */
-    record Reading(double temperature, int limit, boolean entropy, ValueBins bins, Optional<HintedTeacher> teacher) {
-        /** Of written tokens alone. */
+    record Reading(double temperature, int limit, boolean entropy, ValueBins bins, Optional<HintedTeacher> teacher,
+            ImportanceWeights importance) {
+        /** Without a teacher and without importance weights. */
         Reading(double temperature, int limit, boolean entropy, ValueBins bins) {
-            this(temperature, limit, entropy, bins, Optional.empty());
+            this(temperature, limit, entropy, bins, Optional.empty(), ImportanceWeights.of(Asynchronous.OFF));
         }
     }
 
@@ -66,31 +72,42 @@ record RolloutInputBuilder(ActorCritic model, ForwardOptions options, Reading re
         long read = new ReadTokens(microbatch).total();
         TokenBatch rows = TokenBatch.rounded(packed, model.policy().vocabulary(), model.policy().device());
         List<Tensor> hidden = placement.has(ModelRole.POLICY) ? model.hidden(tape, rows, options) : List.of();
-        List<Tensor> spoken = hidden.isEmpty() ? List.of() : said(tape, hidden.getFirst(), rows, microbatch);
-        List<Tensor> judged = placement.has(ModelRole.CRITIC) ? values(tape, rows, hidden) : List.of();
+        List<Tensor> own = hidden.isEmpty() ? List.of() : policyOutputs(tape, hidden.getFirst(), rows, microbatch);
+        List<Tensor> ownValues = placement.has(ModelRole.CRITIC) ? values(tape, rows, hidden) : List.of();
         boolean whole = !supports(microbatch).isEmpty();
-        List<Tensor> said = placement.tell(ModelRole.POLICY, spoken,
+        List<Tensor> policyOutputs = placement.tell(ModelRole.POLICY, own,
                 2 + (whole ? 1 : 0) + (reading.teacher().isPresent() ? 1 : 0), model.dtype().wide());
-        List<Outputs.Recorded> recorded = new ArrayList<>();
-        said.subList(0, reading.entropy() ? 2 : 1).forEach(each -> recorded.add(new Outputs.Recorded(each, read)));
-        placement.tell(ModelRole.CRITIC, judged, model.critics().size(), model.dtype().wide(), reading.bins().outputs())
-                .forEach(each -> recorded.add(new Outputs.Recorded(each, packed.tokens())));
-        if (reading.teacher().isPresent()) { recorded.add(new Outputs.Recorded(said.getLast(), read)); }
-        return new Outputs(recorded,
-                said.subList(1, whole ? 3 : 2).stream().map(all -> all.narrow(0, 0, read)).toList());
+        Tensor entropy = policyOutputs.get(1);
+        Outputs outputs = Outputs.NONE.recorded(Signal.LOG_PROBS, policyOutputs.getFirst(), read);
+        outputs = reading.entropy()
+                ? outputs.recorded(Signal.ENTROPY, entropy, read)
+                : outputs.observed(Signal.ENTROPY, entropy, read);
+        if (whole) { outputs = outputs.observed(Signal.WHOLE_LOG_PROBS, policyOutputs.get(2), read); }
+        if (reading.teacher().isPresent()) {
+            outputs = outputs.recorded(Signal.DISTANCES, policyOutputs.getLast(), read);
+        }
+        List<Tensor> values = placement.tell(ModelRole.CRITIC, ownValues, model.critics().size(), model.dtype().wide(),
+                reading.bins().outputs());
+        for (int i = 0; i < values.size(); i++) {
+            outputs = outputs.recorded(CRITICS.get(i), values.get(i), packed.tokens());
+        }
+        return outputs;
     }
 
-    /** Log-probs, entropy, log-probs over the whole vocabulary where tokens were drawn from less, distances to a teacher. */
-    private List<Tensor> said(Tape tape, Tensor hidden, TokenBatch rows, List<Example> microbatch) {
-        FusedCrossEntropy.Readings said = model.policy().head().readings(tape, hidden, rows,
+    /**
+     * Log-probs and entropy. If sampling was restricted to some tokens, log-probs over the whole vocabulary follow.
+     * Distances to a teacher come last, if there is one.
+     */
+    private List<Tensor> policyOutputs(Tape tape, Tensor hidden, TokenBatch rows, List<Example> microbatch) {
+        FusedCrossEntropy.Readings readings = model.policy().head().readings(tape, hidden, rows,
                 new TokenHead.Reading(reading.temperature(), reading.entropy(), support(microbatch)));
-        return Stream.of(Stream.of(said.logProbs(), said.entropy()), said.wholeLogProbs().stream(),
+        return Stream.of(Stream.of(readings.logProbs(), readings.entropy()), readings.wholeLogProbs().stream(),
                 reading.teacher().stream()
                         .map(each -> each.distances(tape, model.policy(), hidden, rows, microbatch)))
                 .flatMap(stream -> stream).toList();
     }
 
-    /** @param hidden the policy's, and what each critic reads; none on a rank that only has critics, models of their own */
+    /** @param hidden hidden states of policy and critics; empty on a rank that has only separate critics */
     private List<Tensor> values(Tape tape, TokenBatch rows, List<Tensor> hidden) {
         return IntStream.range(0, model.critics().size()).mapToObj(i -> {
             Critic critic = model.critics().get(i);
@@ -100,40 +117,66 @@ record RolloutInputBuilder(ActorCritic model, ForwardOptions options, Reading re
         }).toList();
     }
 
-    /** What tokens were drawn from, of all answers end to end; what fills up the shape is read whole. */
+    /**
+     * The tokens that could be sampled at each position, for all completions in order. Padding has the whole
+     * vocabulary.
+     */
     private static Optional<FusedCrossEntropy.Support> support(List<Example> rows) {
         List<TokenSet> all = supports(rows);
-        return all.isEmpty()
-                ? Optional.empty()
-                : Optional.of((row, counts) -> (row < all.size() ? all.get((int) row) : TokenSet.ALL).mark(counts));
+        return all.isEmpty() ? Optional.empty() : Optional.of(new Supports(all));
+    }
+
+    private record Supports(List<TokenSet> all) implements FusedCrossEntropy.Support {
+        private TokenSet at(long row) { return row < all.size() ? all.get((int) row) : TokenSet.ALL; }
+
+        @Override public void mark(long row, boolean[] counts) { at(row).mark(counts); }
+
+        @Override public Optional<int[]> ids(long row, int vocabulary) {
+            return Optional.of(at(row)).filter(set -> !set.isAll()).map(TokenSet::ids);
+        }
     }
 
     private static List<TokenSet> supports(List<Example> rows) {
         return rows.stream().flatMap(row -> row.allowed().stream()).toList();
     }
 
-    /** Log-probs over the whole vocabulary, whatever tokens were drawn from. */
+    /** Log-probs over the whole vocabulary, even if sampling was restricted to some tokens. */
     static Tensor whole(Outputs outputs) {
-        return outputs.observed().size() > WHOLE ? outputs.observed().get(WHOLE) : outputs.first();
+        return outputs.find(Signal.WHOLE_LOG_PROBS).orElseGet(() -> outputs.get(Signal.LOG_PROBS));
     }
 
     @Override
     public RolloutInputs inputs(Outputs outputs, List<Example> rows, LossDivisors totals, RunningMeanStd history) {
-        CompletionInputs completions = new ReadTokens(rows)
-                .all(new ReadTokens.Statistics(outputs.first(), Optional.empty(), Optional.empty()));
-        Device device = outputs.first().device();
-        Tensor behaviour = all(rows, Column.BEHAVIOUR)
-                ? ReadTokens.column(rows, Column.BEHAVIOUR, device)
-                : completions.logProbs().detach();
-        return new RolloutInputs(completions, behaviour, ReadTokens.column(rows, Column.ADVANTAGE, device),
+        CompletionInputs completions = new ReadTokens(rows).all(outputs);
+        Device device = outputs.device();
+        Tensor behaviour = behaviour(completions, rows);
+        return new RolloutInputs(
+                reading.importance().isOn()
+                        ? reading.importance().apply(sampled(completions, rows, behaviour))
+                        : completions,
+                behaviour, ReadTokens.column(rows, Column.ADVANTAGE, device),
                 ReadTokens.column(rows, Column.WEIGHT, device),
-                reading.entropy() ? Optional.of(outputs.recorded().get(1).tensor()) : Optional.empty(),
+                reading.entropy() ? Optional.of(outputs.get(Signal.ENTROPY)) : Optional.empty(),
                 IntStream.range(0, model.critics().size()).mapToObj(c -> critic(outputs, rows, c)).toList(), totals,
                 reading.limit(), rows.stream().map(row -> row.packed().sequences()).toList(),
                 all(rows, Column.TAUGHT)
                         ? Optional.of(taught(ReadTokens.column(rows, Column.TAUGHT, device),
-                                reading.teacher().map(each -> outputs.recorded().getLast().tensor())))
+                                outputs.find(Signal.DISTANCES)))
                         : Optional.empty());
+    }
+
+    /** [P] log-probs under the policy before the first update on these completions */
+    private static Tensor behaviour(CompletionInputs completions, List<Example> rows) {
+        return all(rows, Column.BEHAVIOUR)
+                ? ReadTokens.column(rows, Column.BEHAVIOUR, completions.logProbs().device())
+                : completions.logProbs().detach();
+    }
+
+    private static ImportanceWeights.Sampled sampled(CompletionInputs completions, List<Example> rows,
+            Tensor behaviour) {
+        Device device = behaviour.device();
+        return new ImportanceWeights.Sampled(completions, behaviour, ReadTokens.column(rows, Column.SAMPLED, device),
+                ReadTokens.column(rows, Column.WEIGHT, device));
     }
 
     private static RolloutInputs.Taught taught(Tensor logProbs, Optional<Tensor> distances) {
@@ -148,11 +191,9 @@ record RolloutInputBuilder(ActorCritic model, ForwardOptions options, Reading re
         return Tensors.of(sizes).to(device);
     }
 
-    private int firstCritic() { return reading.entropy() ? 2 : 1; }
-
-    /** @param index which of the critics */
+    /** @param index of the critic */
     RolloutInputs.Critic critic(Outputs outputs, List<Example> rows, int index) {
-        Device device = outputs.first().device();
+        Device device = outputs.device();
         Tensor given = given(outputs, rows, index);
         Tensor returns = ReadTokens.column(rows, RETURNS.get(index), device);
         return new RolloutInputs.Critic(reading.bins().values(given),
@@ -160,22 +201,22 @@ record RolloutInputBuilder(ActorCritic model, ForwardOptions options, Reading re
                 reading.bins().crossEntropy(given, returns));
     }
 
-    /** [P] what a critic says of the state before each token. */
+    /** [P] values of a critic before each token. */
     Tensor values(Outputs outputs, List<Example> rows, int index) {
         return reading.bins().values(given(outputs, rows, index));
     }
 
-    /** [P, outputs]. */
+    /** [P, outputs] raw outputs of a critic before each token. */
     private Tensor given(Outputs outputs, List<Example> rows, int index) {
-        return outputs.recorded().get(firstCritic() + index).tensor().indexSelect(0,
-                Tensors.indices(new ReadTokens(rows).predictors()).to(outputs.first().device()));
+        return outputs.get(CRITICS.get(index)).indexSelect(0,
+                Tensors.indices(new ReadTokens(rows).predictors()).to(outputs.device()));
     }
 
     private static boolean all(List<Example> rows, Column column) {
         return rows.stream().allMatch(row -> row.has(column));
     }
 
-    /** Its answers and their tokens that count. */
+    /** Counts completions and tokens with a weight. */
     @Override public LossDivisors counts(Example row) {
         int counted = 0;
         for (float weight : row.column(Column.WEIGHT)) { counted += weight != 0 ? 1 : 0; }
@@ -183,18 +224,25 @@ record RolloutInputBuilder(ActorCritic model, ForwardOptions options, Reading re
     }
 
     @Override public Metrics metrics(Outputs outputs, List<Example> rows) {
-        Metrics metrics = new Metrics().mean("entropy", outputs.observed().get(ENTROPY));
+        Metrics metrics = new Metrics().mean("entropy", outputs.get(Signal.ENTROPY).detach());
         List<TokenSet> supports = supports(rows);
         if (!supports.isEmpty()) {
-            Tensor own = outputs.first().narrow(0, 0, supports.size()).detach();
+            Tensor own = outputs.get(Signal.LOG_PROBS).narrow(0, 0, supports.size()).detach();
             metrics.mean("mask/kept_mass", whole(outputs).sub(own).exp())
                     .mean("mask/size", sizes(supports, own.device()));
         }
         if (all(rows, Column.SAMPLED)) {
-            Tensor before = ReadTokens.column(rows, Column.SAMPLED, outputs.first().device());
-            Tensor gap = outputs.first().narrow(0, 0, before.count()).detach().sub(before).abs();
+            Tensor sampled = ReadTokens.column(rows, Column.SAMPLED, outputs.device());
+            Tensor behaviour = reading.importance().isOn() && all(rows, Column.BEHAVIOUR)
+                    ? ReadTokens.column(rows, Column.BEHAVIOUR, outputs.device())
+                    : outputs.get(Signal.LOG_PROBS).narrow(0, 0, sampled.count()).detach();
+            Tensor gap = behaviour.sub(sampled).abs();
             metrics.mean("sampling/sampling_logp_difference/mean", gap).max("sampling/sampling_logp_difference/max",
                     gap);
+            if (reading.importance().isOn()) {
+                reading.importance().report(metrics,
+                        sampled(new ReadTokens(rows).all(outputs), rows, behaviour));
+            }
         }
         return metrics;
     }

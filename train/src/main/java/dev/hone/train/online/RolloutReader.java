@@ -1,7 +1,6 @@
 package dev.hone.train.online;
 
 import module java.base;
-import dev.hone.text.encode.Example;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.ForwardOptions;
@@ -12,98 +11,108 @@ import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.Tape;
-import dev.hone.text.encode.Packed;
+import dev.hone.text.encode.Column;
+import dev.hone.text.encode.Example;
 import dev.hone.text.encode.Packer;
-import dev.hone.train.data.ReadTokens;
 import dev.hone.train.data.Microbatches;
 import dev.hone.train.data.ModelPlacement;
 import dev.hone.train.loop.Outputs;
+import dev.hone.train.loop.ReadTokens;
+import dev.hone.train.loop.Signal;
 import dev.hone.train.offline.ReferenceModel;
 import dev.hone.train.settings.ModelRole;
 
-/** Reads answers before they are learned from: what policy and critics say of them, and how far the reference is. */
+/** Computes the log-probs and values of new completions before the first training step. */
 record RolloutReader(ActorCritic model, double temperature, ValueBins bins, Microbatches microbatches,
         ModelPlacement placement) {
-    /** Scores of two models are there at once, in float32. */
+    /** Tokens per chunk; the float32 logits of two models are in memory together. */
     private static final long CHUNK = 256;
 
-    /** On ranks that have all models. */
+    /** For ranks that have all models. */
     RolloutReader(ActorCritic model, double temperature, ValueBins bins, Microbatches microbatches) {
         this(model, temperature, bins, microbatches, ModelPlacement.everywhere(microbatches.ranks()));
     }
 
+    /** New columns of a row. */
+    private record Columns(Map<Column, float[]> numbers) {}
+
     /**
-     * What was said of the answers of a row, each [T].
-     *
-     * @param logProbs the policy's, of each answer, over what its tokens were drawn from
-     * @param wholeLogProbs the policy's, of each answer, over the whole vocabulary
-     * @param values of each critic, of each answer
+     * Adds the log-probs of the policy ({@link Column#BEHAVIOUR}, {@link Column#WHOLE}) and the values of the critics
+     * to the rows.
      */
-    record Statistics(List<float[]> logProbs, List<float[]> wholeLogProbs, List<List<float[]>> values) {}
+    List<Example> read(List<Example> rows) { return reading(rows).get(); }
 
-    /** Of each critic, of each answer of a row. */
-    record Values(List<List<float[]>> values) {}
-
-    /** Of every row. */
-    List<Statistics> read(List<Example> rows) { return reading(rows).get(); }
-
-    /** As {@link #read}, begun now by those who have the models. */
-    Supplier<List<Statistics>> reading(List<Example> rows) {
+    /** Starts {@link #read} on the ranks that have the models. The supplier returns the result. */
+    Supplier<List<Example>> reading(List<Example> rows) {
         Microbatches own = new Microbatches(microbatches.tokens(), placement.peers());
-        if (model.critics().isEmpty() || placement.at(ModelRole.CRITIC) == placement.at(ModelRole.POLICY)) {
-            return placement.reads(ModelRole.POLICY, Statistics.class,
-                    () -> own.read(rows, Statistics.class, this::statistics));
-        }
-        RolloutReader speaking = new RolloutReader(new ActorCritic(model.policy(), List.of()), temperature, bins, own);
-        Supplier<List<Statistics>> said = placement.reads(ModelRole.POLICY, Statistics.class,
-                () -> own.read(rows, Statistics.class, speaking::statistics));
-        Supplier<List<Values>> judged = placement.reads(ModelRole.CRITIC, Values.class,
-                () -> own.read(rows, Values.class, this::values));
-        return () -> {
-            Iterator<Values> values = judged.get().iterator();
-            return said.get().stream()
-                    .map(each -> new Statistics(each.logProbs(), each.wholeLogProbs(), values.next().values()))
-                    .toList();
-        };
+        boolean together = model.critics().isEmpty()
+                || placement.at(ModelRole.CRITIC) == placement.at(ModelRole.POLICY);
+        RolloutReader first = together
+                ? this
+                : new RolloutReader(new ActorCritic(model.policy(), List.of()), temperature, bins, own);
+        Supplier<List<Columns>> logProbs = placement.reads(ModelRole.POLICY, Columns.class,
+                () -> own.read(rows, Columns.class, first::columns));
+        Supplier<List<Columns>> values = together
+                ? List::of
+                : placement.reads(ModelRole.CRITIC, Columns.class, () -> own.read(rows, Columns.class, this::values));
+        return () -> with(with(rows, values.get()), logProbs.get());
     }
 
-    private List<Statistics> statistics(List<Example> part) {
+    private static List<Example> with(List<Example> rows, List<Columns> columns) {
+        if (columns.isEmpty()) { return rows; }
+        return IntStream.range(0, rows.size()).mapToObj(i -> {
+            Example row = rows.get(i);
+            for (Map.Entry<Column, float[]> each : columns.get(i).numbers().entrySet()) {
+                row = row.with(each.getKey(), each.getValue());
+            }
+            return row;
+        }).toList();
+    }
+
+    private List<Columns> columns(List<Example> part) {
         RolloutInputBuilder builder = new RolloutInputBuilder(model, ForwardOptions.PLAIN,
                 new RolloutInputBuilder.Reading(temperature, 1, false, bins));
-        List<Statistics> all = new ArrayList<>();
         try (Scope scope = Scope.open()) {
             Outputs outputs = builder.outputs(Tape.inference(), part);
             ReadTokens tokens = new ReadTokens(part);
-            float[] logProbs = outputs.first().narrow(0, 0, tokens.total()).toFloats();
-            float[] whole = RolloutInputBuilder.whole(outputs).narrow(0, 0, tokens.total()).toFloats();
-            List<float[]> values = IntStream.range(0, model.critics().size())
-                    .mapToObj(critic -> builder.values(outputs, part, critic).toFloats()).toList();
-            for (int r = 0; r < part.size(); r++) {
-                int row = r;
-                Packed packed = part.get(r).packed();
-                all.add(new Statistics(packed.split(tokens.cut(logProbs, r)), packed.split(tokens.cut(whole, r)),
-                        values.stream().map(each -> packed.split(tokens.cut(each, row))).toList()));
+            Map<Column, float[]> all = new TreeMap<>();
+            all.put(Column.BEHAVIOUR, outputs.get(Signal.LOG_PROBS).narrow(0, 0, tokens.total()).toFloats());
+            outputs.find(Signal.WHOLE_LOG_PROBS)
+                    .ifPresent(whole -> all.put(Column.WHOLE, whole.narrow(0, 0, tokens.total()).toFloats()));
+            for (int critic = 0; critic < model.critics().size(); critic++) {
+                all.put(RolloutInputBuilder.VALUES.get(critic), builder.values(outputs, part, critic).toFloats());
             }
+            return cut(all, tokens, part.size());
         }
-        return all;
     }
 
-    /** Where the critics are models of their own. */
-    private List<Values> values(List<Example> part) {
+    private static List<Columns> cut(Map<Column, float[]> all, ReadTokens tokens, int rows) {
+        return IntStream.range(0, rows).mapToObj(row -> {
+            Map<Column, float[]> own = new TreeMap<>(all);
+            own.replaceAll((column, numbers) -> tokens.cut(numbers, row));
+            return new Columns(own);
+        }).toList();
+    }
+
+    /** The values of critics that are separate models. */
+    private List<Columns> values(List<Example> part) {
         try (Scope scope = Scope.open()) {
             ReadTokens tokens = new ReadTokens(part);
             TokenBatch rows = TokenBatch.rounded(Packer.join(part.stream().map(Example::packed).toList()),
                     model.policy().vocabulary(), model.policy().device());
             Tensor before = Tensors.indices(tokens.predictors()).to(model.policy().device());
-            List<float[]> all = model.critics().stream().map(critic -> bins.values(critic.model().orElseThrow()
-                    .tokenScores(Tape.inference(), rows, ForwardOptions.PLAIN).indexSelect(0, before)).toFloats())
-                    .toList();
-            return IntStream.range(0, part.size()).mapToObj(row -> new Values(all.stream()
-                    .map(each -> part.get(row).packed().split(tokens.cut(each, row))).toList())).toList();
+            Map<Column, float[]> all = new TreeMap<>();
+            for (int critic = 0; critic < model.critics().size(); critic++) {
+                all.put(RolloutInputBuilder.VALUES.get(critic),
+                        bins.values(model.critics().get(critic).model().orElseThrow()
+                                .tokenScores(Tape.inference(), rows, ForwardOptions.PLAIN).indexSelect(0, before))
+                                .toFloats());
+            }
+            return cut(all, tokens, part.size());
         }
     }
 
-    /** KL(π ‖ π_ref) of the whole distributions at each token, nats, per row and answer. */
+    /** KL(π ‖ π_ref) over the whole vocabulary at each token in nats, by row and completion. */
     List<List<float[]>> divergence(List<Example> rows, ReferenceModel reference) {
         List<float[]> all = microbatches.read(rows, float[].class, part -> {
             try (Scope scope = Scope.open()) {
@@ -131,7 +140,7 @@ record RolloutReader(ActorCritic model, double temperature, ValueBins bins, Micr
         return parts.isEmpty() ? new float[0] : Tensors.cat(parts, 0).toFloats();
     }
 
-    /** [C, V] float32. */
+    /** [C, V] log-probs in float32. */
     private Tensor logProbs(Decoder decoder, Tensor hidden) {
         Tensor scores = decoder.head().logits(hidden).to(DType.FLOAT32).mul(1 / temperature);
         return scores.sub(scores.logSumExp(-1, true));

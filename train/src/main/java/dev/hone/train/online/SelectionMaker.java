@@ -1,31 +1,55 @@
 package dev.hone.train.online;
 
 import module java.base;
+import dev.hone.text.encode.Encoded;
 import dev.hone.text.encode.Example;
+import dev.hone.text.encode.Packer;
 import dev.hone.objective.advantage.Selection;
 import dev.hone.rollout.Rollout;
 import dev.hone.rollout.StopReason;
 import dev.hone.train.checkpoint.StateDict;
 
 /**
- * The answers that a selection keeps, as demonstrations with loss on the answer alone. Answers to prompts that are
- * asked again in the same cycle are chosen from together; they are part of the {@linkplain #stateDict state}.
+ * Selects the best completions as demonstrations. Generations of the same cycle use the same prompts; their completions
+ * are selected together and saved in the {@linkplain #stateDict state}.
  */
 final class SelectionMaker implements ExperienceMaker {
     private final Selection selection;
     private final boolean endedOnly;
     private final List<Answer> pool = new ArrayList<>();
+    /** The rows of each episode in the pool; empty for completions. */
+    private final List<Turns> episodes = new ArrayList<>();
     private long cycle = -1;
 
-    /** @param endedOnly whether answers that were cut off are never kept */
+    /** @param endedOnly whether to exclude truncated completions */
     SelectionMaker(Selection selection, boolean endedOnly) {
         this.selection = selection;
         this.endedOnly = endedOnly;
     }
 
-    /** An answer that could be judged. */
+    /** A completion with a score. Its components define a part of the checkpoint format. */
     private record Answer(int prompt, int[] promptIds, int[] ids, double score) {
         Example row() { return new Example(Example.of(promptIds, List.of(ids)).packed()); }
+    }
+
+    /** The token sequences of an episode. */
+    private record Turns(List<Sequence> rows) {
+        static Turns of(Attempt attempt) {
+            return new Turns(attempt.isEpisode()
+                    ? attempt.rows().stream().map(row -> new Sequence(row.promptIds(), row.completionIds(),
+                            row.weights())).toList()
+                    : List.of());
+        }
+    }
+
+    private record Sequence(int[] promptIds, int[] ids, float[] weights) {
+        Example row() {
+            int[] all = Arrays.copyOf(promptIds, promptIds.length + ids.length);
+            System.arraycopy(ids, 0, all, promptIds.length, ids.length);
+            float[] trained = new float[all.length];
+            System.arraycopy(weights, 0, trained, promptIds.length, ids.length);
+            return new Example(Packer.batch(List.of(new Encoded(all, trained))));
+        }
     }
 
     @Override public int cycle() { return selection.cycle(); }
@@ -34,20 +58,30 @@ final class SelectionMaker implements ExperienceMaker {
         if (turn.generation() / cycle() != cycle) {
             cycle = turn.generation() / cycle();
             pool.clear();
+            episodes.clear();
         }
         List<int[]> places = gather(groups);
         boolean[] kept = selection.keep(pool.stream().mapToInt(Answer::prompt).toArray(),
                 pool.stream().mapToDouble(Answer::score).toArray(), turn.generation());
         List<Answer> chosen = new ArrayList<>();
-        for (int i = 0; i < kept.length; i++) { if (kept[i]) { chosen.add(pool.get(i)); } }
+        List<Example> rows = new ArrayList<>();
+        for (int i = 0; i < kept.length; i++) {
+            if (!kept[i]) { continue; }
+            chosen.add(pool.get(i));
+            if (episodes.get(i).rows().isEmpty()) {
+                rows.add(pool.get(i).row());
+            } else {
+                episodes.get(i).rows().forEach(sequence -> rows.add(sequence.row()));
+            }
+        }
         Map<String, Double> metrics = new LinkedHashMap<>();
         metrics.put("selection/kept", (double) chosen.size());
         metrics.put("selection/share", pool.isEmpty() ? 0 : chosen.size() / (double) pool.size());
         chosen.stream().mapToDouble(Answer::score).average().ifPresent(mean -> metrics.put("selection/reward", mean));
-        return new Result(chosen.stream().map(Answer::row).toList(), metrics, log(places, kept));
+        return new Result(rows, metrics, log(places, kept));
     }
 
-    /** Puts answers into the pool: where each of each group is there, -1 for one that is not. */
+    /** Adds completions to the pool and returns the index of each; -1 if it was not added. */
     private List<int[]> gather(List<RolloutGroup> groups) {
         Set<List<?>> known = new HashSet<>();
         if (selection.distinct()) {
@@ -65,6 +99,7 @@ final class SelectionMaker implements ExperienceMaker {
                 if (learnable) {
                     pool.add(new Answer(group.prompt().index(), group.prompt().ids(), rollout.completionIds(),
                             group.scores().get(i).total()));
+                    episodes.add(Turns.of(group.attempts().get(i)));
                 }
             }
             places.add(own);
@@ -78,12 +113,20 @@ final class SelectionMaker implements ExperienceMaker {
     }
 
     @Override public StateDict stateDict() {
-        return StateDict.ofValues(Map.of("cycle", cycle)).withRecords("pool", cycle() == 1 ? List.of() : pool);
+        StateDict state = StateDict.ofValues(Map.of("cycle", cycle)).withRecords("pool",
+                cycle() == 1 ? List.of() : pool);
+        return cycle() == 1 || episodes.stream().allMatch(each -> each.rows().isEmpty())
+                ? state
+                : state.withRecords("episodes", episodes);
     }
 
     @Override public void loadStateDict(StateDict state) {
         cycle = state.whole("cycle");
         pool.clear();
         pool.addAll(state.records("pool", Answer.class));
+        episodes.clear();
+        episodes.addAll(state.has("episodes")
+                ? state.records("episodes", Turns.class)
+                : Collections.nCopies(pool.size(), new Turns(List.of())));
     }
 }

@@ -2,29 +2,27 @@ package dev.hone.train.online;
 
 import module java.base;
 import dev.hone.model.backbone.Decoder;
-import dev.hone.model.backbone.ForwardOptions;
 import dev.hone.objective.Objective;
 import dev.hone.objective.TokenInputs;
 import dev.hone.objective.advantage.Selection;
-import dev.hone.reward.NamedReward;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
-import dev.hone.train.loop.OwningStep;
-import dev.hone.train.loop.Supply;
+import dev.hone.train.loop.Run;
+import dev.hone.train.loop.StepPlan;
 import dev.hone.train.loop.TokenStep;
-import dev.hone.train.loop.TrainStep;
+import dev.hone.train.loop.Training;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.RolloutSettings;
 
-/** The best of a policy's own answers, to the policy that wrote them. */
+/** Trains a policy on its best completions. */
 public final class SelectionRecipe extends OnlineRecipe<Decoder> {
     private static final double TEMPERATURE = 0.85;
 
     private final Objective<TokenInputs> objective;
 
-    /** @param given rewards of the program's own */
-    public SelectionRecipe(JobSettings settings, Objective<TokenInputs> objective, List<NamedReward> given) {
-        super(settings, settings.own(RolloutSettings.class).usually(TEMPERATURE), Given.rewards(given));
+    /** @param given rewards and episodes defined by the program */
+    public SelectionRecipe(JobSettings settings, Objective<TokenInputs> objective, Given given) {
+        super(settings, settings.own(RolloutSettings.class).usually(TEMPERATURE), given);
         this.objective = objective;
     }
 
@@ -32,17 +30,12 @@ public final class SelectionRecipe extends OnlineRecipe<Decoder> {
 
     @Override public Decoder open(DType dtype, Device device) { return policy(dtype, device); }
 
-    @Override public TrainStep trainStep(Decoder model, ForwardOptions options) {
-        return new OwningStep(new TokenStep(model, objective, options), openRewards(model));
-    }
-
-    @Override public Supply supply(Decoder model) {
+    @Override public Training prepare(Run run, Decoder policy) {
         Selection selection = settings.own(Selection.class);
-        return supply(false, 1, samples() * selection.cycle(),
-                way -> new OnlineSupply.Parts(collector(model, way.microbatches().ranks()),
-                        new SelectionMaker(selection, rollouts.maskTruncatedCompletions())),
-                List.of());
+        RolloutCollector collector = collectors(run, policy).of(policy);
+        StepPlan plan = run.plan(size(false, 1, samples() * selection.cycle(), List.of()));
+        return new Training(batches(order(), collector,
+                new SelectionMaker(selection, rollouts.maskTruncatedCompletions()), plan, run),
+                new TokenStep(policy, objective, plan.options()), evaluation(collector), samples(policy));
     }
-
-    @Override public Samples<Decoder> samples(int count) { return shown(count).by(model -> model); }
 }

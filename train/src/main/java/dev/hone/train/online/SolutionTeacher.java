@@ -16,49 +16,48 @@ import dev.hone.train.offline.CompletionReader;
 import dev.hone.train.offline.ReferenceModel;
 
 /**
- * Adds to judged answers what the model says of them that has seen another answer to the same prompt, which was right.
+ * Adds the log-probs of a teacher whose prompt contains another, correct completion.
  *
  * @param inner makes the rows
- * @param teacher is there when the first answers are
- * @param temperature at which answers are drawn and read
- * @param later whether the teacher is only given its prompts, to be asked at each step
+ * @param temperature of sampling
+ * @param later whether to add only the teacher's prompts, because the teacher is read in each step
  */
-record SolutionTeacher(ExperienceMaker inner, Supplier<ReferenceModel> teacher, SolutionHint hint,
+record SolutionTeacher(ExperienceMaker inner, ReferenceModel teacher, SolutionHint hint,
         ExampleEncoder encoder, double temperature, boolean later,
         Microbatches microbatches) implements ExperienceMaker {
-    /** The place of an answer that a solution was found for: its row, and which answer of that. */
+    /** The position of a completion: its row, and its index in the row. */
     private record Place(int row, int answer) {}
 
     @Override public Result make(List<RolloutGroup> groups, Turn turn) {
         Result made = inner.make(groups, turn);
         List<RolloutGroup> judged = groups.stream().filter(RolloutGroup::usable).toList();
-        Map<Place, Example> asked = new LinkedHashMap<>();
-        for (int g = 0; g < made.rows().size(); g++) { ask(judged.get(g), g, asked); }
-        Map<Place, float[]> said = later ? known(asked) : read(asked);
+        Map<Place, Example> hinted = new LinkedHashMap<>();
+        for (int g = 0; g < made.rows().size(); g++) { ask(judged.get(g), g, hinted); }
+        Map<Place, float[]> logProbs = later ? zeros(hinted) : read(hinted);
         List<Example> rows = IntStream.range(0, made.rows().size()).mapToObj(g -> {
             Example row = made.rows().get(g);
             Example taught = row.with(Column.TAUGHT, IntStream.range(0, row.packed().sequences()).mapToObj(
-                    i -> said.getOrDefault(new Place(g, i), nothing(row.packed().trained(i)))).toList());
-            List<Packed> longer = asked.entrySet().stream().filter(each -> later && each.getKey().row() == g)
+                    i -> logProbs.getOrDefault(new Place(g, i), nothing(row.packed().trained(i)))).toList());
+            List<Packed> longer = hinted.entrySet().stream().filter(each -> later && each.getKey().row() == g)
                     .map(each -> each.getValue().packed()).toList();
             return longer.isEmpty() ? taught : taught.withMismatched(new Example(Packer.join(longer)));
         }).toList();
         return new Result(rows, made.metrics(), made.log(), made.rivals());
     }
 
-    private Map<Place, float[]> read(Map<Place, Example> asked) {
-        if (asked.isEmpty()) { return Map.of(); }
-        Iterator<Example> read = teacher.get().reading(() -> new CompletionReader(teacher.get().decoder(), temperature)
-                .withReference(List.copyOf(asked.values()), microbatches)).iterator();
-        Map<Place, float[]> said = new HashMap<>();
-        asked.keySet().forEach(place -> said.put(place, read.next().column(Column.REFERENCE)));
-        return said;
+    private Map<Place, float[]> read(Map<Place, Example> hinted) {
+        if (hinted.isEmpty()) { return Map.of(); }
+        Iterator<Example> read = teacher.reading(() -> new CompletionReader(teacher.decoder(), temperature)
+                .withReference(List.copyOf(hinted.values()), microbatches)).iterator();
+        Map<Place, float[]> logProbs = new HashMap<>();
+        hinted.keySet().forEach(place -> logProbs.put(place, read.next().column(Column.REFERENCE)));
+        return logProbs;
     }
 
-    private static Map<Place, float[]> known(Map<Place, Example> asked) {
-        Map<Place, float[]> said = new HashMap<>();
-        asked.forEach((place, row) -> said.put(place, new float[row.packed().trained()]));
-        return said;
+    private static Map<Place, float[]> zeros(Map<Place, Example> hinted) {
+        Map<Place, float[]> logProbs = new HashMap<>();
+        hinted.forEach((place, row) -> logProbs.put(place, new float[row.packed().trained()]));
+        return logProbs;
     }
 
     private static float[] nothing(int tokens) {
@@ -67,19 +66,20 @@ record SolutionTeacher(ExperienceMaker inner, Supplier<ReferenceModel> teacher, 
         return none;
     }
 
-    private void ask(RolloutGroup group, int row, Map<Place, Example> asked) {
+    private void ask(RolloutGroup group, int row, Map<Place, Example> hinted) {
         int[] usable = IntStream.range(0, group.rollouts().size()).filter(i -> group.scores().get(i).usable())
                 .toArray();
         int[] right = IntStream.of(usable)
                 .filter(i -> group.scores().get(i).total() >= hint.successRewardThreshold()).toArray();
         for (int place = 0; place < usable.length; place++) {
             int answer = usable[place];
-            OptionalInt shown = IntStream.of(right).filter(i -> !hint.dontRepromptOnSelfSuccess() || i != answer)
+            OptionalInt solutionIndex = IntStream.of(right)
+                    .filter(i -> !hint.dontRepromptOnSelfSuccess() || i != answer)
                     .findFirst();
-            if (shown.isEmpty()) { continue; }
-            String solution = group.rollouts().get(shown.getAsInt()).text().orElse("");
+            if (solutionIndex.isEmpty()) { continue; }
+            String solution = group.rollouts().get(solutionIndex.getAsInt()).text().orElse("");
             Sample longer = TeacherPrompts.asking(group.prompt().prompt(), prompt -> hint.ask(prompt, solution));
-            asked.put(new Place(row, place), Example.of(encoder.encode(longer, DataKind.PROMPTS).packed().ids(),
+            hinted.put(new Place(row, place), Example.of(encoder.encode(longer, DataKind.PROMPTS).packed().ids(),
                     List.of(group.rollouts().get(answer).completionIds())));
         }
     }

@@ -1,7 +1,7 @@
 package dev.hone.train.online;
 
 import module java.base;
-import dev.hone.model.backbone.ForwardOptions;
+import dev.hone.model.backbone.Decoder;
 import dev.hone.model.head.ActorCritic;
 import dev.hone.objective.MetricTotals;
 import dev.hone.objective.policy.TrustRegion;
@@ -9,18 +9,18 @@ import dev.hone.objective.policy.TrustRegionObjective;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.train.data.Batch;
-import dev.hone.train.loop.TrainStep;
 import dev.hone.train.loop.SequenceStep;
+import dev.hone.train.loop.TrainStep;
 import dev.hone.train.optim.Flat;
 import dev.hone.train.optim.GradientSum;
 
 /**
- * A pass that makes the policy's step itself, once a generation, by a search inside of a bound; the optimizer sees only
- * the gradients of the critics, and further steps of a generation are theirs. Products with the second derivative of
- * the distance are differences of its exact gradient on both sides: (∇D(θ + εv) − ∇D(θ − εv))/2ε.
+ * Updates the policy once per generation by a search in a trust region. The optimizer updates only the critics, in
+ * every step. Products with the Hessian of the distance are central differences of its exact gradient: (∇D(θ + εv) −
+ * ∇D(θ − εv))/2ε.
  */
 final class TrustRegionStep implements TrainStep {
-    /** Length of εv: far enough for float32, near enough for a straight line. */
+    /** Length of εv: large enough for float32 precision, small enough for a linear approximation. */
     private static final double REACH = 1e-2;
 
     private final Flat policy;
@@ -30,23 +30,21 @@ final class TrustRegionStep implements TrainStep {
     private final TrustRegion region;
     private final long steps;
 
-    /** @param steps that one generation serves */
-    TrustRegionStep(ActorCritic model, ForwardOptions options, RolloutInputBuilder.Reading reading,
-            TrustRegionObjective objective, long steps) {
-        this.policy = new Flat(model.policy().parameters());
-        ActorCritic alone = new ActorCritic(model.policy(), List.of()); // the search asks no critic
-        RolloutInputBuilder builder = new RolloutInputBuilder(alone, options, reading);
-        this.surrogate = new SequenceStep<>(builder, objective);
-        this.distance = new SequenceStep<>(builder, inputs -> objective.divergence(inputs));
-        this.values = new SequenceStep<>(new RolloutInputBuilder(model, options, reading),
-                inputs -> inputs.valueError());
+    /** @param steps number of steps per generation */
+    TrustRegionStep(RolloutInputBuilder builder, TrustRegionObjective objective, long steps) {
+        Decoder policy = builder.model().policy();
+        RolloutInputBuilder alone = builder.with(new ActorCritic(policy, List.of())); // the search reads no critic
+        this.policy = new Flat(policy.parameters());
+        this.surrogate = new SequenceStep<>(alone, objective);
+        this.distance = new SequenceStep<>(alone, inputs -> objective.divergence(inputs));
+        this.values = new SequenceStep<>(builder, inputs -> inputs.valueError());
         this.region = objective.region();
         this.steps = steps;
     }
 
     @Override public Result train(Batch shared, long seed, long step) {
         Batch batch = new Batch(shared.microbatches(), shared.epoch(), shared.names(), shared.metrics(), shared.ranks(),
-                shared.context(), GradientSum.NONE); // the search adds up by itself
+                shared.context(), GradientSum.NONE); // the search sums gradients itself
         MetricTotals metrics = MetricTotals.NONE;
         double loss = 0;
         if (step % steps == 0) {
@@ -54,9 +52,9 @@ final class TrustRegionStep implements TrainStep {
             loss = found.loss();
             metrics = found.metrics().plus(move(batch, seed, step, loss));
         }
-        Result told = values.train(batch, seed, step);
+        Result critics = values.train(batch, seed, step);
         policy.clear();
-        return new Result(loss + told.loss(), metrics.plus(MetricTotals.mean("loss/value_avg", told.loss(), 1)));
+        return new Result(loss + critics.loss(), metrics.plus(MetricTotals.mean("loss/value_avg", critics.loss(), 1)));
     }
 
     private MetricTotals move(Batch batch, long seed, long step, double loss) {
@@ -72,14 +70,14 @@ final class TrustRegionStep implements TrainStep {
         }
     }
 
-    /** [K] the gradient, of all ranks together. */
+    /** [K] gradient, summed over all ranks. */
     private Tensor sum(Batch batch) {
         Tensor gradient = policy.gradient();
         batch.ranks().allReduce(gradient);
         return gradient;
     }
 
-    /** Looks around from where the policy is. */
+    /** The search problem at the current policy. */
     private TrustRegion.Problem search(Batch batch, long seed, long step, Tensor gradient, Tensor start) {
         return new TrustRegion.Problem() {
             @Override public Tensor gradient() { return gradient; }
@@ -115,6 +113,4 @@ final class TrustRegionStep implements TrainStep {
     }
 
     @Override public Result evaluate(Batch batch) { return surrogate.evaluate(batch); }
-
-    @Override public void close() { surrogate.close(); }
 }

@@ -1,4 +1,4 @@
-/** Learning from rewards of own answers. */
+/** Recipes that learn from rewards for the policy's completions. */
 @NullMarked
 package dev.hone.train.online;
 

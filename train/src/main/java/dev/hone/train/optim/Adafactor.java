@@ -6,16 +6,16 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Parameter;
 
 /**
- * Adafactor (arXiv 1804.04235) as transformers has it, without its first moment: a matrix keeps one mean of squares per
- * row and one per column instead of one per weight. Each matrix of a fused parameter has statistics of its own, as if
- * it stood alone. State: {@code exp_avg_sq_row} and {@code exp_avg_sq_col} of a matrix, {@code exp_avg_sq} of a vector.
+ * Adafactor (arXiv 1804.04235) as in transformers, without the first moment. It stores one mean of squared gradients
+ * per row and one per column of a matrix instead of one per weight. Each matrix of a fused parameter has separate
+ * statistics. State: {@code exp_avg_sq_row} and {@code exp_avg_sq_col} for a matrix, {@code exp_avg_sq} for a vector.
  *
  * @param clipThreshold root mean square above which an update is scaled down
- * @param decayRate exponent by which the means of squares grow longer: β₂ = 1 - stepᵈᵉᶜᵃʸ
+ * @param decayRate exponent d of the decay β₂ = 1 - stepᵈ of the means of squares
  * @param weightDecay per step, times the learning rate
  * @param scaleParameter whether the learning rate is multiplied by the root mean square of the weights
- * @param relativeStep whether the learning rate falls as 1/√step from 0.01 by itself; the one given is unused then
- * @param warmupInit whether such a rate also rises from 1e-6 per step
+ * @param relativeStep whether to use the rate min(0.01, 1/√step) instead of the given learning rate
+ * @param warmupInit whether the relative rate also starts with a linear warm-up of 1e-6 per step
  */
 record Adafactor(double clipThreshold, double decayRate, double weightDecay, boolean scaleParameter,
         boolean relativeStep, boolean warmupInit) implements UpdateRule {
@@ -25,7 +25,7 @@ record Adafactor(double clipThreshold, double decayRate, double weightDecay, boo
     private static final double EPSILON = 1e-30;
     private static final double LEAST_SCALE = 1e-3;
 
-    /** What transformers' trainer sets for {@code optim: adafactor}: the given learning rate, as it is. */
+    /** The defaults of transformers' trainer for {@code optim: adafactor}, with the learning rate as given. */
     Adafactor(double weightDecay) { this(1, -0.8, weightDecay, false, false, false); }
 
     @Override
@@ -68,7 +68,7 @@ record Adafactor(double clipThreshold, double decayRate, double weightDecay, boo
         weights.addInPlace(update, -rate);
     }
 
-    /** 1/√ of the estimated mean of squares, of a shape that broadcasts to the gradient's. */
+    /** 1/√ of the estimated mean of squares. The shape broadcasts to the gradient's shape. */
     private Tensor inverseRoot(OptimizerSlot slot, Parameter.Slice slice, Tensor gradient) {
         double beta = 1 - Math.pow(slot.steps(), decayRate);
         Tensor squares = gradient.square().add(EPSILON);

@@ -1,20 +1,21 @@
 package dev.hone.train.optim;
 
 import module java.base;
+import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.kernel.AdamPart;
 import dev.hone.tensor.kernel.Kernels;
 
 /**
- * AdamW (arXiv 1711.05101), Adam with L2 decay (arXiv 1412.6980) and AMSGrad (arXiv 1904.09237), as torch.optim has
- * them. State: {@code exp_avg}, {@code exp_avg_sq} and, for AMSGrad, {@code max_exp_avg_sq}.
+ * AdamW (arXiv 1711.05101), Adam with L2 decay (arXiv 1412.6980) and AMSGrad (arXiv 1904.09237) as in torch.optim.
+ * State: {@code exp_avg}, {@code exp_avg_sq} and, for AMSGrad, {@code max_exp_avg_sq}.
  *
  * @param beta1 decay of the mean of gradients
- * @param beta2 decay of the mean of their squares
- * @param epsilon added to the root of that mean
+ * @param beta2 decay of the mean of squared gradients
+ * @param epsilon added to the square root of the second moment
  * @param weightDecay per step, times the learning rate
- * @param decoupled whether decay shrinks the weight itself; if not, it joins the gradient
- * @param amsgrad whether the largest mean of squares so far divides
+ * @param decoupled whether the decay is applied to the weight (AdamW) instead of added to the gradient (L2)
+ * @param amsgrad whether to divide by the largest second moment so far
  */
 public record AdamW(double beta1, double beta2, double epsilon, double weightDecay, boolean decoupled,
         boolean amsgrad) implements UpdateRule {
@@ -36,13 +37,24 @@ public record AdamW(double beta1, double beta2, double epsilon, double weightDec
 
     @Override public void update(List<OptimizerSlot> ready, double learningRate, double gradientScale) {
         if (ready.isEmpty()) { return; }
-        List<AdamPart> parts = new ArrayList<>();
-        for (OptimizerSlot slot : ready) {
-            Optional<Tensor> largest = amsgrad ? Optional.of(slot.moment(LARGEST)) : Optional.empty();
-            Optional<Tensor> rounded = slot.apart() ? Optional.of(slot.parameter().value()) : Optional.empty();
-            parts.add(new AdamPart(slot.weights(), slot.parameter().gradient().orElseThrow(), slot.moment(FIRST),
-                    slot.moment(SECOND), largest, slot.steps(), rounded, slot.decay(weightDecay)));
+        Kernels kernels = Kernels.of(ready.getFirst().weights().device());
+        if (!ready.getFirst().away()) {
+            kernels.adamW(ready.stream().map(this::part).toList(), at(learningRate), gradientScale);
+            return;
         }
-        Kernels.of(parts.getFirst().weight().device()).adamW(parts, at(learningRate), gradientScale);
+        for (OptimizerSlot slot : ready) { // one after another, because each needs a copy of its gradient
+            try (Scope scope = Scope.open()) {
+                kernels.adamW(List.of(part(slot)), at(learningRate), gradientScale);
+            }
+            slot.roundWhole();
+        }
+    }
+
+    private AdamPart part(OptimizerSlot slot) {
+        Optional<Tensor> largest = amsgrad ? Optional.of(slot.moment(LARGEST)) : Optional.empty();
+        Optional<Tensor> rounded = Optional.of(slot.parameter().value())
+                .filter(narrow -> slot.apart() && !slot.away());
+        return new AdamPart(slot.weights(), slot.gradient(), slot.moment(FIRST), slot.moment(SECOND), largest,
+                slot.steps(), rounded, slot.decay(weightDecay));
     }
 }

@@ -7,11 +7,11 @@ import dev.hone.tensor.kernel.BlockwiseAdam.Moment;
 import dev.hone.tensor.kernel.Kernels;
 
 /**
- * AdamW with 8-bit moments (arXiv 2110.02861), a quarter of their memory: see {@link BlockwiseAdam}. Parameters of
- * fewer than 4,096 numbers keep float32 moments, as bitsandbytes does it, for they save nothing and norms are
- * sensitive. Unlike there, embeddings are no exception, and a second moment above 0 is never rounded to 0, which would
- * make a step of any size. State: {@code exp_avg}, {@code exp_avg_sq} (codes) and {@code exp_avg_absmax},
- * {@code exp_avg_sq_absmax} (a float32 a block).
+ * AdamW with 8-bit moments (arXiv 2110.02861), which take a quarter of the memory; see {@link BlockwiseAdam}.
+ * Parameters with fewer than 4,096 elements have float32 moments, as in bitsandbytes: they would save little memory,
+ * and norms are sensitive. There are two differences from bitsandbytes: embeddings have 8-bit moments too, and a second
+ * moment above 0 is never rounded to 0, because the next step could then have any size. State: {@code exp_avg} and
+ * {@code exp_avg_sq} (codes), {@code exp_avg_absmax} and {@code exp_avg_sq_absmax} (one float32 per block).
  *
  * @param adam decoupled and without AMSGrad
  */

@@ -5,7 +5,7 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.Parameter;
 
-/** Parameters that train, as one vector. */
+/** The trainable parameters as one vector of K elements. */
 public final class Flat {
     private final List<Parameter> parameters;
 
@@ -13,19 +13,19 @@ public final class Flat {
 
     private List<Parameter> trained() { return parameters.stream().filter(Parameter::trainable).toList(); }
 
-    /** [K] a copy of their values. */
+    /** [K] a copy of the values. */
     public Tensor values() {
         return Tensors.cat(trained().stream().map(parameter -> parameter.value().reshape(-1)).toList(), 0);
     }
 
-    /** [K] a copy of their gradients; 0 where there is none. */
+    /** [K] a copy of the gradients; 0 for parameters without a gradient. */
     public Tensor gradient() {
         return Tensors.cat(trained().stream().map(
                 parameter -> parameter.gradient().orElseGet(() -> Tensors.zerosLike(parameter.value())).reshape(-1))
                 .toList(), 0);
     }
 
-    /** @param values [K] what they become */
+    /** @param values [K] new values */
     public void set(Tensor values) {
         long from = 0;
         for (Parameter parameter : trained()) {

@@ -6,33 +6,33 @@ import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.kernel.Kernels;
 
 /**
- * Clipping by the global norm, as torch.nn.utils.clip_grad_norm_ does it, but without a pass that scales: the factor
- * goes to {@link Optimizer#step}.
+ * Gradient clipping by the global norm, as in torch.nn.utils.clip_grad_norm_. It does not scale the gradients itself:
+ * {@link Optimizer#step} applies the factor.
  */
 public final class GradientClip {
-    /** torch's guard against division by a norm of 0. */
+    /** Prevents division by a norm of 0, as in torch. */
     private static final double EPSILON = 1e-6;
 
     private GradientClip() {}
 
     /**
-     * √Σ g² over every gradient that the parameters hold, 0 where there is none. NaN or infinite when a gradient is:
-     * then no step must be taken.
+     * The global norm √Σ g² of all gradients; 0 without gradients. If a gradient is NaN or infinite, so is the norm,
+     * and the step must be skipped.
      */
     public static double norm(Collection<Parameter> parameters) { return Math.sqrt(squares(parameters)); }
 
-    /** Σ g², as {@link #norm}. */
+    /** Σ g², the square of {@link #norm}. */
     static double squares(Collection<Parameter> parameters) {
         List<Tensor> gradients = parameters.stream().map(Parameter::gradient).flatMap(Optional::stream).toList();
         return gradients.isEmpty() ? 0 : Kernels.of(gradients.getFirst().device()).sumOfSquares(gradients);
     }
 
     /**
-     * What to multiply gradients by so that their norm is at most {@code maxNorm}; never above 1.
+     * The factor that scales the gradients to a norm of at most {@code maxNorm}; never above 1.
      *
      * @param norm from {@link #norm}
      * @param maxNorm {@code max_grad_norm}; 0 = do not clip
-     * @throws IllegalArgumentException for a norm that is not finite
+     * @throws IllegalArgumentException if the norm is not finite
      */
     public static double factor(double norm, double maxNorm) {
         if (!Double.isFinite(norm) || !(maxNorm >= 0)) {

@@ -9,15 +9,15 @@ import dev.hone.tensor.collective.Collective;
 import dev.hone.tensor.collective.ProcessGroup;
 
 /**
- * Adds up the gradients that several ranks have of the same parameters, while backward goes on: as soon as those of a
- * bucket are complete it is on its way, always in the same order, as in PyTorch's DistributedDataParallel (arXiv
- * 2006.15704). Sums are float32 or wider, as those of several micro-batches are. Where parameters are dealt out, only
- * their owners get the sums.
+ * Sums the gradients of several ranks during the backward pass, as in PyTorch's DistributedDataParallel (arXiv
+ * 2006.15704). A bucket is sent as soon as its gradients are complete, and all ranks send buckets in the same order.
+ * Sums are float32 or wider, also over several micro-batches. If the parameters are sharded, only the owner of a
+ * parameter receives its sum.
  */
 public final class GradientSum implements Consumer<List<Parameter>> {
-    /** Of one rank, whose gradients stay where they are. */
+    /** For one rank: gradients are not sent. */
     public static final GradientSum NONE = new GradientSum(Shards.NONE, List.of(), false);
-    /** Buckets under way at a time. */
+    /** Maximum number of buckets in transfer. */
     private static final int AHEAD = 2;
 
     private final Shards shards;
@@ -31,8 +31,8 @@ public final class GradientSum implements Consumer<List<Parameter>> {
 
     /**
      * @param parameters of the model, in the order of the forward pass
-     * @param eachRound whether sums are made after each micro-batch, so that whole gradients never pile up; else after the
-     *     last one, which sends less
+     * @param eachRound whether to sum after each micro-batch, so that a rank never holds all gradients; otherwise after
+     *         the last one, which sends less data
      */
     public GradientSum(Shards shards, List<Parameter> parameters, boolean eachRound) {
         this.shards = shards;
@@ -41,28 +41,28 @@ public final class GradientSum implements Consumer<List<Parameter>> {
     }
 
     /**
-     * Bytes that gradients take on their way when most are, beside those that are kept.
+     * Peak memory in bytes of gradients in transfer, in addition to the stored gradients.
      *
-     * @param numbers that train
-     * @param largest numbers of the largest parameter of a layer
-     * @param split whether only their owners get the sums
+     * @param numbers trainable elements
+     * @param largest elements of the largest parameter of a layer
+     * @param split whether only the owners receive the sums
      */
     public static long underWay(long numbers, long largest, int ranks, boolean split) {
         if (ranks == 1) { return 0; }
-        if (largest >= Shards.TOGETHER) { // these go alone, in rounds
+        if (largest >= Shards.TOGETHER) { // large parameters are sent separately, in rounds
             return (split ? 2 : 1) * largest * Float.BYTES + (split ? ProcessGroup.mostUnderWay(ranks) : 0);
         }
         long bucket = Math.min(numbers, Shards.TOGETHER + largest) * Float.BYTES;
-        return split ? 2 * (AHEAD + 1) * bucket : bucket; // as it is sent, and what comes of the other ranks
+        return split ? 2 * (AHEAD + 1) * bucket : bucket; // send buffers and the data received from other ranks
     }
 
-    /** Who learn together. */
+    /** All ranks that train together. */
     public Collective ranks() { return shards.ranks(); }
 
-    /** Bytes that this rank has sent to others so far, whatever for. */
+    /** Total bytes that this rank has sent to other ranks. */
     public long sentBytes() { return shards.sentBytes(); }
 
-    /** Those of them who learn from other rows than this one; others have other models. */
+    /** The ranks that train the same parameters as this one, on different rows. */
     public Collective peers() { return shards.peers(); }
 
     private List<Parameter> trained() {
@@ -70,10 +70,10 @@ public final class GradientSum implements Consumer<List<Parameter>> {
     }
 
     /**
-     * One micro-batch of each rank. All ranks have as many rounds.
+     * Processes one micro-batch on each rank. All ranks have the same number of rounds.
      *
-     * @param last whether no other one follows for this batch
-     * @param pass forward and backward; nothing where this rank has no rows left
+     * @param last whether this is the last micro-batch of the batch
+     * @param pass forward and backward; does nothing if this rank has no more rows
      */
     public void round(boolean last, Runnable pass) {
         if (peers().size() == 1 || !last && !eachRound) {
@@ -87,7 +87,7 @@ public final class GradientSum implements Consumer<List<Parameter>> {
         waiting = List.of();
     }
 
-    /** Takes parameters whose gradients this pass has completed. */
+    /** Receives parameters whose gradients are complete in this backward pass. */
     @Override public void accept(List<Parameter> more) {
         if (waiting.isEmpty()) { return; }
         complete.addAll(more);
@@ -98,7 +98,7 @@ public final class GradientSum implements Consumer<List<Parameter>> {
     }
 
     private void send(List<Parameter> bucket) {
-        Tensor flat = Scope.owned(() -> bucket.size() == 1 // it needs no copy
+        Tensor flat = Scope.owned(() -> bucket.size() == 1 // a single parameter needs no copy
                 ? wide(bucket.getFirst())
                 : Tensors.cat(bucket.stream().map(GradientSum::wide).toList(), 0));
         bucket.stream().filter(each -> each.gradient().isPresent()).forEach(reached::add);
@@ -106,7 +106,7 @@ public final class GradientSum implements Consumer<List<Parameter>> {
         if (shards.split()) {
             long[] counts = shards.counts(bucket);
             long count = counts[peers().rank()];
-            Tensor own = count == flat.count() // a table of words is not there twice
+            Tensor own = count == flat.count() // avoids a second copy of a large embedding table
                     ? flat
                     : Scope.owned(() -> Tensors.empty(flat.dtype(), flat.device(), count));
             Collective.Pending work = peers().beginReduceScatter(flat, own, counts);
@@ -132,7 +132,7 @@ public final class GradientSum implements Consumer<List<Parameter>> {
                 .to(parameter.value().dtype().wide()).reshape(-1);
     }
 
-    /** Adds sums, end to end, to those of earlier rounds. */
+    /** Adds the concatenated sums to the sums of earlier rounds. */
     private void take(List<Parameter> summed, Tensor flat) {
         try (Scope scope = Scope.open()) {
             long from = 0;
@@ -151,7 +151,7 @@ public final class GradientSum implements Consumer<List<Parameter>> {
         flat.close();
     }
 
-    /** Drops all that was learned of some parameters in this step. */
+    /** Discards the gradients of some parameters in this step. */
     public void forget(List<Parameter> dropped) {
         settle(0);
         for (Parameter parameter : dropped) {
@@ -162,10 +162,10 @@ public final class GradientSum implements Consumer<List<Parameter>> {
     }
 
     /**
-     * Ends a step: each rank then holds the sums that it is to have as gradients, and no others. A parameter that no rank
-     * has a gradient of stays without.
+     * Ends a step: each rank then holds the summed gradients of the parameters that it updates, and no other gradients.
+     * A parameter without a gradient on any rank remains without one.
      *
-     * @return their norm over all ranks, as {@link GradientClip#norm}
+     * @return the norm over all ranks, as in {@link GradientClip#norm}
      */
     public double finish(List<Parameter> all) {
         if (peers().size() > 1) { collect(); }

@@ -5,34 +5,41 @@ import dev.hone.config.Checks;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 
-/** The optimizer and how its learning rate moves, under the names of transformers' TrainingArguments. */
+/** Settings of the optimizer and the learning rate schedule, named as in transformers' TrainingArguments. */
 @SettingGroup("Optimizer and learning rate")
 public record LearningSettings(
         @Setting(value = "2e-5", min = 0, max = 1000, doc = "Peak learning rate.") double learningRate,
-        @Setting(value = "adamw", doc = "adamw (also adamw_torch, adamw_torch_fused), adamw_8bit (also adamw_bnb_8bit,"
-                + " paged_adamw_8bit), schedule_free_adamw, muon, adam, sgd, adafactor, lion, rmsprop or adagrad.") String optim,
-        @Setting(value = "false", doc = "Keep the optimizer's state off the device: on the CPU in a file of the run's folder that is mapped"
-                + " into memory, so that it may be larger than RAM; on CUDA in page-locked memory of the host, which then makes the steps."
-                + " Slower, same result.") boolean optimOffload,
-        @Setting(value = "0", min = 0, doc = "Decay of matrices and embeddings; biases and norms never decay.") double weightDecay,
-        @Setting(value = "0.9", min = 0, below = 1, doc = "First moment of adamw, adam and lion.") double adamBeta1,
-        @Setting(value = "0.999", min = 0, below = 1, doc = "Second moment of adamw, adam and lion.") double adamBeta2,
-        @Setting(value = "1e-8", above = 0, doc = "Added to the root of the second moment.") double adamEpsilon,
+        @Setting(value = "adamw", doc = "Optimizer: adamw (also adamw_torch, adamw_torch_fused), adamw_8bit"
+                + " (also adamw_bnb_8bit, paged_adamw_8bit), schedule_free_adamw, muon, adam, sgd, adafactor, lion,"
+                + " rmsprop or adagrad.") String optim,
+        @Setting(value = "false", doc = "Keep the optimizer state outside device memory. On the CPU it is in a"
+                + " memory-mapped file in the run's folder and can be larger than RAM. On CUDA it is in page-locked"
+                + " host memory, and the CPU computes the updates. Slower, same result.") boolean optimOffload,
+        @Setting(value = "0", min = 0, doc = "Weight decay of matrices and embeddings; biases and norms have"
+                + " none.") double weightDecay,
+        @Setting(value = "0.9", min = 0, below = 1, doc = "Decay rate of the first moment (adamw, adam, lion).") double adamBeta1,
+        @Setting(value = "0.999", min = 0, below = 1, doc = "Decay rate of the second moment (adamw, adam,"
+                + " lion).") double adamBeta2,
+        @Setting(value = "1e-8", above = 0, doc = "Added to the square root of the second moment.") double adamEpsilon,
         @Setting(value = "0", min = 0, below = 1, doc = "Momentum of sgd.") double momentum,
-        @Setting(value = "false", doc = "Nesterov's form of sgd's momentum.") boolean nesterov,
-        @Setting(value = "linear", doc = "How the learning rate moves.") Schedule.Kind lrSchedulerType,
-        @Setting(value = "0", min = 0, doc = "Steps of the rise from 0; below 1 a share of all steps.") double warmupSteps,
-        @Setting(value = "0", min = 0, max = 1, doc = "Share of all steps, where warmup_steps is 0.") double warmupRatio,
-        @Setting(doc = "Options of the schedule, such as min_lr_rate (cosine_with_min_lr), num_cycles, num_decay_steps"
-                + " (warmup_stable_decay).") Map<String, String> lrSchedulerKwargs,
-        @Setting(value = "1", above = 0, max = 1, doc = "Each layer's learning rate is this times that of the layer above; embeddings"
-                + " stand below all, heads get the whole.") double layerwiseLrDecay,
-        @Setting(value = "0", min = 0, max = 1000, doc = "Learning rate of an untied language-model head or a score head; 0 = learning_rate.") double headLearningRate,
-        @Setting(value = "-1", min = -1, doc = "Layers that train, counted from the top, with final norm and head; everything below, embeddings"
-                + " and a head tied to them included, is frozen. -1 = all.") int numLayersUnfrozen,
-        @Setting(value = "0", min = 0, doc = "LISA (arXiv 2403.17919): so many random layers train at a time, beside embeddings and heads;"
-                + " 0 = all.") int lisaActivatedLayers,
-        @Setting(value = "20", min = 1, doc = "Steps after which LISA draws its layers anew.") int lisaIntervalSteps) {
+        @Setting(value = "false", doc = "Use Nesterov momentum with sgd.") boolean nesterov,
+        @Setting(value = "linear", doc = "Learning rate schedule.") Schedule.Kind lrSchedulerType,
+        @Setting(value = "0", min = 0, doc = "Steps in which the learning rate rises from 0; below 1, a share"
+                + " of all steps.") double warmupSteps,
+        @Setting(value = "0", min = 0, max = 1, doc = "The same as a share of all steps; used if warmup_steps"
+                + " is 0.") double warmupRatio,
+        @Setting(doc = "Options of the schedule, such as min_lr_rate (cosine_with_min_lr), num_cycles, or"
+                + " num_decay_steps (warmup_stable_decay).") Map<String, String> lrSchedulerKwargs,
+        @Setting(value = "1", above = 0, max = 1, doc = "Factor between the learning rates of a layer and the"
+                + " layer above it. Heads have the full rate, embeddings the lowest.") double layerwiseLrDecay,
+        @Setting(value = "0", min = 0, max = 1000, doc = "Learning rate of the score head or of an untied"
+                + " language-model head; 0 = learning_rate.") double headLearningRate,
+        @Setting(value = "-1", min = -1, doc = "Number of top layers to train, with the final norm and the"
+                + " head; -1 = all. Everything below is frozen, including the embeddings and a head that is tied to"
+                + " them.") int numLayersUnfrozen,
+        @Setting(value = "0", min = 0, doc = "LISA (arXiv 2403.17919): number of random layers to train at a"
+                + " time, in addition to embeddings and heads; 0 = all.") int lisaActivatedLayers,
+        @Setting(value = "20", min = 1, doc = "Steps after which LISA selects new layers.") int lisaIntervalSteps) {
     private static final double MUON_MOMENTUM = 0.95;
 
     public LearningSettings {
@@ -54,7 +61,7 @@ public record LearningSettings(
                 .done();
     }
 
-    /** Makes the optimizer of the parameters that train. */
+    /** Creates the optimizer for the trainable parameters. */
     public Optimizer optimizer(ParameterGroups parameters) {
         AdamW adam = new AdamW(adamBeta1, adamBeta2, adamEpsilon, weightDecay);
         return new Optimizer(parameters, switch (OptimizerKind.of(optim)) {
@@ -72,9 +79,10 @@ public record LearningSettings(
     }
 
     /**
-     * How the learning rate moves in a run of so many steps.
+     * The learning rate schedule of a run.
      *
-     * @throws dev.hone.config.ConfigException for options out of range, missing or of the wrong type
+     * @param total steps of the run
+     * @throws dev.hone.config.ConfigException if an option is out of range, missing or of the wrong type
      */
     public Schedule schedule(long total) { return new ScheduleMaker(this, total).make(); }
 }

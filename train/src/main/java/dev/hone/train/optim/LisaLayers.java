@@ -5,9 +5,10 @@ import dev.hone.tensor.RandomKey;
 import dev.hone.tensor.autograd.Parameter;
 
 /**
- * LISA (arXiv 2403.17919): embeddings and heads always train, and of the layers only a few, drawn anew every so many
- * steps. Which ones is a function of the seed and the number of the period, so that a resumed run trains the same. A
- * layer that is drawn twice in a row goes on; one that is not loses its optimizer state, master weights included.
+ * LISA (arXiv 2403.17919): trains embeddings, heads and a few random layers, and selects new layers after each
+ * interval. The selection depends only on the seed and the number of the interval, so a resumed run trains the same
+ * layers. A layer that is selected twice in a row keeps its optimizer state; any other layer loses it, including its
+ * master weights.
  */
 public final class LisaLayers {
     private static final long LISA = 0x4C495341;
@@ -33,7 +34,7 @@ public final class LisaLayers {
         return drawn;
     }
 
-    /** Freezes and thaws for the step after {@code stepsDone} steps. */
+    /** Freezes and unfreezes layers for the step after {@code stepsDone} steps. */
     public void select(long stepsDone) {
         Set<Integer> drawn = drawn(stepsDone);
         for (int layer = 0; layer < layers.size(); layer++) {
@@ -42,7 +43,7 @@ public final class LisaLayers {
         }
     }
 
-    /** As {@link #select}, where a period begins; the optimizer follows. */
+    /** Calls {@link #select} at the start of an interval and updates the optimizer. */
     public void before(long stepsDone, Optimizer optimizer) {
         if (stepsDone % interval == 0) {
             select(stepsDone);
@@ -50,7 +51,7 @@ public final class LisaLayers {
         }
     }
 
-    /** Makes the optimizer hold what one that has just done so many steps holds. */
+    /** Selects the layers of the last completed step, so that the optimizer can load the state saved after it. */
     public void after(long stepsDone, Optimizer optimizer) {
         select(Math.max(0, stepsDone - 1));
         optimizer.follow();

@@ -11,9 +11,9 @@ import dev.hone.train.checkpoint.CheckpointException;
 import dev.hone.train.checkpoint.RunFiles;
 
 /**
- * Optimizer state or activations in a file that is mapped into memory ("paged"), so that they may be larger than RAM:
- * the operating system keeps there what fits and writes the rest to disk. The file is written in full before it is
- * mapped, since a disk that fills up under a mapping would end the process.
+ * Optimizer state or activations in a memory-mapped file ("paged"), which can be larger than RAM: the operating system
+ * writes the pages that do not fit to disk. The file is written in full before it is mapped, because a full disk under
+ * a mapping would crash the process.
  */
 public final class MappedMemory implements OptimizerMemory, ActivationMemory {
     private static final long PAGE = 4096;
@@ -26,7 +26,7 @@ public final class MappedMemory implements OptimizerMemory, ActivationMemory {
     private final List<Place> places = new ArrayList<>();
     private long length;
 
-    /** A piece of the file and the newest activation over it. */
+    /** A region of the file and the last activation that was stored in it. */
     private record Place(MemorySegment bytes, Tensor tenant) {}
 
     private MappedMemory(Path file, String purpose) {
@@ -41,16 +41,16 @@ public final class MappedMemory implements OptimizerMemory, ActivationMemory {
     }
 
     /**
-     * For optimizer state. What a run that was killed left in the file is overwritten.
+     * Memory for optimizer state. Overwrites a file that a killed run left.
      *
-     * @throws java.io.UncheckedIOException when the file cannot be written
+     * @throws java.io.UncheckedIOException if the file cannot be written
      */
     public static MappedMemory ofState(Path file) {
         return new MappedMemory(file, "optimizer state (optim_offload). Free some space, give another --out, or"
                 + " choose an optimizer with less state, adamw_8bit or adafactor.");
     }
 
-    /** For activations; see {@link #ofState}. */
+    /** Memory for activations; see {@link #ofState}. */
     public static MappedMemory ofActivations(Path file) {
         return new MappedMemory(file, "activations (activation_offloading). Free some space, give another --out, or"
                 + " let fewer tokens go through together (microbatch_tokens).");
@@ -65,8 +65,8 @@ public final class MappedMemory implements OptimizerMemory, ActivationMemory {
     }
 
     /**
-     * A place is used again as soon as the tensor over it is closed, by backward or with the scope of its micro-batch,
-     * so the file grows to what the largest micro-batch keeps.
+     * Copies an activation to the file. Its region is reused when the tensor is closed, by the backward pass or with
+     * the scope of its micro-batch, so the file grows to the size of the largest micro-batch.
      */
     @Override public Optional<Tensor> keep(Tensor activation) {
         requireCpu(activation.device());
@@ -89,7 +89,7 @@ public final class MappedMemory implements OptimizerMemory, ActivationMemory {
         }
     }
 
-    /** As many more pages, zero. */
+    /** Appends zeros to the file, rounded up to whole pages, and maps them. */
     private MemorySegment grow(long bytes) {
         try {
             long free = RunFiles.free(file);
@@ -109,10 +109,10 @@ public final class MappedMemory implements OptimizerMemory, ActivationMemory {
         }
     }
 
-    /** Bytes of the file. */
+    /** Size of the file. */
     long bytes() { return length; }
 
-    /** Unmaps and removes the file. */
+    /** Unmaps and deletes the file. */
     @Override public void close() {
         if (arena.scope().isAlive()) { arena.close(); }
         try {

@@ -6,17 +6,17 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Parameter;
 
 /**
- * Muon (K. Jordan, kellerjordan.github.io/posts/muon, 2024): the momentum of a matrix is made nearly orthogonal, by 5
- * steps of a Newton-Schulz iteration, before it is added, so that all its directions move alike. It is for the matrices
- * inside of layers; embeddings, heads, biases and norms are stepped by AdamW. Each matrix of a fused parameter is taken
- * for itself.
+ * Muon (K. Jordan, kellerjordan.github.io/posts/muon, 2024): makes the momentum of a matrix nearly orthogonal with 5
+ * steps of a Newton-Schulz iteration before it is applied, so that the update has a similar size in all directions. It
+ * updates the matrices inside layers; AdamW updates embeddings, heads, biases and norms. Each matrix of a fused
+ * parameter is orthogonalised separately.
  *
- * <p>An update is scaled by 0.2·√max(rows, columns), which gives it the root mean square of AdamW's updates (arXiv
- * 2502.16982, equation 4): one learning rate and one weight decay serve both. State: {@code momentum_buffer}, and
- * AdamW's.
+ * <p>An update is scaled by 0.2·√max(rows, columns) to match the root mean square of AdamW's updates (arXiv 2502.16982,
+ * equation 4), so both use the same learning rate and weight decay. State: {@code momentum_buffer}, and the state of
+ * AdamW.
  *
- * @param momentum decay of the mean of gradients, which is read in Nesterov's form
- * @param adam of what is no matrix inside of a layer; its weight decay is that of the matrices, too
+ * @param momentum decay of the mean of gradients, with Nesterov momentum
+ * @param adam for all other parameters; its weight decay also applies to the matrices
  */
 record Muon(double momentum, AdamW adam) implements UpdateRule {
     private static final String BUFFER = "momentum_buffer";
@@ -57,7 +57,7 @@ record Muon(double momentum, AdamW adam) implements UpdateRule {
         return gradient;
     }
 
-    /** A matrix with the same singular vectors and singular values near 1, within about 0.7 and 1.2. */
+    /** A matrix with the same singular vectors and singular values between about 0.7 and 1.2. */
     private static Tensor orthogonal(Tensor matrix) {
         boolean tall = matrix.size(0) > matrix.size(1);
         Tensor x = tall ? matrix.t() : matrix;

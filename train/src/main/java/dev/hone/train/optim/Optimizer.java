@@ -11,16 +11,15 @@ import dev.hone.train.checkpoint.StateDict;
 import dev.hone.train.checkpoint.Stateful;
 
 /**
- * Turns the gradients of a set of parameters into new weights. It owns its running means and, for every parameter whose
- * value is narrower than float32, a float32 master copy: steps are added to the master, and the parameter's value
- * receives it rounded, so that steps smaller than the value's resolution add up instead of vanishing. State is float32,
- * or float64 for float64 parameters.
+ * Updates the weights of a set of parameters from their gradients. If a parameter is narrower than float32, the
+ * optimizer has a float32 master copy: it updates the master copy and rounds the result to the parameter's type. Small
+ * steps then add up instead of being lost to rounding. State is float32, or float64 for float64 parameters.
  *
- * <p>Weight decay is for matrices and embeddings; biases and norms (rank below 2) never decay. A parameter that holds
- * no gradient is left alone.
+ * <p>Weight decay applies to matrices and embeddings, not to biases and norms (rank below 2). A parameter without a
+ * gradient is not changed.
  */
 public final class Optimizer implements Stateful, AutoCloseable {
-    /** What follows a parameter's name where {@link #stateDict} has its master copy. */
+    /** Suffix of master copies in {@link #stateDict}. */
     public static final String MASTER = ".master";
 
     private final ParameterGroups trainees;
@@ -30,7 +29,7 @@ public final class Optimizer implements Stateful, AutoCloseable {
 
     public Optimizer(List<Parameter> parameters, UpdateRule rule) { this(ParameterGroups.of(parameters), rule); }
 
-    /** @param trainees those that train are stepped; frozen ones are left out. Their memory is closed with this. */
+    /** @param trainees frozen parameters are ignored; {@link #close} also closes the memory */
     public Optimizer(ParameterGroups trainees, UpdateRule rule) {
         this.trainees = trainees;
         this.rule = rule;
@@ -67,8 +66,8 @@ public final class Optimizer implements Stateful, AutoCloseable {
     private List<Parameter> training() { return trainees.parameters().stream().filter(Parameter::trainable).toList(); }
 
     /**
-     * Takes in which parameters train now: the state of those that do not any more is dropped, their values are what
-     * training came to, and those that newly do begin with fresh state.
+     * Updates the optimizer after parameters were frozen or unfrozen. Newly frozen parameters receive their final
+     * values and lose their state; newly trainable ones start with fresh state.
      */
     public void follow() {
         List<OptimizerSlot> frozen = slots.values().stream().filter(slot -> !slot.parameter().trainable()).toList();
@@ -82,18 +81,18 @@ public final class Optimizer implements Stateful, AutoCloseable {
     }
 
     /**
-     * One step from the gradients that the parameters hold now; they are neither changed nor cleared.
+     * Takes one step with the current gradients, which are neither changed nor cleared.
      *
      * @param learningRate of this step
-     * @param gradientScale multiplies every gradient as it is read: {@link GradientClip#factor}, for one
-     * @throws IllegalArgumentException when either is not finite; nothing is changed then
+     * @param gradientScale factor for every gradient, such as {@link GradientClip#factor}
+     * @throws IllegalArgumentException if either is not finite; no weight is changed then
      */
     public void step(double learningRate, double gradientScale) {
         step(trainees.parameters(), learningRate, gradientScale);
         trainees.shards().spread(training());
     }
 
-    /** As {@link #step(double, double)} for some of the parameters, whose step this is; the others are left alone. */
+    /** As {@link #step(double, double)}, but only for the given parameters. */
     public void step(Collection<Parameter> parameters, double learningRate, double gradientScale) {
         if (!Double.isFinite(learningRate) || !Double.isFinite(gradientScale)) {
             throw new IllegalArgumentException("optimizer step with learning rate " + learningRate
@@ -113,8 +112,8 @@ public final class Optimizer implements Stateful, AutoCloseable {
     }
 
     /**
-     * The weights that steps are added to: the master copy, or the parameter's own value where that is wide enough. Those of
-     * another rank are read from there.
+     * The weights in full precision: the master copy, or the parameter's value if it is wide enough. If another rank
+     * owns the parameter, its weights are read from that rank.
      */
     public Tensor weights(Parameter parameter) {
         if (trainees.shards().owns(parameter)) { return slot(parameter).weights(); }
@@ -125,16 +124,16 @@ public final class Optimizer implements Stateful, AutoCloseable {
         return wide;
     }
 
-    /** Which parameters this rank steps. */
+    /** The assignment of parameters to ranks. */
     public Shards shards() { return trainees.shards(); }
 
     /**
-     * Replaces a parameter's weights by wider ones than its value can hold, for example those of a float32 checkpoint.
+     * Replaces a parameter's weights, also in the master copy, for example from a float32 checkpoint.
      *
      * @param weights the parameter's shape, any floating type
      */
     public void assign(Parameter parameter, Tensor weights) {
-        if (!trainees.shards().owns(parameter)) { return; } // its owner is given them, too
+        if (!trainees.shards().owns(parameter)) { return; } // the owner assigns them
         OptimizerSlot slot = slot(parameter);
         if (!Arrays.equals(weights.shape(), slot.weights().shape())) {
             throw new IllegalArgumentException(
@@ -153,24 +152,26 @@ public final class Optimizer implements Stateful, AutoCloseable {
     }
 
     /**
-     * Whether the parameters' values shall be what training came to, for evaluating and saving, or what the next step's
-     * gradient is taken at. They differ for optimizers that average ({@link ScheduleFreeAdamW}) only.
+     * Sets the parameter values to the final weights, for evaluation and saving, or to the point at which the next
+     * gradient is computed. The two differ only for optimizers that average weights ({@link ScheduleFreeAdamW}).
+     *
+     * @param finished whether to set the final weights
      */
     public void finished(boolean finished) {
         if (!rule.apart()) { return; }
-        trainees.shards().meet(); // others may still read what changes now
+        trainees.shards().meet(); // other ranks may still read the values
         slots.values().forEach(finished ? OptimizerSlot::roundWhole : rule::show);
         trainees.shards().spread(training());
     }
 
     /**
-     * Everything that a checkpoint must keep beside the weights, under {@code <parameter>.<what>}: {@code step} (int64,
-     * one element), the moments by torch's names, and {@code master} where there is one. The tensors are the
-     * optimizer's own: they change with the next step and must not be closed.
+     * The optimizer state for a checkpoint. Names are {@code <parameter>.<state>}: {@code step} (int64, one element),
+     * the moments as named in torch, and {@code master} if there is a master copy. The optimizer owns the tensors: the
+     * next step changes them, and callers must not close them.
      */
     @Override public StateDict stateDict() { return StateDict.ofTensors(state); }
 
-    /** Whether a tensor of a state is this rank's to have, or of no parameter that is known. */
+    /** Whether this rank loads a tensor of a saved state: it owns the parameter, or the parameter is unknown. */
     public boolean reads(String name) {
         String whose = name.substring(0, Math.max(0, name.lastIndexOf('.')));
         List<Predicate<Parameter>> ways = List.of(parameter -> parameter.name().equals(whose),
@@ -180,10 +181,10 @@ public final class Optimizer implements Stateful, AutoCloseable {
     }
 
     /**
-     * Continues from a state; the values of parameters with a master copy follow it. A master copy of a parameter that
-     * needs none here becomes its value.
+     * Restores a saved state and updates the values of parameters with a master copy. If a parameter has no master copy
+     * here, a saved one becomes its value.
      *
-     * @throws CheckpointException when names, shapes or types are not those of {@link #stateDict}; nothing is changed
+     * @throws CheckpointException if names, shapes or types differ from {@link #stateDict}; the state is not changed
      *         then
      */
     @Override public void loadStateDict(StateDict given) {
@@ -222,7 +223,7 @@ public final class Optimizer implements Stateful, AutoCloseable {
         return names.size() > 3 ? first + " and " + (names.size() - 3) + " more" : first;
     }
 
-    /** Bytes of memory that the state takes. */
+    /** Memory of the state in bytes. */
     public long bytes() {
         return state.values().stream().mapToLong(tensor -> tensor.count() * tensor.dtype().bytes()).sum();
     }

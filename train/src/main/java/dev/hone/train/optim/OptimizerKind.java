@@ -2,7 +2,7 @@ package dev.hone.train.optim;
 
 import module java.base;
 
-/** The choice {@code optim}, by the names that transformers knows. */
+/** The values of {@code optim}, including the names that transformers uses. */
 public enum OptimizerKind {
     ADAMW("adamw", "adamw_torch_fused", "adamw_torch"), ADAMW_8BIT("adamw_8bit", "adamw_bnb_8bit",
             "paged_adamw_8bit"), ADAM("adam"), SGD("sgd"), ADAFACTOR("adafactor"), LION("lion", "lion_32bit"), RMSPROP(
@@ -12,13 +12,13 @@ public enum OptimizerKind {
 
     OptimizerKind(String... names) { this.names = List.of(names); }
 
-    /** The key's value in a configuration, the usual one first. */
+    /** Names in a configuration, the preferred one first. */
     public List<String> names() { return names; }
 
     /**
-     * The kind of a name.
+     * Finds an optimizer by name.
      *
-     * @throws IllegalArgumentException for any other; the message lists them all
+     * @throws IllegalArgumentException if the name is unknown; the message lists all names
      */
     public static OptimizerKind of(String name) {
         String wanted = name.strip().toLowerCase(Locale.ROOT);

@@ -6,16 +6,14 @@ import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 
-/**
- * Where an optimizer's moments and master weights lie. It outlives every tensor that it gave; the optimizer closes it.
- */
+/** Allocates an optimizer's moments and master weights. The optimizer closes it after all tensors. */
 public interface OptimizerMemory extends AutoCloseable {
-    /** Memory of the parameters' own device. */
+    /** Memory on the device of the parameters. */
     OptimizerMemory RESIDENT = (dtype, device, shape) -> Scope.owned(() -> Tensors.zeros(dtype, device, shape));
 
     /**
-     * Page-locked memory of the host, for parameters of a CUDA device: the host's processor steps copies of the weights
-     * there, to which gradients are copied and from which weights are (arXiv 2101.06840).
+     * Page-locked host memory for parameters on a CUDA device. The CPU updates a copy of the weights: gradients are
+     * copied to the host and new weights back to the device (arXiv 2101.06840).
      */
     OptimizerMemory HOST = new OptimizerMemory() {
         @Override public Tensor zeros(DType dtype, Device device, long... shape) {
@@ -27,16 +25,22 @@ public interface OptimizerMemory extends AutoCloseable {
         }
 
         @Override public boolean away(Device device) { return !device.isCpu(); }
+
+        @Override public Tensor near(Tensor gradient) {
+            Tensor host = Tensors.pinned(gradient.dtype(), gradient.shape());
+            host.copyFrom(gradient);
+            return host;
+        }
     };
 
-    /** Zeros that belong to the caller, who closes them before this memory. */
+    /** Allocates zeros. The caller closes the tensor before this memory. */
     Tensor zeros(DType dtype, Device device, long... shape);
 
-    /**
-     * Whether the state of a device's parameters lies elsewhere, so that their weights have to be copied there and
-     * back.
-     */
+    /** Whether the state is on another device than the parameters, so that gradients and weights must be copied. */
     default boolean away(Device device) { return false; }
+
+    /** Copies a gradient to the device of the state in one transfer. */
+    default Tensor near(Tensor gradient) { return gradient.copy(); }
 
     @Override default void close() {}
 }

@@ -8,7 +8,7 @@ import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.kernel.Kernels;
 
-/** What an optimizer owns of one parameter: running means, the number of steps, and a master copy of narrow weights. */
+/** The optimizer state of one parameter: moments, number of steps, and a master copy if needed. */
 final class OptimizerSlot implements AutoCloseable {
     private final Parameter parameter;
     private final OptimizerMemory memory;
@@ -20,7 +20,7 @@ final class OptimizerSlot implements AutoCloseable {
     private final Map<String, Tensor> state = new LinkedHashMap<>();
     private long steps;
 
-    /** @param apart whether the weights are a copy even where the parameter's value is wide enough */
+    /** @param apart whether to make a master copy even if the parameter's type is wide enough */
     OptimizerSlot(Parameter parameter, ParameterGroups trainees, boolean apart) {
         this.parameter = parameter;
         this.memory = trainees.memory();
@@ -38,7 +38,9 @@ final class OptimizerSlot implements AutoCloseable {
         }
     }
 
-    /** Whether a parameter's value is too narrow for steps, or too far away. */
+    /**
+     * Whether a parameter needs a master copy: its type is narrower than float32, or its state is on another device.
+     */
     static boolean apart(Parameter parameter, OptimizerMemory memory) {
         DType dtype = parameter.value().dtype();
         return dtype != dtype.wide() || memory.away(parameter.value().device());
@@ -46,43 +48,43 @@ final class OptimizerSlot implements AutoCloseable {
 
     Parameter parameter() { return parameter; }
 
-    /** Whether state and weights lie elsewhere than the parameter's value. */
-    private boolean away() { return memory.away(parameter.value().device()); }
+    /** Whether state and weights are on another device than the parameter. */
+    boolean away() { return memory.away(parameter.value().device()); }
 
-    /** The parameter's gradient, where the weights are. */
+    /** The parameter's gradient, on the device of the weights. */
     Tensor gradient() {
         Tensor gradient = parameter.gradient().orElseThrow();
-        return away() ? gradient.to(weights.device()) : gradient;
+        return away() ? memory.near(gradient) : gradient;
     }
 
-    /** Where steps go, in full precision. */
+    /** The weights in full precision. */
     Tensor weights() { return weights; }
 
-    /** Whether {@link #weights} is a copy, from which the parameter's value must be made. */
+    /** Whether {@link #weights} is a master copy, which must be copied to the parameter after a step. */
     boolean apart() { return apart; }
 
-    /** Whether it is a matrix inside a layer. */
+    /** Whether the parameter is a matrix inside a layer. */
     boolean innerMatrix() { return inner && parameter.value().rank() == 2; }
 
-    /** Multiplies the learning rate. */
+    /** Factor for the learning rate. */
     double rate() { return rate; }
 
-    /** Matrices and embeddings decay; biases and norms do not. */
+    /** The weight decay of this parameter: 0 for biases and norms. */
     double decay(double weightDecay) { return parameter.value().rank() >= 2 ? weightDecay : 0; }
 
-    /** Adds a moment of the parameter's shape, zero so far. */
+    /** Adds a moment with the parameter's shape, initially zero. */
     void addMoment(String what) { addMoment(parameter.name(), what, weights.shape()); }
 
     void addMoment(String owner, String what, long... shape) { add(owner + "." + what, weights.dtype(), shape); }
 
-    /** Adds state of any shape and type, zero so far. */
+    /** Adds state of any shape and type, initially zero. */
     void addState(String what, DType dtype, long... shape) { add(parameter.name() + "." + what, dtype, shape); }
 
     private void add(String name, DType dtype, long... shape) {
         state.put(name, memory.zeros(dtype, weights.device(), shape));
     }
 
-    /** Adds one number, zero so far, which the host reads at every step. */
+    /** Adds a number, initially zero. It is in host memory because the host reads it at every step. */
     void addNumber(String what) {
         state.put(parameter.name() + "." + what, Scope.owned(() -> Tensors.zeros(DType.FLOAT64, 1)));
     }
@@ -93,7 +95,7 @@ final class OptimizerSlot implements AutoCloseable {
         return Objects.requireNonNull(state.get(owner + "." + what), () -> "no state " + owner + "." + what);
     }
 
-    /** The number of the step under way, from 1. */
+    /** The number of the current step, from 1. */
     long steps() { return steps; }
 
     void advance() {
@@ -103,14 +105,14 @@ final class OptimizerSlot implements AutoCloseable {
 
     Map<String, Tensor> state() { return state; }
 
-    /** Takes in what {@link #state}'s tensors now hold. */
+    /** Reads the number of steps from {@link #state} after the tensors were restored. */
     void reload() { steps = step.toLongs()[0]; }
 
     void roundWhole() { if (apart) { parameter.value().copyFrom(weights); } }
 
     /**
-     * Calls the update with every matrix of a fused parameter and the whole gradient, then rounds the new weights into a
-     * narrow value.
+     * Calls the update for each matrix of a fused parameter with the whole gradient, then copies the new weights to the
+     * parameter.
      */
     void eachSlice(BiConsumer<Parameter.Slice, Tensor> update) {
         try (Scope whole = Scope.open()) {
@@ -124,21 +126,23 @@ final class OptimizerSlot implements AutoCloseable {
         roundWhole();
     }
 
-    /**
-     * Calls the update with every piece of the parameter, in order, then rounds the new weights into a narrow value.
-     */
+    /** Calls the update for each piece of the parameter, in order, and copies the new weights to the parameter. */
     void chunks(double gradientScale, Consumer<Chunk> update) {
-        pieces(piece -> {
-            Chunk chunk = new Chunk(piece, gradientScale);
-            update.accept(chunk);
-            if (apart) { piece.apply(parameter.value()).copyFrom(chunk.weights); }
-        });
+        try (Scope scope = Scope.open()) {
+            Tensor whole = gradient();
+            pieces(piece -> {
+                Chunk chunk = new Chunk(piece, whole, gradientScale);
+                update.accept(chunk);
+                if (apart && !away()) { piece.apply(parameter.value()).copyFrom(chunk.weights); }
+            });
+        }
+        if (away()) { roundWhole(); }
     }
 
     /**
-     * Calls the body, in a scope of its own, with what takes a piece [C] out of a tensor of the parameter's shape. Pieces
-     * are short enough that what an elementwise update leaves between its ops stays in the processor's cache: then
-     * several ops cost little more than one pass over memory.
+     * Calls the body once per piece, each time in a new scope. The body receives a function that returns the piece [C]
+     * of any tensor with the parameter's shape. Pieces are so short that intermediate results of an elementwise update
+     * remain in the processor's cache, so several ops cost little more than one pass over memory.
      */
     void pieces(Consumer<UnaryOperator<Tensor>> body) {
         long longest = Kernels.of(weights.device()).piece();
@@ -151,17 +155,19 @@ final class OptimizerSlot implements AutoCloseable {
         }
     }
 
-    /** A piece [C] of a parameter in the midst of a step; what it gives is to be changed in place, but for gradients. */
+    /**
+     * A piece [C] of a parameter during an update. Weights and moments are views to change in place; the gradient is
+     * read-only.
+     */
     final class Chunk {
         private final UnaryOperator<Tensor> piece;
         private final Tensor weights;
         private final Tensor gradient;
 
-        private Chunk(UnaryOperator<Tensor> piece, double gradientScale) {
+        private Chunk(UnaryOperator<Tensor> piece, Tensor whole, double gradientScale) {
             this.piece = piece;
             weights = piece.apply(OptimizerSlot.this.weights);
-            Tensor near = piece.apply(parameter.gradient().orElseThrow());
-            Tensor wide = (away() ? near.to(weights.device()) : near).to(weights.dtype());
+            Tensor wide = piece.apply(whole).to(weights.dtype());
             gradient = gradientScale == 1 ? wide : wide.mul(gradientScale);
         }
 
@@ -170,7 +176,7 @@ final class OptimizerSlot implements AutoCloseable {
         /** The scaled gradient in the weights' type. */
         Tensor gradient() { return gradient; }
 
-        /** The scaled gradient with the decay of the weights in it. */
+        /** The scaled gradient plus the L2 weight decay. */
         Tensor gradient(double weightDecay) {
             double decay = decay(weightDecay);
             return decay == 0 ? gradient : gradient.add(weights.mul(decay));

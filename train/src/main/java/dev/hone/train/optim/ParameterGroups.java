@@ -4,19 +4,19 @@ import module java.base;
 import dev.hone.tensor.autograd.Parameter;
 
 /**
- * The parameters that an optimizer looks after, and what it has to know of them.
+ * The parameters of an optimizer and their options.
  *
- * @param parameters those that train are stepped
- * @param rates multiplies the learning rate of a parameter
- * @param inner whether a parameter is part of a layer, and not of embeddings or heads
- * @param memory where the state lies
- * @param shards which of them this rank steps
+ * @param parameters frozen ones are ignored
+ * @param rates factor for the learning rate of a parameter
+ * @param inner whether a parameter is inside a layer, not in embeddings or heads
+ * @param memory for the optimizer state
+ * @param shards assigns parameters to ranks
  */
 public record ParameterGroups(List<Parameter> parameters, ToDoubleFunction<Parameter> rates, Predicate<Parameter> inner,
         OptimizerMemory memory, Shards shards) {
     public ParameterGroups { parameters = List.copyOf(parameters); }
 
-    /** All alike, each as if in a layer, with resident state. */
+    /** Parameters with equal learning rates, treated as parts of a layer, with state on their device. */
     public static ParameterGroups of(List<Parameter> parameters) {
         return new ParameterGroups(parameters, parameter -> 1, parameter -> true, OptimizerMemory.RESIDENT,
                 Shards.NONE);

@@ -6,8 +6,8 @@ import dev.hone.model.backbone.Model;
 import dev.hone.tensor.autograd.Parameter;
 
 /**
- * Which parameters of a model train, and how fast: what lies below the trained layers is frozen, lower layers step
- * less.
+ * Selects the trainable parameters of a model and their learning rates. Everything below the trained layers is frozen,
+ * and lower layers can have lower rates.
  */
 public final class ParameterPlan {
     private final Model model;
@@ -35,9 +35,9 @@ public final class ParameterPlan {
     }
 
     /**
-     * Freezes what the settings say.
+     * Freezes parameters according to the settings.
      *
-     * @throws dev.hone.config.ConfigException for more layers than the model has, all mistakes at once
+     * @throws dev.hone.config.ConfigException if a setting exceeds the model's number of layers; lists all errors
      */
     public static ParameterPlan of(Model model, LearningSettings settings) {
         ParameterPlan plan = new ParameterPlan(model, settings);
@@ -56,24 +56,27 @@ public final class ParameterPlan {
         layerOf.forEach((parameter, layer) -> { if (layer < lowest) { parameter.trainable(false); } });
     }
 
-    /** Layers at the bottom that backward never reaches. */
+    /** Number of layers at the bottom that the backward pass never reaches. */
     public int frozenLayers() {
         if (settings.lisaActivatedLayers() > 0 || below.stream().anyMatch(Parameter::trainable)) { return 0; }
         boolean elsewhere = model.adapter().stream().flatMap(adapter -> adapter.parameters().stream())
                 .anyMatch(parameter -> !layerOf.containsKey(parameter) && !heads.contains(parameter));
         if (elsewhere) {
-            return 0; // it may stand beside an embedding
+            return 0; // the adapter may be on an embedding
         }
         return layerOf.entrySet().stream().filter(entry -> entry.getKey().trainable()).mapToInt(Map.Entry::getValue)
                 .min().orElse(layers);
     }
 
-    /** What the optimizer looks after. */
+    /** The parameters for the optimizer. */
     public ParameterGroups trainees(OptimizerMemory memory, Shards shards) {
         return new ParameterGroups(model.parameters(), this::rate, layerOf::containsKey, memory, shards);
     }
 
-    /** Multiplies the learning rate: decay to the power of how many layers stand above, embeddings one more. */
+    /**
+     * Factor for the learning rate: the layer-wise decay to the power of the distance from the heads. Embeddings count as
+     * one layer below the lowest.
+     */
     double rate(Parameter parameter) {
         if (heads.contains(parameter)) {
             return settings.headLearningRate() > 0 ? settings.headLearningRate() / settings.learningRate() : 1;
@@ -84,7 +87,7 @@ public final class ParameterPlan {
         return Math.pow(settings.layerwiseLrDecay(), depth);
     }
 
-    /** Layers drawn anew every so many steps, where that is asked for. */
+    /** The LISA layer selection, if enabled. */
     public Optional<LisaLayers> draws(long seed) {
         return settings.lisaActivatedLayers() == 0
                 ? Optional.empty()

@@ -4,10 +4,10 @@ import module java.base;
 import dev.hone.tensor.Tensor;
 
 /**
- * Schedule-Free AdamW (arXiv 2405.15682, algorithm 1): instead of a falling learning rate, an average of all weights so
- * far, x. Gradients are taken at y = (1−β₁)·z + β₁·x, which is what the parameters hold while they train; steps go to
- * z; the result, which is evaluated and saved, is x. Wants a constant learning rate, with warm-up, and tolerates a
- * larger one than AdamW. Steps count in the average by the square of the largest learning rate so far.
+ * Schedule-Free AdamW (arXiv 2405.15682, algorithm 1): replaces learning rate decay by x, an average of all weights so
+ * far. During training the parameters hold y = (1−β₁)·z + β₁·x, at which gradients are computed. Steps update z. The
+ * final weights for evaluation and saving are x. Use a constant learning rate with warm-up; it can be larger than for
+ * AdamW. The average weights each step by the square of the largest learning rate so far.
  *
  * <p>State: {@code master} (x), {@code z}, {@code exp_avg_sq}, {@code weight_sum}, {@code lr_max}.
  *
@@ -50,7 +50,7 @@ record ScheduleFreeAdamW(AdamW adam) implements UpdateRule {
         }
     }
 
-    /** c: how much of the average is the new point. */
+    /** c: the weight of the new point in the average. */
     private static double share(OptimizerSlot slot, double learningRate) {
         double largest = Math.max(slot.moment(LARGEST_RATE).item(), learningRate);
         double sum = slot.moment(SUM).item() + largest * largest;
@@ -59,7 +59,7 @@ record ScheduleFreeAdamW(AdamW adam) implements UpdateRule {
         return sum == 0 ? 0 : largest * largest / sum;
     }
 
-    /** y, made from x and z alone and in one way, so that a resumed run has the same. */
+    /** y, always computed from x and z in the same way, so that a resumed run has identical values. */
     private Tensor between(Tensor x, Tensor z) {
         Tensor y = z.mul(1 - adam.beta1());
         y.addInPlace(x, adam.beta1());

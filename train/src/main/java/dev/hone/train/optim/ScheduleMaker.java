@@ -4,7 +4,7 @@ import module java.base;
 import dev.hone.config.ConfigException;
 import dev.hone.config.Problem;
 
-/** Makes a schedule from its options. */
+/** Creates a schedule from the settings. */
 final class ScheduleMaker {
     private final LearningSettings settings;
     private final long total;
@@ -19,7 +19,7 @@ final class ScheduleMaker {
                 : (long) Math.ceil(total * (steps > 0 ? steps : settings.warmupRatio()));
     }
 
-    /** @throws ConfigException for options out of range, missing or of the wrong type */
+    /** @throws ConfigException if an option is out of range, missing or of the wrong type */
     Schedule make() {
         return switch (settings.lrSchedulerType()) {
             case CONSTANT -> step -> 1;
@@ -53,7 +53,7 @@ final class ScheduleMaker {
 
     private double progress(long step) { return (double) (step - warmup) / Math.max(1, total - warmup); }
 
-    /** Half a cosine's wave from 1 at 0 to 0 at 1. */
+    /** Half a cosine wave, from 1 at 0 to 0 at 1. */
     private static double wave(double progress) { return 0.5 * (1 + Math.cos(Math.PI * progress)); }
 
     private Schedule cosine(double least) {
@@ -100,7 +100,7 @@ final class ScheduleMaker {
         return progress -> fall.applyAsDouble(1 - progress);
     }
 
-    /** How a rate falls from 1 to 0. */
+    /** A decay function from 1 to 0. */
     private static DoubleUnaryOperator fall(String option, String shape) {
         return switch (shape) {
             case "linear" -> progress -> 1 - progress;

@@ -10,14 +10,17 @@ import dev.hone.tensor.collective.Collective;
 import dev.hone.tensor.collective.TensorServer;
 
 /**
- * Which of several ranks steps a parameter and keeps its optimizer state (ZeRO, arXiv 1910.02054). Parameters are dealt
- * out whole, the largest first, each to the rank that has the least so far: so every optimizer sees the matrices that
- * it would see alone, and state in checkpoints does not depend on how many ranks there are.
+ * Assigns each parameter to the rank that updates it and holds its optimizer state (ZeRO, arXiv 1910.02054). Parameters
+ * are not divided: the largest are assigned first, each to the rank with the smallest load. Optimizers therefore see
+ * whole matrices, and checkpoints do not depend on the number of ranks.
  */
 public final class Shards implements AutoCloseable {
-    /** One rank, to which everything belongs. */
+    /** For one rank, which owns all parameters. */
     public static final Shards NONE = whole(Collective.ALONE);
-    /** Numbers that travel together: a small parameter alone would cost a journey, all at once twice the memory. */
+    /**
+     * Elements per transfer. Separate transfers of small parameters would be slow; one transfer of all would double the
+     * memory.
+     */
     static final long TOGETHER = 8 << 20;
 
     private final Collective ranks;
@@ -37,19 +40,19 @@ public final class Shards implements AutoCloseable {
         this.server = owners.isEmpty() ? Optional.empty() : Optional.of(new TensorServer(ranks));
     }
 
-    /** Every rank has all. */
+    /** Every rank owns all parameters. */
     public static Shards whole(Collective ranks) { return new Shards(ranks, ranks, parameter -> 0, Map.of()); }
 
-    /** Deals out those that train now and, apart from them, the others. */
+    /** Distributes the trainable parameters and, separately, the frozen ones. */
     public static Shards of(Collective ranks, List<Parameter> parameters) {
         return of(ranks, ranks, parameter -> 0, parameters);
     }
 
     /**
-     * As {@link #of(Collective, List)} where neighbours learn different parameters.
+     * As {@link #of(Collective, List)}, if neighbouring ranks train different parameters.
      *
-     * @param peers those of the ranks that learn the same ones as this one: every n-th
-     * @param place which of n neighbours learns a parameter
+     * @param peers the ranks that train the same parameters as this one: every n-th rank
+     * @param place which of n neighbours trains a parameter
      */
     public static Shards of(Collective ranks, Collective peers, ToIntFunction<Parameter> place,
             List<Parameter> parameters) {
@@ -69,9 +72,10 @@ public final class Shards implements AutoCloseable {
     }
 
     /**
-     * The ranks to which parameters go, the largest first.
+     * Assigns parameters to ranks, the largest first.
      *
-     * @param sizes of each, in any unit
+     * @param sizes of the parameters, in any unit
+     * @return the rank of each parameter
      */
     public static int[] deal(long[] sizes, int ranks) {
         long[] loads = new long[ranks];
@@ -83,7 +87,7 @@ public final class Shards implements AutoCloseable {
 
     private static long bytes(Tensor tensor) { return tensor.count() * tensor.dtype().bytes(); }
 
-    /** The rank that has the least, which gets one more. */
+    /** Adds a load to the rank with the smallest load and returns this rank. */
     private static int least(long[] loads, long more) {
         int least = 0;
         for (int rank = 1; rank < loads.length; rank++) { if (loads[rank] < loads[least]) { least = rank; } }
@@ -93,23 +97,26 @@ public final class Shards implements AutoCloseable {
 
     Collective ranks() { return ranks; }
 
-    /** Those who learn the same parameters as this one. */
+    /** The ranks that train the same parameters as this one. */
     Collective peers() { return peers; }
 
     private int neighbours() { return ranks.size() / peers.size(); }
 
-    /** Whether this rank has gradients of a parameter. */
+    /** Whether this rank computes gradients of a parameter. */
     boolean learns(Parameter parameter) { return place.applyAsInt(parameter) == ranks.rank() % neighbours(); }
 
-    /** Whether ranks have different parts. */
+    /** Whether parameters are distributed over the ranks. */
     public boolean split() { return !owners.isEmpty(); }
 
     private int owner(Parameter parameter) { return owners.getOrDefault(parameter, ranks.rank()); }
 
-    /** Whether this rank steps it. */
+    /** Whether this rank updates the parameter. */
     public boolean owns(Parameter parameter) { return owner(parameter) == ranks.rank(); }
 
-    /** Parts of a list that travel together, each of one type and in the order of owners; large ones are alone. */
+    /**
+     * Groups parameters for transfer. Each bucket has one type and is sorted by owner; large parameters have separate
+     * buckets.
+     */
     List<List<Parameter>> buckets(List<Parameter> parameters) {
         List<List<Parameter>> buckets = new ArrayList<>();
         long numbers = TOGETHER;
@@ -126,25 +133,25 @@ public final class Shards implements AutoCloseable {
         return buckets;
     }
 
-    /** Lets other ranks read a tensor that is this one's, whenever they need it. */
+    /** Lets other ranks read a tensor of this rank at any time. */
     void lend(String name, Supplier<Tensor> tensor) { server.ifPresent(each -> each.lend(name, tensor)); }
 
-    /** Fills a tensor with the one that a parameter's owner lends under a name. */
+    /** Reads a tensor that the parameter's owner has published with {@link #lend}. */
     void read(Parameter parameter, String name, Tensor place) {
         server.orElseThrow().read(owner(parameter), name, place);
     }
 
     /**
-     * Leaves each matrix of some models' layers with one rank. The others read it when a layer computes, and whenever it is
-     * {@linkplain Tensor#unshard unsharded}.
+     * Distributes the matrices of the models' layers, so that each is stored on one rank. The other ranks read a matrix
+     * when its layer computes and when it is {@linkplain Tensor#unshard unsharded}.
      *
-     * @param parameters those that were dealt out, which stay with their owners
+     * @param parameters already distributed; they remain with their owners
      */
     public void spread(List<Parameter> parameters, List<Backbone> backbones) {
         spread(parameters, backbones, rank -> true);
     }
 
-    /** @param among the ranks that may keep what was not dealt out */
+    /** @param among the ranks that may store matrices without an owner */
     public void spread(List<Parameter> parameters, List<Backbone> backbones, IntPredicate among) {
         if (!split()) { return; }
         Map<Tensor, Parameter> known = new IdentityHashMap<>();
@@ -168,23 +175,21 @@ public final class Shards implements AutoCloseable {
         }
     }
 
-    /** Reads matrices that were left in their files when their model was opened, but for those that were spread. */
+    /** Loads the matrices that were not read from their files when the model was opened, except distributed ones. */
     public void keep(List<Tensor> left) {
         left.stream().filter(matrix -> !dealt.contains(matrix)).forEach(Tensor::keep);
         left.clear();
     }
 
-    /** Waits until all ranks are here, where they have different parts. */
-    public void meet() {
-        if (split()) { ranks.sum(0); }
-    }
+    /** Waits for all ranks if parameters are distributed. */
+    public void meet() { if (split()) { ranks.sum(0); } }
 
     @Override public void close() { server.ifPresent(TensorServer::close); }
 
-    /** Bytes that this rank has sent to others so far. */
+    /** Total bytes that this rank has sent to other ranks. */
     long sentBytes() { return ranks.sentBytes() + server.map(TensorServer::sentBytes).orElse(0L); }
 
-    /** How many numbers of a bucket are each peer's. */
+    /** The number of elements in a bucket that each peer owns. */
     long[] counts(List<Parameter> bucket) { return counts(bucket, neighbours()); }
 
     private long[] counts(List<Parameter> bucket, int neighbours) {
@@ -193,7 +198,10 @@ public final class Shards implements AutoCloseable {
         return counts;
     }
 
-    /** Gives every rank the new values that their owners have, or lets it read them from now on. */
+    /**
+     * Sends new values from their owners to all ranks. Distributed matrices are not sent: ranks read them from their
+     * owners.
+     */
     void spread(List<Parameter> parameters) {
         if (!split()) { return; }
         if (!apart.isEmpty()) { meet(); }
@@ -201,7 +209,7 @@ public final class Shards implements AutoCloseable {
             try (Scope scope = Scope.open()) {
                 long[] counts = counts(bucket, 1);
                 Tensor like = bucket.getFirst().value();
-                if (bucket.size() == 1) { // it needs no copy
+                if (bucket.size() == 1) { // a single parameter needs no copy
                     Tensor value = like.reshape(-1);
                     ranks.allGather(value.narrow(0, 0, counts[ranks.rank()]), value, counts);
                     continue;

@@ -4,11 +4,13 @@ import module java.base;
 import dev.hone.tensor.autograd.Parameter;
 
 /**
- * The optimizer's step taken inside of the backward pass (LOMO, arXiv 2306.09782; torchtune's optimizer_in_bwd): as
- * soon as a layer's gradients are complete its weights are stepped and the gradients freed, so that those of all layers
- * never lie in memory at once. The updates are the same, bit for bit. What cannot be had is anything that needs all
- * gradients before the first update: a global norm to clip by, and a step that is taken back when a gradient further
- * down is not finite. Then what is further down is left as it is, and the step counts as skipped.
+ * Updates the weights during the backward pass (LOMO, arXiv 2306.09782; torchtune's optimizer_in_bwd). When a layer's
+ * gradients are complete, its weights are updated and the gradients freed, so the gradients of all layers are never in
+ * memory together. The updates are bit-identical to a normal step.
+ *
+ * <p>Features that need all gradients before the first update are not available: clipping by the global norm, and
+ * undoing a step after a gradient that is not finite. In that case the remaining layers are not updated, and the step
+ * counts as skipped.
  */
 public final class StepInBackward implements Consumer<List<Parameter>> {
     private final Optimizer optimizer;
@@ -18,14 +20,14 @@ public final class StepInBackward implements Consumer<List<Parameter>> {
 
     public StepInBackward(Optimizer optimizer) { this.optimizer = optimizer; }
 
-    /** From here on gradients become steps. */
+    /** Starts a step: the following gradients update the weights. */
     public void begin(double learningRate) {
         stepping = true;
         rate = learningRate;
         squares = 0;
     }
 
-    /** Takes complete gradients; outside of a step they are only freed. */
+    /** Receives complete gradients. Outside a step they are only freed. */
     @Override public void accept(List<Parameter> complete) {
         if (stepping) {
             squares += GradientClip.squares(complete);
@@ -35,9 +37,9 @@ public final class StepInBackward implements Consumer<List<Parameter>> {
     }
 
     /**
-     * Steps what is left (embeddings, a tied head) when backward is over.
+     * Updates the remaining parameters (embeddings, a tied head) after the backward pass.
      *
-     * @return the norm of all gradients; NaN or infinite when one was
+     * @return the norm of all gradients; NaN or infinite if a gradient was
      */
     public double end(List<Parameter> parameters) {
         accept(parameters);

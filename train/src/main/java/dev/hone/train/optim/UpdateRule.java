@@ -3,27 +3,27 @@ package dev.hone.train.optim;
 import module java.base;
 import dev.hone.tensor.Tensor;
 
-/** What tells one {@link Optimizer} from another: the state that it keeps of a parameter, and how it makes a step. */
+/** The algorithm of an {@link Optimizer}: its state per parameter and its update. */
 public sealed interface UpdateRule
         permits AdamW, AdamW8bit, Adafactor, Muon, ScheduleFreeAdamW, UpdateRule.Elementwise {
-    /** Adds the state that is kept of a parameter. */
+    /** Adds the state of a parameter. */
     void addState(OptimizerSlot slot);
 
-    /** Steps parameters that hold a gradient; their slots are already advanced. */
+    /** Updates parameters that have a gradient. Their step counts are already incremented. */
     void update(List<OptimizerSlot> ready, double learningRate, double gradientScale);
 
-    /** Whether the weights lie beside every parameter's value, which then may be something else. */
+    /** Whether every parameter has a master copy, because its value can differ from the weights. */
     default boolean apart() { return false; }
 
-    /** Makes the value that forward passes of training read from the weights and the state. */
+    /** Computes the parameter's value for training from the weights and the state. */
     default void show(OptimizerSlot slot) { slot.roundWhole(); }
 
-    /** Takes in that the weights were replaced. */
+    /** Updates value and state after the weights were replaced. */
     default void assigned(OptimizerSlot slot) { slot.roundWhole(); }
 
-    /** A rule by which each weight steps for itself, with moments of the parameter's shape. */
+    /** An elementwise update with moments of the parameter's shape. */
     sealed interface Elementwise extends UpdateRule {
-        /** Names of the moments, as torch has them. */
+        /** Names of the moments, as in torch. */
         List<String> moments();
 
         void update(OptimizerSlot.Chunk chunk, double learningRate);
@@ -36,11 +36,11 @@ public sealed interface UpdateRule
     }
 
     /**
-     * Stochastic gradient descent as torch.optim.SGD has it.
+     * Stochastic gradient descent as in torch.optim.SGD.
      *
-     * @param momentum decay of the sum of past gradients; 0 = none is kept
-     * @param nesterov whether the step looks ahead along that sum
-     * @param weightDecay joins the gradient, times the weight
+     * @param momentum decay of the sum of past gradients; 0 = no momentum
+     * @param nesterov whether to use Nesterov momentum
+     * @param weightDecay L2 decay, added to the gradient
      */
     record Sgd(double momentum, boolean nesterov, double weightDecay) implements Elementwise {
         @Override public List<String> moments() { return momentum > 0 ? List.of("momentum_buffer") : List.of(); }
@@ -58,11 +58,11 @@ public sealed interface UpdateRule
     }
 
     /**
-     * RMSProp as torch.optim.RMSprop has it, without centring and momentum.
+     * RMSProp as in torch.optim.RMSprop, without centring and momentum.
      *
      * @param alpha decay of the mean of squared gradients
-     * @param epsilon added to its root
-     * @param weightDecay joins the gradient, times the weight
+     * @param epsilon added to the square root of this mean
+     * @param weightDecay L2 decay, added to the gradient
      */
     record RmsProp(double alpha, double epsilon, double weightDecay) implements Elementwise {
         @Override public List<String> moments() { return List.of("square_avg"); }
@@ -77,10 +77,10 @@ public sealed interface UpdateRule
     }
 
     /**
-     * Adagrad as torch.optim.Adagrad has it, the learning rate's own decay left to the schedule.
+     * Adagrad as in torch.optim.Adagrad, without its learning rate decay, which the schedule replaces.
      *
-     * @param epsilon added to the root of the sum of squared gradients
-     * @param weightDecay joins the gradient, times the weight
+     * @param epsilon added to the square root of the sum of squared gradients
+     * @param weightDecay L2 decay, added to the gradient
      */
     record Adagrad(double epsilon, double weightDecay) implements Elementwise {
         @Override public List<String> moments() { return List.of("sum"); }
@@ -94,10 +94,11 @@ public sealed interface UpdateRule
     }
 
     /**
-     * Lion (arXiv 2302.06675): every weight moves by the learning rate, along the sign of an average of gradient and
-     * momentum. Wants a learning rate 3 to 10 times smaller, and a weight decay as much larger, than AdamW.
+     * Lion (arXiv 2302.06675): changes every weight by the learning rate, in the direction of the sign of an average of
+     * gradient and momentum. Compared with AdamW, use a learning rate 3 to 10 times smaller and a weight decay larger
+     * by the same factor.
      *
-     * @param beta1 share of the momentum in the step's direction
+     * @param beta1 weight of the momentum in the direction of a step
      * @param beta2 decay of the momentum
      * @param weightDecay per step, times the learning rate
      */

@@ -1,4 +1,4 @@
-/** Gradients to weights: optimizers, schedules, what trains. */
+/** Optimizers, learning rate schedules, gradient sums and the selection of trainable parameters. */
 @NullMarked
 package dev.hone.train.optim;
 

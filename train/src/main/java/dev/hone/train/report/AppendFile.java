@@ -4,8 +4,8 @@ import module java.base;
 import dev.hone.train.checkpoint.RunFiles;
 
 /**
- * A file that grows by whole records: a record that could be written only in part (full disk) is cut off again, so that
- * the next one starts clean. Not a channel, because an interrupted training thread would close it.
+ * A file to which complete records are appended. If a record can only be written in part, for example because the disk
+ * is full, the partial record is removed. Uses no channel, because interrupting the training thread would close it.
  */
 public final class AppendFile implements AutoCloseable {
     private final Path path;
@@ -18,7 +18,7 @@ public final class AppendFile implements AutoCloseable {
         this.end = end;
     }
 
-    /** Opens a file for appending; it and its folder are made when missing. */
+    /** Opens a file for appending. Creates the file and its folder if they are missing. */
     public static AppendFile open(Path path) {
         RunFiles.createFolder(RunFiles.folderOf(path));
         try {
@@ -46,12 +46,13 @@ public final class AppendFile implements AutoCloseable {
     }
 
     /**
-     * Hands over each line of such a file. A line that was torn inside of a character has a replacement for it.
+     * Passes each line of the file to a consumer. A character that was cut off at the end of a line becomes a
+     * replacement character.
      *
-     * @throws UncheckedIOException when the file is missing or cannot be read
+     * @throws UncheckedIOException if the file is missing or cannot be read
      */
     static void readLines(Path path, Consumer<String> each) {
-        // A reader of Files would refuse the broken character.
+        // Files.newBufferedReader would throw an exception for the incomplete character.
         try (BufferedReader lines = new BufferedReader(
                 new InputStreamReader(Files.newInputStream(path), StandardCharsets.UTF_8))) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) { each.accept(line); }

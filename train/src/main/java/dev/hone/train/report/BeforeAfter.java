@@ -1,10 +1,9 @@
 package dev.hone.train.report;
 
 /**
- * What the model said to a prompt before the run and after it.
+ * Completions of one prompt before and after training.
  *
- * @param prompt the text given
- * @param before the completion of the untrained model
- * @param after the completion of the trained one
+ * @param before completion of the untrained model
+ * @param after completion of the trained model
  */
 public record BeforeAfter(String prompt, String before, String after) {}

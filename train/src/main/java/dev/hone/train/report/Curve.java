@@ -5,8 +5,8 @@ import module java.base;
 /**
  * Values over positions, such as a metric over steps.
  *
- * @param xs positions, finite and never decreasing
- * @param ys values, as many; NaN and infinities are gaps
+ * @param xs finite positions in ascending order, repetitions allowed
+ * @param ys one value per position; NaN and infinities are gaps
  */
 public record Curve(double[] xs, double[] ys) {
     private static final int LONG = 2000;
@@ -27,7 +27,7 @@ public record Curve(double[] xs, double[] ys) {
 
     public int size() { return xs.length; }
 
-    /** In rising order. */
+    /** Returns the finite values in ascending order. */
     private static double[] finite(double[] values) {
         return Arrays.stream(values).filter(Double::isFinite).sorted().toArray();
     }
@@ -50,10 +50,11 @@ public record Curve(double[] xs, double[] ys) {
     }
 
     /**
-     * Fewer points that look the same when drawn: the first, the last, and of each of equally long stretches the
-     * smallest, the largest and one that is not finite, so that neither a spike nor a gap is lost.
+     * Reduces the number of points without a visible change. Divides the curve into equal ranges and keeps the
+     * smallest, the largest and one non-finite value of each, so that spikes and gaps remain. Also keeps the first and
+     * the last point.
      */
-    Curve thinned(int stretches) {
+    public Curve thinned(int stretches) {
         if (size() <= 3 * stretches + 2) { return this; }
         BitSet kept = new BitSet();
         kept.set(0);
@@ -70,9 +71,9 @@ public record Curve(double[] xs, double[] ys) {
     }
 
     /**
-     * The course without its noise: at every point the mean of the values around it, as many before as after, so that
-     * it neither lags nor blunts a steep start (only the last points have fewer after), the outermost tenths left out,
-     * so that a lone spike leaves no trace. Gaps stay gaps. Of a very long curve only every so many-th value counts.
+     * Returns a centred moving average. The window is symmetric, except at the end of the curve, so the average has no
+     * lag and keeps a steep start. The lowest and highest tenth of each window are ignored, which removes single
+     * spikes. Gaps remain gaps. Very long curves are sampled at regular intervals first.
      */
     Curve smoothed() {
         int stride = 1 + (size() - 1) / LONG;
@@ -91,8 +92,8 @@ public record Curve(double[] xs, double[] ys) {
     }
 
     /**
-     * The mean over a stretch of positions, each value standing for all positions since the one before it, as a row of
-     * metrics stands for the steps since the last row; NaN where there is none.
+     * Returns the mean over a range of positions. Each value is weighted by the distance to the previous position,
+     * because a row of metrics covers all steps since the last row. NaN if the range has no finite values.
      */
     double mean(double after, double upTo) {
         double sum = 0;
@@ -107,7 +108,10 @@ public record Curve(double[] xs, double[] ys) {
         return sum / covered;
     }
 
-    /** The value whose position is nearest, of equally near ones the first; the curve is not empty. */
+    /**
+     * Returns the value at the position nearest to {@code x}, or the first one if two are equally near. The curve must
+     * not be empty.
+     */
     double nearest(double x) {
         return ys[IntStream.range(0, size()).boxed().min(Comparator.comparingDouble(i -> Math.abs(xs[i] - x)))
                 .orElseThrow()];

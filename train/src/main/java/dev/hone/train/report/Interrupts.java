@@ -6,15 +6,15 @@ import sun.misc.Signal;
 import sun.misc.SignalHandler;
 
 /**
- * Ctrl-C, SIGTERM and a closed terminal as a wish that a long job can grant: the first one only sets a flag, so that
- * the job can end after its step with a checkpoint; a second one ends the process at once. Open it around the job and
- * poll {@link #requested}; outside of it these signals end the process as usual.
+ * Handles Ctrl-C, SIGTERM and SIGHUP during a long job. The first signal only sets a flag, so that the job can save a
+ * checkpoint and end after the current step. A second signal ends the process immediately. Open this object before the
+ * job and poll {@link #requested}; after {@link #close}, the signals end the process as usual.
  *
- * <p>A signal handler and not a shutdown hook: a hook would hold up every exit of the process, could not tell a second
- * Ctrl-C from the first, and would have to guess how long a checkpoint may take.
+ * <p>A shutdown hook is not suitable: it would delay every exit of the process, could not distinguish a second Ctrl-C
+ * from the first, and would need a time limit for the checkpoint.
  */
 public final class Interrupts implements AutoCloseable {
-    /** What ends a process that is asked to: from the keyboard, by a supervisor, by the end of its terminal. */
+    /** Signals from the keyboard, a supervisor and a closed terminal. */
     private static final List<String> NAMES = List.of("INT", "TERM", "HUP");
     private static final int SIGNALLED = 128;
 
@@ -29,9 +29,9 @@ public final class Interrupts implements AutoCloseable {
     }
 
     /**
-     * Listens from now on.
+     * Starts to handle the signals.
      *
-     * @param told is given the name of the first signal, on a thread of the JVM: say that the job will end, and how
+     * @param told receives the name of the first signal on a JVM thread, to inform the user that the job will end
      */
     public static Interrupts listen(Consumer<String> told) { return listen(told, Runtime.getRuntime()::halt); }
 
@@ -46,7 +46,7 @@ public final class Interrupts implements AutoCloseable {
             Signal signal = new Signal(name);
             replaced.put(signal, Signal.handle(signal, this::arrived));
         } catch (IllegalArgumentException unknown) {
-            // This system has no such signal, or the JVM was told to leave signals alone.
+            // The operating system does not have this signal, or the JVM runs with -Xrs.
         }
     }
 
@@ -58,15 +58,15 @@ public final class Interrupts implements AutoCloseable {
         }
     }
 
-    /** Whether the job should end. */
+    /** Returns whether the job should end. */
     public boolean requested() { return first.get() != null; }
 
-    /** What a process that was ended by this signal exits with: 130 after Ctrl-C. */
+    /** Returns the usual exit code for the received signal, such as 130 for Ctrl-C. */
     public Optional<Integer> exitCode() {
         return Optional.ofNullable(first.get()).map(signal -> SIGNALLED + signal.getNumber());
     }
 
-    /** Gives the signals back. */
+    /** Restores the previous signal handlers. */
     @Override public void close() {
         replaced.forEach(Signal::handle);
         replaced.clear();

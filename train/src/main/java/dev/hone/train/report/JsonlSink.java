@@ -4,16 +4,16 @@ import module java.base;
 import dev.hone.train.checkpoint.RunFiles;
 
 /**
- * The metrics of a run as {@code metrics.jsonl}: one JSON object a line with {@code step}, {@code time} (seconds since
- * 1970 UTC) and the metrics; NaN and infinities as the strings {@code "NaN"}, {@code "Infinity"}, {@code "-Infinity"}.
- * Every record is handed to the operating system at once, so a killed run loses none.
+ * Writes metrics to {@code metrics.jsonl}. Each line is a JSON object with {@code step}, {@code time} (seconds since
+ * 1970 UTC) and the metrics. NaN and infinities are the strings {@code "NaN"}, {@code "Infinity"} and
+ * {@code "-Infinity"}. Rows are not buffered in the process, so a killed run loses no rows.
  */
-record JsonlSink(AppendFile file, InstantSource clock) implements MetricSink {
+record JsonlSink(AppendFile file, InstantSource clock) implements RunListener {
     /**
-     * Opens the file of a run; a torn last line is dropped.
+     * Opens the metrics file of a run and removes an incomplete last line.
      *
-     * @param staying which rows that it has stay in it; the run is about to make the others again
-     * @throws java.io.UncheckedIOException when the file cannot be written
+     * @param staying selects the existing rows to keep; a resumed run writes the others again
+     * @throws java.io.UncheckedIOException if the file cannot be written
      */
     static JsonlSink open(Path path, Predicate<MetricRow> staying, InstantSource clock) {
         if (Files.exists(path)) {
@@ -26,7 +26,7 @@ record JsonlSink(AppendFile file, InstantSource clock) implements MetricSink {
         return new JsonlSink(AppendFile.open(path), clock);
     }
 
-    @Override public void record(long step, Map<String, Double> values) {
+    @Override public void metrics(long step, Map<String, Double> values) {
         String line = new MetricRow(step, clock.millis() / 1e3, values).json() + "\n";
         file.append(line.getBytes(StandardCharsets.UTF_8));
     }

@@ -3,11 +3,11 @@ package dev.hone.train.report;
 import module java.base;
 
 /**
- * The metrics that a person looks at first. Which ones these are follows from what a run measures: one with rewards is
- * about rewards, one with margins about preferences, and the loss tells something only where nothing else does.
+ * The most important metrics of a run. They depend on the metrics that the run reports: reward for RL, accuracy and
+ * margin for preference data, and the loss for other runs.
  *
- * @param watched stand in the progress line and in the sentence about the run, the most telling first
- * @param beside are drawn with them
+ * @param watched metrics for the progress line and the summary sentence, most important first
+ * @param beside further metrics to draw in the report
  */
 public record KeyMetrics(List<Figure> watched, List<String> beside) {
     private static final List<KeyMetrics> ALL = List.of(new KeyMetrics(
@@ -31,16 +31,16 @@ public record KeyMetrics(List<Figure> watched, List<String> beside) {
                     List.of("mean_token_accuracy", "entropy")));
 
     /**
-     * One of them.
+     * A metric with its texts.
      *
-     * @param metric its name in {@code metrics.jsonl}
-     * @param label its name where there is little room
-     * @param told what became of it, as a part of a sentence
+     * @param metric name in {@code metrics.jsonl}
+     * @param label short name for the progress line
+     * @param told describes the change of the metric as part of a sentence
      */
     record Figure(String metric, String label, Function<Change, String> told) {}
 
-    /** Those of a run that measures this; none where it measures nothing. */
-    static KeyMetrics of(Collection<String> names) {
+    /** Selects the key metrics for a run that reports these names; empty if no name matches. */
+    public static KeyMetrics of(Collection<String> names) {
         return ALL.stream().map(each -> each.among(names)).filter(each -> !each.watched().isEmpty()).findFirst()
                 .orElse(new KeyMetrics(List.of(), List.of()));
     }
@@ -50,14 +50,16 @@ public record KeyMetrics(List<Figure> watched, List<String> beside) {
                 beside.stream().filter(names::contains).toList());
     }
 
-    /** The names of all. */
-    List<String> names() { return Stream.concat(watched.stream().map(Figure::metric), beside.stream()).toList(); }
+    /** Returns the names of all key metrics. */
+    public List<String> names() {
+        return Stream.concat(watched.stream().map(Figure::metric), beside.stream()).toList();
+    }
 
     /**
-     * What changed in a run, in one sentence without a full stop.
+     * Summarizes the changes of a run in one sentence without a full stop.
      *
-     * @param step after which the weights were kept
-     * @param time that training took
+     * @param step step of the saved weights
+     * @param time duration of the training
      */
     public static String sentence(RunHistory history, long step, Duration time) {
         String told = of(history.names()).watched().stream().flatMap(figure -> Change
@@ -69,20 +71,20 @@ public record KeyMetrics(List<Figure> watched, List<String> beside) {
     }
 
     /**
-     * From where to where a metric went in a run, and the words for it.
+     * The change of a metric during a run.
      *
-     * @param first on held-out rows before the run, or the mean over the first tenth of the steps
-     * @param last on held-out rows with the weights that were kept, or the mean over the last tenth
-     * @param held whether the rows were held out
-     * @param time that it took
+     * @param first value on held-out data before the run, or the mean over the first tenth of the steps
+     * @param last value on held-out data with the saved weights, or the mean over the last tenth of the steps
+     * @param held whether the values are from held-out data
+     * @param time duration of the training
      */
     record Change(double first, double last, boolean held, Duration time) {
         private static final double TENTH = 0.1;
 
         /**
-         * Empty where there are no finite values.
+         * Computes the change of a metric; empty if it has no finite values.
          *
-         * @param step after which the weights were kept
+         * @param step step of the saved weights
          */
         static Optional<Change> of(RunHistory history, String metric, long step, Duration time) {
             Curve evaluated = history.curve("eval_" + metric);
@@ -95,7 +97,7 @@ public record KeyMetrics(List<Figure> watched, List<String> beside) {
             return Double.isFinite(change.first + change.last) ? Optional.of(change) : Optional.empty();
         }
 
-        /** What was measured, and whether on rows that were held out. */
+        /** Prefixes a noun with "held-out" if the values are from held-out data. */
         String heldOut(String noun) { return (held ? "held-out " : "") + noun; }
 
         /** {@code " fell from 2.31 to 1.42 in 3 min 10 s"}. */

@@ -4,11 +4,11 @@ import module java.base;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A chart of a report, as {@code charts.js} draws it: a metric and its evaluation together, chosen and rejected
- * together, every other metric by itself.
+ * A chart of a report, drawn by {@code charts.js}. It shows a metric with its evaluation, or the chosen and rejected
+ * values of a metric together.
  *
- * @param across what the lines go over: steps, or numbers that double
- * @param logarithmic whether equal factors are equally far apart; then all values are positive
+ * @param across label of the x-axis: steps, or a quantity that doubles from point to point
+ * @param logarithmic whether the y-axis is logarithmic, which requires positive values
  */
 record MetricChart(String title, String across, boolean logarithmic, List<Line> lines) {
     private static final String STEPS = "step";
@@ -17,10 +17,9 @@ record MetricChart(String title, String across, boolean logarithmic, List<Line> 
     private static final Set<String> UNDRAWN = Set.of("epoch", "num_tokens");
     private static final int ENOUGH_TO_SMOOTH = 30;
     private static final double SPREAD_FOR_LOG = 50;
-    /** As many as there are pixels, about. */
+    /** Number of ranges for thinning curves, about one per pixel. */
     private static final int STRETCHES = 250;
 
-    /** How a curve is drawn. */
     enum Style {
         LINE, FAINT, SMOOTH, DOTS
     }
@@ -28,8 +27,8 @@ record MetricChart(String title, String across, boolean logarithmic, List<Line> 
     /**
      * One curve.
      *
-     * @param colour curves of one colour belong together
-     * @param y five digits of each value; NaN and infinities by name
+     * @param colour index of the colour, shared by a curve and its smoothed version
+     * @param y values rounded to five digits; NaN and infinities are written by name
      */
     record Line(String name, Style style, int colour, double[] x, double[] y) {
         static Line of(String name, Style style, int colour, Curve curve) {
@@ -40,12 +39,12 @@ record MetricChart(String title, String across, boolean logarithmic, List<Line> 
         }
     }
 
-    /** Those that matter in such a run. */
+    /** Returns charts of the key metrics. */
     static List<MetricChart> key(RunHistory history) {
         return KeyMetrics.of(history.names()).names().stream().map(name -> of(name, List.of(name), history)).toList();
     }
 
-    /** All others. */
+    /** Returns charts of all other metrics. */
     static List<MetricChart> others(RunHistory history) {
         List<String> key = KeyMetrics.of(history.names()).names();
         Map<String, Set<String>> groups = groups(
@@ -54,12 +53,15 @@ record MetricChart(String title, String across, boolean logarithmic, List<Line> 
         return groups.entrySet().stream().map(group -> of(group.getKey(), group.getValue(), history)).toList();
     }
 
-    /** Clip ratios and counts of trouble are 0 in most runs, and times are shown as shares. */
+    /**
+     * Hides times, which the report shows as shares, and metrics that are always 0, such as most clip ratios and error
+     * counts.
+     */
     private static boolean tells(String name, Curve curve) {
         return !name.startsWith("time/") && !(name.contains("/") && curve.smallest() == 0 && curve.largest() == 0);
     }
 
-    /** Title to training metrics; the evaluations of each are found by their names. */
+    /** Groups training metrics by chart title. Evaluation metrics belong to the training metric of the same name. */
     static Map<String, Set<String>> groups(List<String> names) {
         return names.stream().filter(name -> !name.equals("eval_runtime") && !name.matches("eval_.*_per_second"))
                 .map(name -> name.startsWith(EVALUATION) ? name.substring(EVALUATION.length()) : name)
@@ -90,7 +92,7 @@ record MetricChart(String title, String across, boolean logarithmic, List<Line> 
         return new MetricChart(title, STEPS, spread, lines);
     }
 
-    /** Whether a curve is smooth by itself, as a learning rate schedule is. */
+    /** Returns whether a curve needs no smoothing, such as a learning rate schedule. */
     private static boolean steady(Curve curve) {
         double travelled = 0;
         for (int i = 1; i < curve.size(); i++) {
@@ -100,7 +102,10 @@ record MetricChart(String title, String across, boolean logarithmic, List<Line> 
         return travelled <= 3 * (curve.largest() - curve.smallest());
     }
 
-    /** A place for the chart; who cannot see it is told where each curve begins and ends. */
+    /**
+     * Returns the HTML element for the chart. Its label for screen readers contains the first and last value of each
+     * curve.
+     */
     String markup() {
         String told = lines.stream().map(line -> Arrays.stream(line.y()).filter(Double::isFinite).toArray()).filter(
                 values -> values.length > 0).map(

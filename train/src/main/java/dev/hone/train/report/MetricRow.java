@@ -8,9 +8,9 @@ import tools.jackson.databind.JsonNode;
 /**
  * One line of {@code metrics.jsonl}.
  *
- * @param step optimizer steps done
+ * @param step optimizer steps taken
  * @param time seconds since 1970-01-01 UTC
- * @param values metrics; JSON has no NaN and no infinities, so these are written as strings
+ * @param values metrics; NaN and infinities are written as strings because JSON does not support them
  */
 public record MetricRow(long step, double time, Map<String, Double> values) {
     private static final Set<String> NOT_FINITE = Set.of("NaN", "Infinity", "-Infinity");
@@ -22,7 +22,7 @@ public record MetricRow(long step, double time, Map<String, Double> values) {
         }
     }
 
-    /** Whether it is about steps, not about an evaluation. */
+    /** Returns whether the row contains training metrics and not only evaluation metrics. */
     boolean training() { return values.keySet().stream().anyMatch(name -> !name.startsWith("eval_")); }
 
     String json() {
@@ -33,7 +33,7 @@ public record MetricRow(long step, double time, Map<String, Double> values) {
         return CheckpointJson.MAPPER.writeValueAsString(row);
     }
 
-    /** The row of a line, or empty when the line is torn or no row at all. */
+    /** Parses a line; empty if the line is incomplete or not a metrics row. */
     public static Optional<MetricRow> parse(String line) {
         try {
             JsonNode row = CheckpointJson.MAPPER.readTree(line);

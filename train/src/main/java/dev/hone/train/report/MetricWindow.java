@@ -9,13 +9,12 @@ import dev.hone.train.checkpoint.StateDict;
 import dev.hone.train.checkpoint.Stateful;
 
 /**
- * The metrics of the steps since the last row, as one row will tell them. As in TRL, a metric is the mean over the
- * steps that report it, each step counting alike. The exceptions: what says where a run stands is that of the last
- * step, a rate is the whole amount in the whole time, and the least and the most of something stay the least and the
- * most (TRL has their means).
+ * Aggregates the metrics between two log lines. As in TRL, most metrics are the mean over the steps that report them,
+ * with equal weights. The exceptions are counters and schedules (last value), rates (total amount divided by total
+ * time), and minima and maxima (extremes; TRL averages them).
  */
 public final class MetricWindow implements Stateful {
-    /** Its part of a checkpoint's state. */
+    /** Name of this state in a checkpoint. */
     public static final String KEY = "metrics_since_row";
     private static final String TOTALS = "totals";
     private static final Set<String> STANDINGS = Set.of("learning_rate", "num_tokens", "epoch", "objective/kl_coef",
@@ -27,7 +26,7 @@ public final class MetricWindow implements Stateful {
     private MetricTotals last = MetricTotals.NONE;
     private long step;
 
-    /** Takes what one step showed. Values that are not a number are left out. */
+    /** Adds the metrics of one step. NaN values are ignored. */
     public void add(long of, Map<String, Double> metrics) {
         step = of;
         Map<String, MetricTotal> totals = new LinkedHashMap<>();
@@ -44,10 +43,10 @@ public final class MetricWindow implements Stateful {
         return words.contains("min") ? Kind.MIN : words.contains("max") ? Kind.MAX : Kind.MEAN;
     }
 
-    /** The newest step in it. */
+    /** Returns the newest step that was added. */
     public long step() { return step; }
 
-    /** What the steps since the last row come to, which then begin anew; empty where there was none. */
+    /** Returns the aggregated metrics since the last row and starts a new window; empty if no metrics were added. */
     public Optional<Map<String, Double>> close() {
         if (open.totals().isEmpty()) { return Optional.empty(); }
         last = open;
@@ -55,10 +54,13 @@ public final class MetricWindow implements Stateful {
         return Optional.of(last.reported());
     }
 
-    /** The last row and the steps since together: never fewer steps than a row has, and always the newest. */
+    /**
+     * Aggregates the last row and all steps since then, so that the result covers at least one full row and the newest
+     * step.
+     */
     public Map<String, Double> recent() { return last.plus(open).reported(); }
 
-    /** What a resumed run needs to write the rows of an unbroken one. */
+    /** Saves the open window, so that a resumed run writes the same rows as an uninterrupted one. */
     @Override public StateDict stateDict() {
         Map<String, List<Double>> totals = new LinkedHashMap<>();
         open.totals().forEach((name, total) -> totals.put(name, List.of(total.value(), total.weight())));
@@ -77,8 +79,8 @@ public final class MetricWindow implements Stateful {
     }
 
     /**
-     * Which rows of a run stay when it goes on from here: not those of later steps, nor one that was written early
-     * because the run ended.
+     * Selects the metrics rows to keep when a run resumes from a checkpoint. Drops the rows of later steps, and an
+     * incomplete row that was written because the run ended early.
      */
     static Predicate<MetricRow> staying(CheckpointState state) {
         boolean early = !state.dict().part(KEY).part(TOTALS).values().isEmpty();

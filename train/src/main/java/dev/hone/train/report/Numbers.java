@@ -2,11 +2,13 @@ package dev.hone.train.report;
 
 import module java.base;
 
-/** Numbers as people read them, the same on every machine whatever its locale. */
+/** Formats numbers for users, independent of the machine's locale. */
 public final class Numbers {
     private Numbers() {}
 
-    /** About four significant digits: 2.314, 0.02314, 12,345, 1.8e-4; NaN and Infinity by name. */
+    /**
+     * Formats about four significant digits: 2.314, 0.02314, 12,345, 1.8e-4. NaN and infinities are written by name.
+     */
     static String value(double value) {
         double size = Math.abs(value);
         if (!Double.isFinite(value)) { return Double.toString(value); }
@@ -16,7 +18,7 @@ public final class Numbers {
         return String.format(Locale.ROOT, "%." + decimals + "f", value);
     }
 
-    /** Mantissa of at most three digits: 1.8e-4, 2e-5. */
+    /** Formats a number with a mantissa of at most three digits: 1.8e-4, 2e-5. */
     static String scientific(double value) {
         if (!Double.isFinite(value) || value == 0) { return Double.isFinite(value) ? "0" : Double.toString(value); }
         String[] parts = String.format(Locale.ROOT, "%.2e", value).split("e", -1);
@@ -28,7 +30,7 @@ public final class Numbers {
         return Double.isFinite(value) ? String.format(Locale.ROOT, "%,d", Math.round(value)) : Double.toString(value);
     }
 
-    /** The two largest units: 3 d 4 h, 2 h 05 min, 3 min 10 s, 45 s. */
+    /** Formats the two largest units: 3 d 4 h, 2 h 05 min, 3 min 10 s, 45 s. */
     static String duration(Duration duration) {
         long seconds = Math.max(0, (duration.toMillis() + 500) / 1000);
         if (seconds < 60) { return seconds + " s"; }
@@ -37,7 +39,7 @@ public final class Numbers {
         return seconds / 86_400 + " d " + seconds / 3600 % 24 + " h";
     }
 
-    /** Binary units: 512 B, 1.5 GiB. */
+    /** Formats a size in binary units: 512 B, 1.5 GiB. */
     static String bytes(long bytes) {
         String[] units = {"B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"};
         int unit = bytes <= 0 ? 0 : (63 - Long.numberOfLeadingZeros(bytes)) / 10;

@@ -4,7 +4,7 @@ import module java.base;
 import dev.hone.train.checkpoint.StateDict;
 import dev.hone.train.checkpoint.Stateful;
 
-/** Seconds that a run spent on each phase of its steps, added up over all steps; a checkpoint keeps them. */
+/** Total seconds that a run spent in each phase of its steps. Checkpoints include these totals. */
 public final class Phases implements Stateful {
     private static final String TIME = "time/";
     private static final String STEP = "step_seconds";
@@ -15,7 +15,7 @@ public final class Phases implements Stateful {
 
     public Phases() { ORDER.forEach(phase -> seconds.put(phase, 0.0)); }
 
-    /** Takes what one step reported under {@code time/} and {@code step_seconds}. */
+    /** Adds the times that a step reported as {@code time/…} and {@code step_seconds}. */
     public void add(Map<String, Double> metrics) {
         metrics.forEach((name, value) -> {
             if (name.startsWith(TIME)) {
@@ -24,7 +24,7 @@ public final class Phases implements Stateful {
         });
     }
 
-    /** Each phase's share of the whole; none where steps have but one phase. */
+    /** Returns each phase's share of the total time; empty if the steps have only the optimisation phase. */
     public Map<String, Double> shares() {
         double total = seconds.values().stream().mapToDouble(Double::doubleValue).sum();
         Map<String, Double> shares = new LinkedHashMap<>();
@@ -34,7 +34,7 @@ public final class Phases implements Stateful {
         return shares;
     }
 
-    /** The shares in a line; empty where there are none. What is less than half a percent is left out. */
+    /** Formats the shares in one line, without shares below 0.5 %. */
     public static String line(Map<String, Double> shares) {
         return shares.entrySet().stream().filter(share -> share.getValue() >= 0.005)
                 .map(share -> String.format(Locale.ROOT, "%s %.0f %%", share.getKey(), 100 * share.getValue()))

@@ -3,34 +3,35 @@ package dev.hone.train.report;
 import module java.base;
 
 /**
- * How far the run is, in one line: {@code step 120/640 · loss 2.314 · 5,310 tok/s · lr 1.8e-4 · 3 min 10 s left}. On a
- * terminal the line is rewritten in place, elsewhere a plain line is printed now and then. Give it a record per step:
- * it reads what matters in such a run (reward, length and KL; accuracy and margin; or the loss),
- * {@code tokens_per_second} and {@code learning_rate}. An evaluation has a line of its own.
+ * Prints the progress of a run in one line:
+ * {@code step 120/640 · loss 2.314 · 5,310 tok/s · lr 1.8e-4 · 3 min 10 s left}. On a terminal the line is updated in
+ * place; otherwise a new line is printed at intervals. The line contains the run's {@linkplain KeyMetrics key metrics},
+ * {@code tokens_per_second} and {@code learning_rate}. Evaluations and messages are printed on separate lines.
  */
-public final class ProgressLine implements MetricSink {
+public final class ProgressLine implements RunListener, MetricSink {
     private static final String CLEAR_LINE = "\r\u001b[K";
     private static final int WIDTH = 79;
     private static final long REPAINT_NANOS = 100_000_000;
 
     private final PrintStream out;
     private final boolean rewrite;
-    private final long totalSteps;
+    private long totalSteps;
     private final Duration pause;
     private final long steps;
     private final LongSupplier nanoTime;
-    private final StepClock clock;
+    private StepClock clock;
     private final String dot;
     private String shown = "";
     private long shownStep = -1;
     private long shownNanos;
 
     /**
-     * @param rewrite true to rewrite one line, false for plain lines
-     * @param totalSteps the last step of the run, 0 when unknown
-     * @param pause a plain line is printed when so much time has passed or so many steps are done, whichever comes
-     *     first; the first and the last step always get one
-     * @param nanoTime a clock that never goes back, such as {@link System#nanoTime}
+     * @param rewrite whether to update one line in place
+     * @param totalSteps last step of the run, 0 if unknown
+     * @param pause longest time between two printed lines if {@code rewrite} is false
+     * @param steps largest number of steps between two printed lines if {@code rewrite} is false; the first and the
+     *     last step are always printed
+     * @param nanoTime a monotonic clock such as {@link System#nanoTime}
      */
     ProgressLine(PrintStream out, boolean rewrite, long totalSteps, Duration pause, long steps, LongSupplier nanoTime) {
         this.out = out;
@@ -44,16 +45,35 @@ public final class ProgressLine implements MetricSink {
     }
 
     /**
-     * The line of a run, rewritten in place if standard error is a terminal and nobody asked for plain output.
+     * Creates the progress line of a run. It is updated in place if standard error is a terminal and the environment
+     * does not request plain output.
      *
-     * @param out stands for standard error
+     * @param out standard error or a replacement for it
      */
-    public static ProgressLine standard(PrintStream out, long totalSteps) {
-        return new ProgressLine(out, rewrites(onTerminal(), System.getenv()), totalSteps, Duration.ofSeconds(10), 100,
+    public static ProgressLine standard(PrintStream out) {
+        return new ProgressLine(out, rewrites(onTerminal(), System.getenv()), 0, Duration.ofSeconds(10), 100,
                 System::nanoTime);
     }
 
-    /** Whether to rewrite: a terminal that can, and neither {@code NO_COLOR} nor {@code CI} set. */
+    /** @deprecated Use {@link #standard(PrintStream)}; {@link #started} has the number of steps. */
+    @Deprecated
+    public static ProgressLine standard(PrintStream out, long totalSteps) {
+        ProgressLine line = standard(out);
+        line.totalSteps = totalSteps;
+        return line;
+    }
+
+    /** @deprecated Use {@link #step} and {@link #metrics}. */
+    @Deprecated
+    @Override public void record(long step, Map<String, Double> values) {
+        metrics(step, values);
+        if (values.keySet().stream().anyMatch(name -> !name.startsWith("eval_"))) { step(step, values); }
+    }
+
+    /**
+     * Returns whether to update the line in place. This requires a capable terminal, with {@code NO_COLOR} and
+     * {@code CI} unset.
+     */
     static boolean rewrites(boolean terminal, Map<String, String> environment) {
         return terminal && !"dumb".equals(environment.get("TERM"))
                 && environment.getOrDefault("NO_COLOR", "").isEmpty() && environment.getOrDefault("CI", "").isEmpty();
@@ -62,7 +82,8 @@ public final class ProgressLine implements MetricSink {
     private static boolean onTerminal() {
         Console console = System.console();
         if (console == null || !console.isTerminal()) { return false; }
-        // The console speaks for input and output only; where the system tells, standard error is looked at too.
+        // The console only describes standard input and output, so standard error is checked separately if /proc is
+        // available.
         Path standardError = Path.of("/proc/self/fd/2");
         try {
             return !Files.isSymbolicLink(standardError) || Files.readSymbolicLink(standardError).startsWith("/dev");
@@ -71,22 +92,29 @@ public final class ProgressLine implements MetricSink {
         }
     }
 
-    @Override public void record(long step, Map<String, Double> values) {
-        long now = nanoTime.getAsLong();
-        clock.done(step, now);
+    @Override public void started(RunManifest run, long steps) {
+        totalSteps = steps;
+        clock = new StepClock(nanoTime.getAsLong());
+    }
+
+    @Override public void metrics(long step, Map<String, Double> values) {
         String evaluation = evaluation(step, values);
         if (!evaluation.isEmpty()) { message(evaluation); }
-        boolean training = values.keySet().stream().anyMatch(name -> !name.startsWith("eval_"));
-        if (training && due(step, now)) {
+    }
+
+    @Override public void step(long step, Map<String, Double> values) {
+        long now = nanoTime.getAsLong();
+        clock.done(step, now);
+        if (due(step, now)) {
             show(line(step, values, now));
             shownStep = step;
             shownNanos = now;
         }
     }
 
-    /** Prints a line of its own (a warning, a saved checkpoint) without garbling the progress line. */
-    public void message(String text) {
-        if (rewrite) {
+    /** Prints a message, such as a warning or a saved checkpoint, on a separate line above the progress line. */
+    @Override public void message(String text) {
+        if (rewrite && !shown.isEmpty()) {
             out.print(CLEAR_LINE + text + System.lineSeparator() + shown);
             out.flush();
         } else {
@@ -94,7 +122,7 @@ public final class ProgressLine implements MetricSink {
         }
     }
 
-    /** Leaves the last line standing and moves below it. */
+    /** Ends the progress line and keeps its last content. */
     @Override public void close() {
         if (rewrite && !shown.isEmpty()) { out.println(); }
         shown = "";
@@ -129,7 +157,7 @@ public final class ProgressLine implements MetricSink {
         } else if (totalSteps > 0) {
             clock.left(totalSteps).ifPresent(left -> parts.add(Numbers.duration(left) + " left"));
         }
-        // A line that wraps cannot be rewritten, so the least needed middle parts go first.
+        // A wrapped line cannot be updated in place, so the least important parts in the middle are removed first.
         while (rewrite && String.join(dot, parts).length() > WIDTH && parts.size() > 2) {
             parts.remove(parts.size() - 2);
         }
@@ -149,7 +177,7 @@ public final class ProgressLine implements MetricSink {
         return parts.isEmpty() ? "" : position(step) + dot + "held-out " + String.join(dot, parts);
     }
 
-    /** What matters among the metrics of this beginning. */
+    /** Formats the key metrics among the names with this prefix. */
     private static List<String> figures(Map<String, Double> values, String beginning) {
         List<String> names = values.keySet().stream().filter(name -> name.startsWith(beginning))
                 .map(name -> name.substring(beginning.length())).toList();
@@ -158,7 +186,7 @@ public final class ProgressLine implements MetricSink {
                 .toList();
     }
 
-    /** Always the same number of decimals, so that the line does not jump. */
+    /** Formats with a fixed number of decimals, so that the line does not change its width. */
     private static String fixed(double value) {
         double size = Math.abs(value);
         return size == 0 || size >= 0.01 && size < 1e4
@@ -167,8 +195,8 @@ public final class ProgressLine implements MetricSink {
     }
 
     /**
-     * Estimates the time left from the moving median of step times: a median, because a step with a checkpoint or an
-     * evaluation in it, or the slow first one, must not move the estimate.
+     * Estimates the remaining time from the moving median of step times. Unlike a mean, the median ignores the slow
+     * first step and steps with a checkpoint or an evaluation.
      */
     static final class StepClock {
         private static final int WINDOW = 31;
@@ -183,7 +211,7 @@ public final class ProgressLine implements MetricSink {
             this.lastNanos = startNanos;
         }
 
-        /** Notes that a step is done; records of the same step again count nothing. */
+        /** Records a completed step. Repeated calls for the same step have no effect. */
         void done(long step, long nanos) {
             if (lastStep >= 0 && step > lastStep) {
                 nanosPerStep.addLast((double) Math.max(0, nanos - lastNanos) / (step - lastStep));
@@ -195,7 +223,7 @@ public final class ProgressLine implements MetricSink {
             }
         }
 
-        /** Empty until two steps were seen. */
+        /** Returns the remaining time; empty until two steps are complete. */
         Optional<Duration> left(long totalSteps) {
             if (nanosPerStep.isEmpty()) { return Optional.empty(); }
             double[] sorted = nanosPerStep.stream().mapToDouble(Double::doubleValue).sorted().toArray();

@@ -5,10 +5,11 @@ import dev.hone.train.checkpoint.FileDigest;
 import dev.hone.train.checkpoint.RunFiles;
 
 /**
- * One HTML page that says what came of some work: a sentence, and below it tables, bars, curves and answers in the
- * order in which they are added. It opens anywhere, asks no network for anything, and shows whatever it is given as
- * text. The one script it runs draws its curves; the content security policy knows that one by its hash and forbids all
- * else. Parts without content are left out. {@code report.html} of a run is such a page.
+ * Builds a self-contained HTML page with a headline, followed by tables, bars, curves and completions in the order in
+ * which you add them. Sections without content are omitted. A run's {@code report.html} is such a page.
+ *
+ * <p>The page makes no network requests and escapes all given text. Its only script draws the curves; the content
+ * security policy allows this script by its hash and forbids all others.
  *
  * <pre>{@code
  * new ReportPage("My model", "It answers 81 of 100 questions, 62 before preferences")
@@ -29,21 +30,21 @@ public final class ReportPage {
     private boolean drawn;
 
     /**
-     * @param title of the window, and in small above the headline
-     * @param headline what a reader should know if they read nothing else: one sentence
+     * @param title title of the window, also shown in small print above the headline
+     * @param headline the most important result in one sentence
      */
     public ReportPage(String title, String headline) {
         this.title = title;
         this.headline = headline;
     }
 
-    /** A line under the headline, such as model, data and date. */
+    /** Sets the line below the headline, such as model, data and date. */
     public ReportPage subtitle(String line) {
         subtitle = line;
         return this;
     }
 
-    /** A table; its columns are the keys of the rows, in the order of their first appearance. */
+    /** Adds a table. Its columns are the keys of the rows in order of first appearance. */
     public ReportPage table(String heading, List<? extends Map<String, String>> rows) {
         Set<String> columns = new LinkedHashSet<>();
         rows.forEach(row -> columns.addAll(row.keySet()));
@@ -55,7 +56,7 @@ public final class ReportPage {
                 + "</tr></thead><tbody>\n" + cells + "</tbody></table></div>\n");
     }
 
-    /** Names and what belongs to each, a line for every pair. */
+    /** Adds a table of names and values, one pair per row. */
     public ReportPage facts(String heading, Map<String, String> values) {
         String rows = join(values.entrySet(), fact -> "<tr><th scope=\"row\">" + escape(fact.getKey())
                 + "</th><td>" + escape(fact.getValue()) + "</td></tr>\n");
@@ -71,13 +72,15 @@ public final class ReportPage {
     /**
      * One bar of a bar chart.
      *
-     * @param name of the stage, model or method
-     * @param share of the full length, 0 to 1; what lies outside is drawn as the nearer end
-     * @param value as it is written beside the bar: {@code 62 %}, {@code 3 min 10 s}
+     * @param name stage, model or method
+     * @param share length of the bar as a share of the full length; values outside 0 to 1 are clamped
+     * @param value text next to the bar, such as {@code 62 %} or {@code 3 min 10 s}
      */
     public record Bar(String name, double share, String value) {}
 
-    /** A bar chart, bars from top to bottom. Two that follow each other stand side by side where the window is wide. */
+    /**
+     * Adds a bar chart, with bars from top to bottom. Two successive charts share a row if the window is wide enough.
+     */
     public ReportPage bars(String heading, List<Bar> bars) {
         String rows = join(bars, bar -> String.format(Locale.ROOT, """
                 <tr><th scope="row">%s</th><td class="track"><span style="width: %.1f%%"></span></td><td>%s</td></tr>
@@ -88,7 +91,7 @@ public final class ReportPage {
                 : "<div class=\"card\"><table class=\"bars\"><tbody>\n" + rows + "</tbody></table></div>\n");
     }
 
-    /** Line charts, side by side where the window is wide. */
+    /** Adds line charts, several per row if the window is wide enough. */
     ReportPage charts(String heading, List<MetricChart> charts) {
         drawn |= !charts.isEmpty();
         String all = join(charts, MetricChart::markup);
@@ -96,10 +99,11 @@ public final class ReportPage {
     }
 
     /**
-     * A line chart over numbers that double, both axes logarithmic.
+     * Adds a line chart with logarithmic axes, for a quantity that doubles from point to point.
      *
-     * @param across what they count
-     * @param lines values at each of them, by name, all positive
+     * @param across label of the x-axis
+     * @param numbers positions on the x-axis
+     * @param lines positive values at these positions, by name of the line
      */
     public ReportPage curves(String heading, String across, double[] numbers, Map<String, double[]> lines) {
         List<MetricChart.Line> drawnLines = new ArrayList<>();
@@ -108,7 +112,7 @@ public final class ReportPage {
         return charts(heading, List.of(new MetricChart(heading, across, true, drawnLines)));
     }
 
-    /** The course of a metric in several runs, by their names; the first is set off. */
+    /** Adds a chart that compares a metric across runs, by run name. The first run is highlighted. */
     public ReportPage runs(String metric, Map<String, Curve> runs) {
         List<MetricChart.Line> lines = new ArrayList<>();
         runs.forEach((name, curve) -> lines.add(MetricChart.Line.of(name,
@@ -116,23 +120,22 @@ public final class ReportPage {
         return charts("How they went", List.of(new MetricChart(metric, "step", false, lines)));
     }
 
-    /** A command to copy, which breaks between its words alone. */
+    /** Adds a command to copy. Lines break only between words. */
     public ReportPage command(String heading, String line) {
         return section(heading, "<p class=\"card command\">" + join(List.of(line.split(" ")),
                 word -> "<span>" + escape(word) + "</span> ") + "</p>\n");
     }
 
     /**
-     * What was answered to one prompt.
+     * Completions of one prompt.
      *
-     * @param prompt the text given
-     * @param given the answers by who gave them (a model, a stage), in order; the last one is set off
+     * @param given completions by source, such as a model or a stage; the last one is highlighted
      */
     public record Answers(String prompt, Map<String, String> given) {
         public Answers { given = java.util.Collections.unmodifiableMap(new LinkedHashMap<>(given)); }
     }
 
-    /** Prompts with the answers that several stages gave, side by side where the window is wide. */
+    /** Adds prompts with the completions of several stages, in columns if the window is wide enough. */
     public ReportPage answers(String heading, List<Answers> prompts) {
         return section(heading, join(prompts, each -> "<article class=\"card sample\">"
                 + said("prompt", "Prompt", each.prompt()) + "<div class=\"answers\">"
@@ -150,7 +153,7 @@ public final class ReportPage {
                 : "<pre dir=\"auto\" class=\"" + style + "\">" + escape(text) + "</pre>";
     }
 
-    /** Any part of a page, by its markup. */
+    /** Adds a section with HTML content. */
     ReportPage section(String heading, String markup) { return section("", heading, markup); }
 
     private ReportPage section(String style, String heading, String markup) {
@@ -162,13 +165,13 @@ public final class ReportPage {
         return this;
     }
 
-    /** Of what is added from here on, a reader sees the heading alone until they open it. */
+    /** Collapses all sections that are added after this call; the reader can expand them. */
     public ReportPage folded() {
         folded = true;
         return this;
     }
 
-    /** What a reader should know before they trust the rest. */
+    /** Adds warnings that affect how the results should be read. */
     ReportPage warnings(List<String> lines) {
         if (!lines.isEmpty()) {
             body.append("<aside class=\"card warnings\" role=\"note\"><h2>Warnings</h2><ul>\n")
@@ -177,7 +180,7 @@ public final class ReportPage {
         return this;
     }
 
-    /** The page as HTML that is well-formed XML too. */
+    /** Returns the page as HTML that is also well-formed XML. */
     public String html() {
         String script = drawn
                 ? "/*<![CDATA[\n" + resource(UPLOT + "LICENSE") + "*/\n" + resource(UPLOT + "dist/uPlot.iife.min.js")
@@ -219,8 +222,8 @@ public final class ReportPage {
     }
 
     /**
-     * Text from anywhere, safe between tags and inside quoted attributes. What no document may hold (control
-     * characters, lone surrogates) becomes a visible picture or the replacement character.
+     * Escapes text for use between tags and in quoted attributes. Control characters become visible symbols; other
+     * characters that are invalid in HTML, such as lone surrogates, become the replacement character.
      */
     static String escape(String text) {
         StringBuilder safe = new StringBuilder(text.length() + 16);
@@ -242,15 +245,15 @@ public final class ReportPage {
         if (c < 0x20) { return 0x2400 + c; }
         boolean forbidden = c >= 0x7f && c < 0xa0 || c >= 0xd800 && c < 0xe000 || (c & 0xfffe) == 0xfffe
                 || c >= 0xfdd0 && c <= 0xfdef;
-        // Marks that reorder the text around them could make a sample look like something else.
+        // Characters that change the text direction could disguise the content of a sample.
         boolean reorders = c >= 0x202a && c <= 0x202e || c >= 0x2066 && c <= 0x2069;
         return forbidden || reorders ? 0xfffd : c;
     }
 
     /**
-     * Writes the page in one step: a browser that reloads it never sees half of it.
+     * Writes the page atomically, so that a browser never loads an incomplete page.
      *
-     * @throws java.io.UncheckedIOException when the file cannot be written
+     * @throws java.io.UncheckedIOException if the file cannot be written
      */
     public void write(Path path) { RunFiles.replace(path, html().getBytes(StandardCharsets.UTF_8)); }
 }

@@ -6,27 +6,60 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
 /**
- * A few of the policy's answers in {@code rollouts.jsonl}, for a person to read. Of equal rewards the later answers
- * count, as they are nearer to what the model has become.
+ * A selection of the policy's completions in {@code rollouts.jsonl} for the report. If rewards are equal, later
+ * completions are preferred because they are closer to the final model.
  *
- * @param best of the highest reward, the best first
- * @param worst of the lowest reward, the worst first
- * @param random drawn evenly from all
+ * @param best completions with the highest rewards, best first
+ * @param worst completions with the lowest rewards, worst first
+ * @param random completions sampled uniformly
  */
 public record RolloutPicks(List<Answer> best, List<Answer> worst, List<Answer> random) {
-    /** The key that says who wrote an answer, where it was not the policy. */
+    /** Key for the source of a completion that the policy did not write. */
     public static final String BY = "by";
     public static final String RIVAL = "rival";
 
     private static final int EACH = 3;
 
     /**
-     * One answer.
+     * A message of an episode after its prompt.
      *
-     * @param numbers what it earned and what was made of that, as a person reads it
+     * @param speaker role, and name of the tool if there is one
+     * @param text sampled tokens as text if the file has them, otherwise the content with the tool calls
+     * @param trained whether the policy was trained on the text
+     */
+    public record Turn(String speaker, String text, boolean trained) {
+        private static Turn of(JsonNode turn) {
+            String role = turn.path("role").asString("");
+            String name = turn.path("name").asString("");
+            boolean trained = role.equals("assistant") && turn.path("weight").asDouble(1) != 0;
+            return new Turn(role + (name.isEmpty() ? "" : " " + name),
+                    turn.path("text").isString() ? turn.path("text").stringValue() : content(turn), trained);
+        }
+
+        private static String content(JsonNode turn) {
+            return Stream.concat(Stream.of(turn.path("content").asString("")),
+                    turn.path("tool_calls").valueStream().map(call -> call.path("function")).map(function -> function
+                            .path("name").asString("") + " " + formatted(function.path("arguments"))))
+                    .filter(part -> !part.isBlank()).collect(Collectors.joining("\n"));
+        }
+    }
+
+    /**
+     * One completion or episode.
+     *
+     * @param numbers formatted reward, reward components, advantage and KL
+     * @param turns messages of an episode; empty for a completion
      */
     public record Answer(long step, String prompt, String completion, String stop, Optional<Double> reward,
-            Map<String, String> numbers) {
+            Map<String, String> numbers, List<Turn> turns) {
+        public Answer { turns = List.copyOf(turns); }
+
+        /** A completion. */
+        public Answer(long step, String prompt, String completion, String stop, Optional<Double> reward,
+                Map<String, String> numbers) {
+            this(step, prompt, completion, stop, reward, numbers, List.of());
+        }
+
         private static Answer of(JsonNode row) {
             Optional<Double> reward = row.path("reward").isNumber()
                     ? Optional.of(row.path("reward").doubleValue())
@@ -34,23 +67,29 @@ public record RolloutPicks(List<Answer> best, List<Answer> worst, List<Answer> r
             Map<String, String> numbers = new LinkedHashMap<>();
             numbers.put("reward", reward.map(Numbers::value).orElse("unusable"));
             if (row.path("rewards").size() > 1 || reward.isEmpty()) {
-                row.path("rewards").forEachEntry((name, value) -> numbers.put(name, said(value)));
+                row.path("rewards").forEachEntry((name, value) -> numbers.put(name, formatted(value)));
             }
             for (String name : List.of("advantage", "kl")) {
-                if (row.path(name).isNumber()) { numbers.put(name, said(row.path(name))); }
+                if (row.path(name).isNumber()) { numbers.put(name, formatted(row.path(name))); }
             }
             return new Answer(row.path("step").asLong(0), row.path("prompt").asString(""),
-                    row.path("completion").asString(""), row.path("stop").asString(""), reward, numbers);
-        }
-
-        private static String said(JsonNode value) {
-            return value.isNumber() ? Numbers.value(value.doubleValue()) : value.asString("");
+                    row.path("completion").asString(""), row.path("stop").asString(""), reward, numbers,
+                    row.path("turns").valueStream().map(Turn::of).toList());
         }
 
         private double worth() { return reward.orElse(Double.NaN); }
     }
 
-    /** Empty where the run has no such file, or no answer in it. Torn lines are left out. */
+    private static String formatted(JsonNode value) {
+        return value.isNumber()
+                ? Numbers.value(value.doubleValue())
+                : value.isContainer() ? value.toString() : value.asString("");
+    }
+
+    /**
+     * Selects completions from a file; empty if the file is missing or has no completions. Incomplete lines are
+     * ignored.
+     */
     public static Optional<RolloutPicks> read(Path file) {
         if (!Files.isRegularFile(file)) { return Optional.empty(); }
         RolloutPicks picks = new RolloutPicks(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
@@ -72,7 +111,12 @@ public record RolloutPicks(List<Answer> best, List<Answer> worst, List<Answer> r
         }
     }
 
-    /** Keeps few rows of many, as the file may be larger than memory: at random those whose place is free or drawn. */
+    /**
+     * Adds a completion to the selection. Only the selected rows are kept in memory, because the file can be very
+     * large.
+     *
+     * @param place index in the random selection (reservoir sampling); ignored if it is too large
+     */
     private void take(Answer answer, int place) {
         if (answer.reward().isPresent()) {
             keep(best, answer, Comparator.comparingDouble(Answer::worth).reversed());
@@ -84,7 +128,7 @@ public record RolloutPicks(List<Answer> best, List<Answer> worst, List<Answer> r
     }
 
     private static void keep(List<Answer> kept, Answer answer, Comparator<Answer> order) {
-        kept.addFirst(answer); // sorting is stable: the later of equals stands first
+        kept.addFirst(answer); // the sort is stable, so later completions precede earlier ones with the same reward
         kept.sort(order);
         if (kept.size() > EACH) { kept.removeLast(); }
     }

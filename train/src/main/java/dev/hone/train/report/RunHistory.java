@@ -3,17 +3,17 @@ package dev.hone.train.report;
 import module java.base;
 
 /**
- * The metrics of a run by name, each a {@link Curve} over optimizer steps. Rows of one step are merged; a row whose
- * step goes back (a run continued from a checkpoint) replaces what stood after it.
+ * The metrics of a run, each as a {@link Curve} over optimizer steps. Rows of the same step are merged. If a row has an
+ * earlier step than the previous one, the run was resumed, and the row replaces all rows from its step on.
  */
 public final class RunHistory {
     private final NavigableMap<Long, Map<String, Double>> rows = new TreeMap<>();
     private long unreadable;
 
     /**
-     * Reads {@code metrics.jsonl}. Torn or foreign lines are left out and counted.
+     * Reads {@code metrics.jsonl}. Lines that are not metrics rows are skipped and counted.
      *
-     * @throws java.io.UncheckedIOException when the file is missing or cannot be read
+     * @throws java.io.UncheckedIOException if the file is missing or cannot be read
      */
     public static RunHistory read(Path metrics) {
         RunHistory history = new RunHistory();
@@ -28,12 +28,12 @@ public final class RunHistory {
         rows.computeIfAbsent(row.step(), first -> new LinkedHashMap<>()).putAll(row.values());
     }
 
-    /** Names in the order of their first appearance. */
+    /** Returns the metric names in order of first appearance. */
     public List<String> names() {
         return rows.values().stream().flatMap(row -> row.keySet().stream()).distinct().toList();
     }
 
-    /** The values of a metric over steps, in the order of steps; empty for a name that was never recorded. */
+    /** Returns the values of a metric in order of steps; empty if the metric was never recorded. */
     public Curve curve(String name) {
         List<Map.Entry<Long, Map<String, Double>>> having = rows.entrySet().stream()
                 .filter(row -> row.getValue().containsKey(name)).toList();
@@ -41,16 +41,16 @@ public final class RunHistory {
                 having.stream().mapToDouble(row -> row.getValue().get(name)).toArray());
     }
 
-    /** The latest value of a metric, which may be NaN. */
+    /** Returns the latest value of a metric, which can be NaN. */
     public OptionalDouble last(String name) {
         return rows.descendingMap().values().stream().filter(row -> row.containsKey(name))
                 .mapToDouble(row -> row.get(name)).findFirst();
     }
 
     /**
-     * What a run came to: the latest value of each metric, and of evaluations what the weights said that were kept.
+     * Returns the final metrics: the latest training metrics, and the evaluation metrics of the saved weights.
      *
-     * @param kept the step after which the weights were those
+     * @param kept step of the saved weights
      */
     public Map<String, Double> results(long kept) {
         Map<String, Double> results = new LinkedHashMap<>();
@@ -60,12 +60,12 @@ public final class RunHistory {
         return results;
     }
 
-    /** The mean of a metric over the last tenth of the steps; NaN for a name that was never recorded. */
+    /** Returns the mean of a metric over the last tenth of the steps; NaN if the metric was never recorded. */
     public double recent(String name) { return curve(name).mean(0.9 * lastStep(), lastStep()); }
 
-    /** The latest recorded step, 0 for an empty history. */
+    /** Returns the latest recorded step, 0 for an empty history. */
     public long lastStep() { return rows.isEmpty() ? 0 : rows.lastKey(); }
 
-    /** Lines that were no metrics rows. */
+    /** Returns the number of lines that were not metrics rows. */
     public long unreadableLines() { return unreadable; }
 }

@@ -10,16 +10,16 @@ import dev.hone.train.checkpoint.HoneVersion;
 import dev.hone.train.checkpoint.RunFiles;
 
 /**
- * What is needed to say what a run was, and to do it again: {@code manifest.json}. Secrets in settings and command words
- * are masked, and what came from the hub has the name that it has there, with its commit.
+ * Describes a run so that it can be identified and repeated; stored as {@code manifest.json}. Secrets in settings and
+ * in the command line are masked. Models and data from the hub are listed by hub name and commit.
  *
- * @param command the words of the command line
- * @param ended empty while the run goes on
- * @param configuration every setting, defaults included; values that JSON can hold, nested maps and lists too
- * @param origins where each setting that is not at its default was given last: a line of a file, or a flag
- * @param versions of the program, the JDK, the tensor library and its binding
- * @param schema what the data was taken for, and what an epoch has of it
- * @param data digests of the files read
+ * @param command arguments of the command line
+ * @param ended end of the run; empty while it is running
+ * @param configuration all settings including defaults, as JSON values
+ * @param origins source of each setting without its default value: a line in a file, or a flag
+ * @param versions versions of Hone, the JDK, the tensor library and its Java binding
+ * @param schema detected format of the data and its size per epoch
+ * @param data digests of the data files
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record RunManifest(List<String> command, long seed, Instant started, Optional<Instant> ended,
@@ -33,22 +33,21 @@ public record RunManifest(List<String> command, long seed, Instant started, Opti
         data = data.stream().map(file -> new FileDigest(Hub.named(file.path()), file.bytes(), file.sha256())).toList();
     }
 
-    /** The version of this build of Hone. */
     public static String version() { return HoneVersion.here(); }
 
-    /** The commit that this build was made of; empty if it was built outside of a clone. */
+    /** Returns the commit of this build; empty if it was built outside a git clone. */
     public static Optional<String> commit() { return HoneVersion.commit(); }
 
-    /** The same run, now over. */
+    /** Returns a copy with the end time. */
     public RunManifest ended(Instant end) {
         return new RunManifest(command, seed, started, Optional.of(end), configuration, origins, versions, schema, data,
                 machine);
     }
 
     /**
-     * Writes the manifest in one step: a reader never sees half of it.
+     * Writes the manifest atomically, so that readers never see an incomplete file.
      *
-     * @throws java.io.UncheckedIOException when the file cannot be written
+     * @throws java.io.UncheckedIOException if the file cannot be written
      */
     public void write(Path path) { RunFiles.replace(path, json().getBytes(StandardCharsets.UTF_8)); }
 

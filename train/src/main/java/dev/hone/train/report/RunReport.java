@@ -8,19 +8,19 @@ import dev.hone.train.checkpoint.CheckpointJson;
 import tools.jackson.databind.JsonNode;
 
 /**
- * What {@code report.html} tells: what changed, answers before and after, the curves that matter. All else that a run
- * knows of itself is folded below them.
+ * Creates {@code report.html}. It begins with the changes, completions before and after training, and the key metrics.
+ * All other details are in collapsed sections below.
  *
- * @param warnings what a reader should know first: skipped rows, steps without a finite loss
- * @param rollouts answers of the run, of which a few are shown; the file may be missing
- * @param phases shares of the phases of a step in the time, 0 to 1
- * @param results final numbers
+ * @param warnings problems that affect the results, such as skipped rows or steps without a finite loss
+ * @param rollouts file with the run's completions, which can be missing; the report shows a selection
+ * @param phases share of the time that each phase of a step took, 0 to 1
+ * @param results final metrics
  */
 public record RunReport(RunHistory history, RunManifest manifest, List<String> warnings, List<BeforeAfter> samples,
         Path rollouts, Map<String, Double> phases, Map<String, Double> results) {
     /**
-     * @param headline what changed, in a sentence
-     * @param subtitle the model and the data
+     * @param headline the changes in one sentence
+     * @param subtitle model and data
      */
     public ReportPage page(String title, String headline, String subtitle) {
         List<String> told = new ArrayList<>(warnings);
@@ -62,7 +62,7 @@ public record RunReport(RunHistory history, RunManifest manifest, List<String> w
         return row;
     }
 
-    /** How much was done, for the line under the headline. */
+    /** Formats the number of steps and tokens for the subtitle. */
     private String size() {
         String steps = history.lastStep() > 0 ? " · " + Numbers.grouped(history.lastStep()) + " steps" : "";
         OptionalDouble tokens = history.last("num_tokens");
@@ -71,7 +71,7 @@ public record RunReport(RunHistory history, RunManifest manifest, List<String> w
                 + (speed.size() > 0 ? " · " + Numbers.grouped(speed.median()) + " tokens per second" : "");
     }
 
-    /** Nested settings under dotted names. */
+    /** Converts nested settings to dotted names. */
     private static void flatten(String prefix, JsonNode node, Map<String, String> into) {
         node.forEachEntry((name, value) -> {
             if (value.isObject() && !value.isEmpty()) {
@@ -101,12 +101,23 @@ public record RunReport(RunHistory history, RunManifest manifest, List<String> w
                         "<h3 class=\"group\">" + heading + "</h3>\n<div class=\"rollouts\">\n", "</div>\n"));
     }
 
+    /** The completion, or the turns of an episode with marks at the trained ones. */
+    private static String reply(RolloutPicks.Answer answer) {
+        return answer.turns().isEmpty()
+                ? ReportPage.text("answered", answer.completion())
+                : "<ol class=\"turns\">" + answer.turns().stream()
+                        .map(turn -> "<li class=\"" + (turn.trained() ? "trained" : "read") + "\"><h4>"
+                                + escape(turn.speaker()) + (turn.trained() ? " · trained" : "") + "</h4>"
+                                + ReportPage.text("", turn.text()) + "</li>")
+                        .collect(Collectors.joining()) + "</ol>";
+    }
+
     private static String card(RolloutPicks.Answer answer, String style) {
         return """
                 <article class="card rollout %s"><p class="note">step %s, ended by %s</p>%s%s<ul class="numbers">%s</ul></article>
                 """
                 .formatted(style, Numbers.grouped(answer.step()), escape(answer.stop().replace('_', ' ')),
-                        ReportPage.text("asked", answer.prompt()), ReportPage.text("answered", answer.completion()),
+                        ReportPage.text("asked", answer.prompt()), reply(answer),
                         answer.numbers().entrySet().stream().map(number -> "<li><span>" + escape(number.getKey())
                                 + "</span> " + escape(number.getValue()) + "</li>").collect(Collectors.joining()));
     }

@@ -9,13 +9,16 @@ import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.databind.node.StringNode;
 
 /**
- * Keeps passwords, keys and access tokens out of what a run writes down, by the names of settings and the look of
- * values.
+ * Masks passwords, keys and access tokens in the files of a run. It recognizes them by the name of the setting or the
+ * format of the value.
  */
 final class Secrets {
     static final String MASK = "***";
 
-    /** Of a name whose words are parted by {@code _}; a token that speaks of text gives no access. */
+    /**
+     * Matches names of secrets with words separated by {@code _}. Excludes tokens of a tokenizer, such as
+     * {@code pad_token}.
+     */
     private static final Pattern NAME = Pattern.compile("(.*_)?(secrets?|password|passwd|pwd|passphrase|credentials?"
             + "|authorization|bearer|apikey|cookie"
             + "|(api|access|private|secret|signing|encryption|auth|account|license|ssh)_key)(_.*)?|_*key"
@@ -28,27 +31,27 @@ final class Secrets {
     private Secrets() {}
 
     /**
-     * Whether a setting of this name holds a secret: {@code hub_token}, {@code api-key}, {@code db.password}, not
-     * {@code pad_token}.
+     * Returns whether a setting with this name is a secret, such as {@code hub_token}, {@code api-key} or
+     * {@code db.password}, but not {@code pad_token}.
      */
     static boolean named(String name) {
         return NAME.matcher(name.replaceAll("([a-z0-9])([A-Z])", "$1_$2").toLowerCase(Locale.ROOT)
                 .replaceAll("[^a-z0-9]+", "_")).matches();
     }
 
-    /** A text with everything in it masked that looks like a key or a password in an address. */
+    /** Masks known key formats and passwords in URLs. */
     static String masked(String text) {
         return URL_PASSWORD.matcher(KNOWN_SHAPES.matcher(text).replaceAll(MASK)).replaceAll("$1" + MASK + "$2");
     }
 
-    /** The settings as JSON has them, without their secrets. */
+    /** Returns the settings as JSON values with masked secrets. */
     static Map<String, Object> masked(Map<String, ?> settings) {
         return CheckpointJson.MAPPER.treeToValue(masked((JsonNode) CheckpointJson.MAPPER.valueToTree(settings)),
                 new TypeReference<LinkedHashMap<String, Object>>() {
                 });
     }
 
-    /** The words of a command without their secrets: both {@code --hub_token=x} and {@code --hub_token x}. */
+    /** Masks secrets in command-line arguments, for both {@code --hub_token=x} and {@code --hub_token x}. */
     static List<String> masked(List<String> command) {
         List<String> safe = new ArrayList<>();
         boolean secretNext = false;
@@ -68,7 +71,7 @@ final class Secrets {
         return safe;
     }
 
-    /** The node, in which containers are changed in place. */
+    /** Masks secrets in a JSON node. Objects and arrays are modified in place. */
     private static JsonNode masked(JsonNode node) {
         switch (node) {
             case ObjectNode object -> List.copyOf(object.propertyNames()).forEach(name -> {

@@ -4,24 +4,24 @@ import module java.base;
 import dev.hone.train.checkpoint.RunFiles;
 
 /**
- * Scalars as a TensorBoard event file ({@code events.out.tfevents.<seconds>.<host>.<process>.<number>}). Tags are those
- * that TRL runs show: {@code train/loss}, and {@code eval/loss} for {@code eval_loss}.
+ * Writes metrics to a TensorBoard event file ({@code events.out.tfevents.<seconds>.<host>.<process>.<number>}). Tags
+ * are the same as in TRL: {@code train/loss}, and {@code eval/loss} for {@code eval_loss}.
  *
- * <p>Its records are the protocol buffers {@code Event}, {@code Summary} and {@code SessionLog} of TensorFlow, of which
- * only the fields named here are written; each stands in a TFRecord frame: length, masked CRC32C of the length, message,
- * masked CRC32C of the message.
+ * <p>Records are TensorFlow's protocol buffers {@code Event}, {@code Summary} and {@code SessionLog}, reduced to the
+ * required fields. Each record has a TFRecord frame: length, masked CRC32C of the length, message, masked CRC32C of the
+ * message.
  */
-record TensorBoardSink(AppendFile file, InstantSource clock) implements MetricSink {
+record TensorBoardSink(AppendFile file, InstantSource clock) implements RunListener {
     private static final String EVALUATION = "eval_";
     private static final int SESSION_START = 1;
     private static final int CRC_MASK_DELTA = 0xa282ead8;
 
     /**
-     * Starts a new event file in a folder, which is made when missing.
+     * Creates a new event file. Creates the folder if it is missing.
      *
-     * @param resumeStep the step that the run continues after (TensorBoard then drops what earlier files hold beyond
-     *     it); negative for a new run
-     * @throws java.io.UncheckedIOException when the folder cannot be written
+     * @param resumeStep step of the checkpoint from which the run resumes, negative for a new run; TensorBoard ignores
+     *     later steps in earlier files
+     * @throws java.io.UncheckedIOException if the folder cannot be written
      */
     static TensorBoardSink open(Path folder, long resumeStep, InstantSource clock) {
         RunFiles.createFolder(folder);
@@ -34,7 +34,7 @@ record TensorBoardSink(AppendFile file, InstantSource clock) implements MetricSi
         return sink;
     }
 
-    @Override public void record(long step, Map<String, Double> values) {
+    @Override public void metrics(long step, Map<String, Double> values) {
         Proto summary = new Proto();
         values.forEach((name, value) -> summary.block(1,
                 new Proto().text(1, tag(name)).real32(2, value.floatValue()).bytes()));
@@ -56,7 +56,7 @@ record TensorBoardSink(AppendFile file, InstantSource clock) implements MetricSi
             try {
                 return Files.createFile(path);
             } catch (FileAlreadyExistsException taken) {
-                // Another sink of this process and second: take the next number.
+                // Another sink of this process started in the same second, so try the next number.
             } catch (IOException failure) {
                 throw RunFiles.unwritable(path, failure);
             }
@@ -86,7 +86,10 @@ record TensorBoardSink(AppendFile file, InstantSource clock) implements MetricSi
 
     private static ByteBuffer little(int size) { return ByteBuffer.allocate(size).order(ByteOrder.LITTLE_ENDIAN); }
 
-    /** The protocol buffer wire format, as far as it is needed; a key is the field's number and three bits of type. */
+    /**
+     * Encodes the required parts of the protocol buffer wire format. A key consists of the field number and three bits
+     * for the type.
+     */
     private static final class Proto {
         private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 

@@ -1,4 +1,4 @@
-/** Metrics, the progress line and the page about a run. */
+/** Metrics, the progress line and the report of a run. */
 @NullMarked
 package dev.hone.train.report;
 

@@ -3,14 +3,22 @@ package dev.hone.train.run;
 import module java.base;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
+import dev.hone.environment.EnvironmentFactory;
+import dev.hone.environment.EpisodeLimits;
+import dev.hone.environment.EpisodePlayer;
 import dev.hone.model.hub.Models;
 import dev.hone.objective.registry.Supervision;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.RewardFunction;
+import dev.hone.rollout.chat.LocalModel;
+import dev.hone.train.report.RunListener;
+import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.Methods;
+import dev.hone.train.settings.ModelSettings;
+import dev.hone.train.settings.RolloutSettings;
 
 /**
- * A training in one call, whose method follows from what it is given: {@code hone train} for programs.
+ * Trains a model from Java. The method follows from the data and settings, as with {@code hone train}.
  *
  * <pre>{@code
  * Hone.train("models/base", "questions.jsonl", "runs/brief")
@@ -18,63 +26,118 @@ import dev.hone.train.settings.Methods;
  *         .with("max_steps", 100).run();
  * }</pre>
  *
- * @param settings by the keys of the method's command
- * @param rewards of the program's own
+ * @param settings settings by key, as for the method's command
+ * @param rewards reward functions of your program
+ * @param listeners receive the run's metrics, completions and messages
+ * @param environments create the environments of episodes, instead of the setting {@code environment}
  */
-public record Hone(Map<String, Object> settings, List<NamedReward> rewards) {
+public record Hone(Map<String, Object> settings, List<NamedReward> rewards, List<RunListener> listeners,
+        Optional<EnvironmentFactory> environments) {
     public Hone {
         settings = Collections.unmodifiableMap(new LinkedHashMap<>(settings));
         rewards = List.copyOf(rewards);
+        listeners = List.copyOf(listeners);
     }
 
+    public Hone(Map<String, Object> settings, List<NamedReward> rewards, List<RunListener> listeners) {
+        this(settings, rewards, listeners, Optional.empty());
+    }
+
+    public Hone(Map<String, Object> settings, List<NamedReward> rewards) { this(settings, rewards, List.of()); }
+
     /**
-     * From a model and data to another model.
+     * Prepares a training run.
      *
-     * @param model a folder, or a name on the hub
-     * @param data a file, folder or name on the hub: demonstrations, pairs, judged answers, or prompts for a reward
-     * @param out the run's folder
+     * @param model a folder or a name on the hub
+     * @param data a file, a folder or a name on the hub, with demonstrations, preference pairs, labelled completions,
+     *     or prompts for a reward
+     * @param out output folder of the run
      */
     public static Hone train(String model, String data, String out) {
         return new Hone(Map.of("model", model, "data", List.of(data), "out", out), List.of());
     }
 
-    /** What an answer of the model's own is worth. Several are added up. */
+    /**
+     * Opens a model for chat in this process, on the fastest device. The returned model is thread-safe.
+     *
+     * <pre>{@code
+     * try (LocalModel model = Hone.open("runs/chat/model")) {
+     *     System.out.println(model.answer("What is the capital of France?"));
+     * }
+     * }</pre>
+     *
+     * @param model a model or adapter folder, a GGUF file, or a name on the hub
+     */
+    public static LocalModel open(String model) {
+        ModelSettings files = Models.names(System.err::println)
+                .resolve(ConfigReader.of(List.of(ModelSettings.class)).bind(Map.of("model", model), ""))
+                .get(ModelSettings.class);
+        return LocalModel.open(files.model(), () -> Models.decoder(files.model(), files.computed(), files.place()), "",
+                Integer.MAX_VALUE);
+    }
+
+    /** Adds a reward function for the model's completions. The total reward is the sum of all functions. */
     public Hone reward(String name, RewardFunction function) {
         List<NamedReward> all = new ArrayList<>(rewards);
         all.add(NamedReward.of(name, function));
-        return new Hone(settings, all);
-    }
-
-    /** One more setting, such as {@code teacher_model} or {@code learning_rate}. */
-    public Hone with(String key, Object value) {
-        Map<String, Object> all = new LinkedHashMap<>(settings);
-        all.put(key, value);
-        return new Hone(all, rewards);
+        return new Hone(settings, all, listeners, environments);
     }
 
     /**
-     * What there is to learn from, which names the method.
+     * Lets the model play episodes with tools. Each episode has its own instance of the class.
      *
-     * @throws dev.hone.config.ConfigException where that is not clear
+     * @param type a class with {@link dev.hone.environment.Tool} methods, or an
+     *         {@link dev.hone.environment.Environment}
+     */
+    public Hone environment(Class<?> type) { return environment(EnvironmentFactory.of(type)); }
+
+    /** Lets the model play episodes in the environments of a factory. */
+    public Hone environment(EnvironmentFactory factory) {
+        return new Hone(settings, rewards, listeners, Optional.of(factory));
+    }
+
+    /** Adds a listener for the run's metrics, completions and messages. */
+    public Hone listener(RunListener listener) {
+        return new Hone(settings, rewards, Stream.concat(listeners.stream(), Stream.of(listener)).toList(),
+                environments);
+    }
+
+    /** Sets a value, such as {@code teacher_model} or {@code learning_rate}. */
+    public Hone with(String key, Object value) {
+        Map<String, Object> all = new LinkedHashMap<>(settings);
+        all.put(key, value);
+        return new Hone(all, rewards, listeners, environments);
+    }
+
+    /**
+     * Detects the kind of supervision, which determines the method.
+     *
+     * @throws dev.hone.config.ConfigException if it is missing or ambiguous
      */
     public Supervision supervision() {
-        ConfigReader own = ConfigReader.of(MethodChoice.SETTINGS); // without what it knows of other tools' keys
+        ConfigReader own = ConfigReader.of(MethodChoice.SETTINGS); // without its aliases for the keys of other tools
         Map<String, Object> looked = new LinkedHashMap<>(settings);
         looked.keySet().removeIf(key -> !own.knows(key));
         Config given = Models.names(System.err::println)
                 .resolve(Methods.reader(MethodChoice.SETTINGS).bind(looked, ""));
-        return MethodChoice.of(given, !rewards.isEmpty());
+        return MethodChoice.of(given, !rewards.isEmpty() || environments.isPresent());
     }
 
     /**
-     * Trains, with progress on standard error.
+     * Trains the model and prints the progress to standard error.
      *
-     * @throws dev.hone.config.ConfigException for keys or values that do not fit, and where the method is not clear
+     * @throws dev.hone.config.ConfigException for invalid keys or values, or if the method is ambiguous
      */
     public RunSummary run() {
         Supervision found = supervision();
         TrainingJob.RunContext context = TrainingJob.RunContext.program();
+        for (RunListener listener : listeners) { context = context.with(listener); }
         context.out().println("learning from " + found.title() + ", by the method " + found.method());
-        return Recipes.job(Methods.settings(found.method(), settings), context, rewards).run();
+        JobSettings job = Methods.settings(found.method(), settings);
+        if (environments.isPresent()) {
+            context = context.with(new EpisodePlayer(environments.get(), job.find(RolloutSettings.Environment.class)
+                    .map(RolloutSettings.Environment::limits).orElse(EpisodeLimits.DEFAULT)));
+        }
+        return Recipes.job(job, context, rewards).run();
     }
 }

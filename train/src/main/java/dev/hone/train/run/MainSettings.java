@@ -6,7 +6,7 @@ import dev.hone.text.encode.LossMode;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.RolloutSettings;
 
-/** The first lines of a run: the settings that decide most about its result, and which of them nobody has chosen. */
+/** Formats the most important settings at the start of a run, separated into chosen values and defaults. */
 final class MainSettings {
     private static final List<String> OF_ALL = List.of("learning_rate", "num_train_epochs", "max_steps", "max_length");
     private static final List<String> OF_METHOD = List.of("loss_type", "beta", "simpo_gamma", "kl_coef", "lmbda",
@@ -17,13 +17,13 @@ final class MainSettings {
     private final JobSettings settings;
     private final Set<String> given;
 
-    /** @param given keys that the user chose */
+    /** @param given keys of the settings that the user chose */
     MainSettings(JobSettings settings, Set<String> given) {
         this.settings = settings;
         this.given = given;
     }
 
-    /** @param ranks devices that share a step */
+    /** @param ranks number of devices that share a step */
     List<String> lines(Optional<LossMode> learned, int ranks) {
         Map<String, Object> values = new LinkedHashMap<>();
         settings.own().forEach(record -> values.putAll(ConfigWriter.toMap(record)));
@@ -47,6 +47,20 @@ final class MainSettings {
                         mode -> lines.add("of dialogues only the assistant's replies are learned; assistant_only_loss"
                                 + " false learns every token, as TRL does by default"));
         return lines;
+    }
+
+    /**
+     * Returns a warning if the user set an adapter dropout that has no effect.
+     *
+     * @param dropout whether the run trains with dropout
+     */
+    Optional<String> unusedDropout(boolean dropout) {
+        boolean unused = !dropout && given.contains("lora_dropout") && settings.adapter().trainMode().ranked()
+                && settings.adapter().loraDropout() > 0;
+        return unused
+                ? Optional.of("lora_dropout " + settings.adapter().loraDropout() + " has no effect: this run trains"
+                        + " without dropout. Set disable_dropout to false to use it.")
+                : Optional.empty();
     }
 
     private static String text(Map<String, String> values) {

@@ -16,31 +16,33 @@ import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.settings.ModelSettings;
 import dev.hone.train.settings.RunSettings;
 
-/** The method that follows from what is given: a reward, a teacher, or what the rows hold. */
+/** Chooses the training method from the reward, the teacher or the columns of the data. */
 public final class MethodChoice {
-    /** What is looked at. */
+    /** Settings that influence the choice. */
     public static final List<Class<? extends Record>> SETTINGS = List.of(ModelSettings.class, DataSettings.class,
             LabelledSettings.class, RunSettings.class, Given.class);
 
-    /** What a method can learn from beside the rows; each is a setting of that method, too. */
-    @SettingGroup("What judges or teaches")
+    /** Sources of supervision other than the data. Each component is also a setting of the corresponding method. */
+    @SettingGroup("Rewards and teacher")
     public record Given(
-            @Setting(aliases = "reward_funcs", doc = "Rewards by name, such as numeric_match; docs/rewards.md lists them.") List<String> reward,
+            @Setting(aliases = "reward_funcs", doc = "Reward functions, such as numeric_match; docs/rewards.md"
+                    + " lists them.") List<String> reward,
             @Setting(names = Setting.Names.MODEL, aliases = {"reward_model_path",
                     "reward_model_name_or_path"}, doc = "Folder of a reward model.") Optional<Path> rewardModel,
+            @Setting(doc = "Environment with tools and a reward; docs/agents.md describes them.") Optional<String> environment,
             @Setting(names = Setting.Names.MODEL, aliases = "teacher_model_name_or_path", doc = "Folder of a teacher.") Optional<Path> teacherModel,
-            @Setting(doc = "Address of a teacher's server.") String teacherUrl,
-            @Setting(doc = "Column with a hint that the model reads when it teaches itself.") String privilegedContext) {}
+            @Setting(doc = "Address of a server with the teacher.") String teacherUrl,
+            @Setting(doc = "Column with a hint for self-distillation: only the teacher's prompt has it.") String privilegedContext) {}
 
     private MethodChoice() {}
 
     /**
-     * What there is to learn from; it names the method.
+     * Detects the kind of supervision, which determines the method.
      *
-     * @param given with the records of {@link #SETTINGS}, names on a hub already resolved
-     * @param rewarded whether the program has a reward of its own
-     * @throws ConfigException where nothing is found to learn from, or several things that exclude each other, with the
-     * methods to choose from
+     * @param given configuration with the records of {@link #SETTINGS}, in which hub names are already resolved
+     * @param rewarded whether the program adds a reward function
+     * @throws ConfigException if there is no supervision, or if there are several kinds that cannot be combined; the
+     *     message lists the possible methods
      */
     public static Supervision of(Config given, boolean rewarded) {
         List<Supervision> found = new ArrayList<>(beside(given, rewarded));
@@ -69,7 +71,10 @@ public final class MethodChoice {
     private static List<Supervision> beside(Config config, boolean rewarded) {
         Given given = config.get(Given.class);
         List<Supervision> found = new ArrayList<>();
-        if (rewarded || !given.reward().isEmpty() || given.rewardModel().isPresent()) { found.add(Supervision.REWARD); }
+        if (rewarded || !given.reward().isEmpty() || given.rewardModel().isPresent()
+                || given.environment().isPresent()) {
+            found.add(Supervision.REWARD);
+        }
         if (given.teacherModel().isPresent() && DistillationRecipe
                 .otherToken(config.get(ModelSettings.class).text(), AdapterFolder.text(given.teacherModel().get()))
                 .isPresent()) {
@@ -80,7 +85,7 @@ public final class MethodChoice {
         return found;
     }
 
-    /** @param alone whether the rows are all there is, so that they may be plain demonstrations */
+    /** @param alone whether there is no other supervision, so that the rows can be plain demonstrations */
     private static List<DataKind> kinds(DataSettings data, LabelledSettings labelled, boolean alone) {
         if (alone && !(data.datasetTextField() + data.messagesField()).isEmpty()) {
             return List.of(DataKind.DEMONSTRATIONS);

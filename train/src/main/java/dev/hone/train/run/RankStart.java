@@ -13,19 +13,23 @@ import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.RolloutSettings;
 
 /**
- * What a rank begins with. All must begin with the same, or they would learn different things, or wait for each other
- * for good.
+ * The initial state of a rank. It must be equal on all ranks; otherwise their weights would diverge, or they would wait
+ * for each other forever.
  *
  * @param identity settings and data
- * @param more versions, weights, and the settings that say when ranks meet, by what the user knows them as
+ * @param more versions, the norm of the weights, and settings that affect the communication between ranks, by display
+ *     name
  */
 record RankStart(RunIdentity identity, Map<String, Object> more) {
-    /** Where a rank writes, and how fast it is, are its own affair. */
+    /** Settings that can differ between ranks. */
     private static final Set<String> FREE = Set.of("out", "threads");
 
     RankStart { more = CheckpointState.asRead(more); }
 
-    /** By which weights are told apart: √Σ w². Sharded ones are here one after the other. */
+    /**
+     * Computes the norm √Σ w² of all weights, to compare them between ranks. Sharded weights are gathered one at a
+     * time.
+     */
     static double length(List<Parameter> weights) {
         Kernels kernels = Kernels.of(weights.getFirst().value().device());
         double squares = 0;
@@ -38,8 +42,8 @@ record RankStart(RunIdentity identity, Map<String, Object> more) {
     }
 
     /**
-     * @param length of all weights
-     * @param from steps that are done
+     * @param length norm of all weights
+     * @param from number of completed steps
      */
     static RankStart of(JobSettings settings, RunIdentity identity, double length, long from) {
         Map<String, Object> more = new LinkedHashMap<>(RunStart.versions());
@@ -54,10 +58,10 @@ record RankStart(RunIdentity identity, Map<String, Object> more) {
     }
 
     /**
-     * Looks at what all ranks begin with.
+     * Compares the initial states of all ranks.
      *
-     * @return how many tokens may go through together on the rank that has the least memory
-     * @throws ConfigException on every rank, naming each difference
+     * @return the micro-batch size in tokens for the rank with the least memory
+     * @throws ConfigException on every rank, with all differences
      */
     int agreed(Collective ranks) {
         List<RankStart> all = new ArrayList<>();
@@ -89,7 +93,10 @@ record RankStart(RunIdentity identity, Map<String, Object> more) {
         return String.valueOf(values.getOrDefault(key, "nothing"));
     }
 
-    /** Settings that made rows of the data count by the rows that they made. */
+    /**
+     * Returns the values to compare. Settings that only affect the rows are omitted, because the digests of the rows
+     * are compared.
+     */
     private List<Map<String, Object>> parts() {
         return List.of(identity.settings(), identity.content(), identity.arithmetic(), more);
     }

@@ -27,15 +27,14 @@ import dev.hone.train.settings.CostSettings;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.RolloutSettings;
 
-/** The job of any objective on labelled data: which lesson it takes follows from the inputs that it reads. */
+/** Creates the training job for an objective. The recipe follows from the objective's inputs. */
 public final class Recipes {
     private Recipes() {}
 
     /**
-     * Looks for mistakes that show before anything is read: rewards that do not exist, groups that do not come out
-     * even.
+     * Checks the settings before any data is read, for example for unknown rewards or incomplete groups.
      *
-     * @throws dev.hone.config.ConfigException with all of them
+     * @throws dev.hone.config.ConfigException with all problems
      */
     public static void require(JobSettings settings) {
         if (settings.find(RolloutSettings.class).isPresent()) {
@@ -44,29 +43,29 @@ public final class Recipes {
     }
 
     /**
-     * A job for the objective among the settings' own records.
+     * Creates a job for the objective in the settings.
      *
-     * @throws CheckpointException when the output folder holds another run, or cannot be written
+     * @throws CheckpointException if the output folder contains another run or is not writable
      */
     public static TrainingJob<?> job(JobSettings settings, TrainingJob.RunContext context) {
         return job(settings, context, List.of());
     }
 
     /**
-     * A job that learns from rewards of the program's own beside those that the settings name.
+     * Creates a job with additional reward functions of your program.
      *
-     * @param rewards lambdas, for one; none for objectives on labelled data
-     * @throws CheckpointException when the output folder holds another run, or cannot be written
+     * @param rewards functions to add to the rewards in the settings; must be empty for objectives on labelled data
+     * @throws CheckpointException if the output folder contains another run or is not writable
      */
     public static TrainingJob<?> job(JobSettings settings, TrainingJob.RunContext context, List<NamedReward> rewards) {
         return job(settings, context, rewards, List.of());
     }
 
     /**
-     * A job that bounds costs of the program's own beside those that the settings name.
+     * Creates a job with additional reward and cost functions of your program.
      *
-     * @param costs none for methods that know only rewards
-     * @throws CheckpointException when the output folder holds another run, or cannot be written
+     * @param costs functions to add to the costs in the settings; must be empty for methods without costs
+     * @throws CheckpointException if the output folder contains another run or is not writable
      */
     public static TrainingJob<?> job(JobSettings given, TrainingJob.RunContext context,
             List<NamedReward> rewards, List<NamedReward> costs) {
@@ -75,7 +74,12 @@ public final class Recipes {
             throw new IllegalArgumentException("costs for a method that knows only rewards: expected none");
         }
         if (settings.find(RolloutSettings.class).isPresent()) {
-            return new TrainingJob<>(settings, () -> online(settings, new OnlineRecipe.Given(rewards, costs)), context);
+            return new TrainingJob<>(settings,
+                    () -> online(settings, new OnlineRecipe.Given(rewards, costs, context.episodes())),
+                    context);
+        }
+        if (context.episodes().isPresent()) {
+            throw new IllegalArgumentException("an environment for an objective on labelled data: expected none");
         }
         if (!rewards.isEmpty()) {
             throw new IllegalArgumentException("rewards for an objective on labelled data: expected none");
@@ -83,7 +87,7 @@ public final class Recipes {
         return new TrainingJob<>(settings, () -> offline(settings), context);
     }
 
-    /** The recipe follows from what the objective reads. */
+    /** Selects the recipe by the input type of the objective. */
     @SuppressWarnings("unchecked") // the class of the inputs is the objective's own type argument
     private static Recipe<?> offline(JobSettings settings) {
         Objective<?> objective = settings.objective();
@@ -106,7 +110,7 @@ public final class Recipes {
             return new PolicyGradientRecipe(settings, (Objective<RolloutInputs>) objective, given);
         }
         return inputs == TokenInputs.class
-                ? new SelectionRecipe(settings, (Objective<TokenInputs>) objective, given.rewards())
-                : new OnlinePreferenceRecipe(settings, objective, given.rewards());
+                ? new SelectionRecipe(settings, (Objective<TokenInputs>) objective, given)
+                : new OnlinePreferenceRecipe(settings, objective, given);
     }
 }

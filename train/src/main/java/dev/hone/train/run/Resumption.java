@@ -12,7 +12,8 @@ import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.RunSettings;
 
 /**
- * The checkpoint that a run goes on from, where it does: only with what decides the result unchanged, or when told so.
+ * The checkpoint from which a run resumes, if there is one. The settings and data that determine the result must be
+ * unchanged, unless the user sets {@code resume_anyway}.
  */
 final class Resumption implements AutoCloseable {
     private final JobSettings job;
@@ -26,9 +27,9 @@ final class Resumption implements AutoCloseable {
     }
 
     /**
-     * Opens the newest good checkpoint of a run that goes on; a new run has none.
+     * Opens the newest valid checkpoint if the run resumes.
      *
-     * @throws CheckpointException where there are checkpoints, but none can be read: a new run would replace them
+     * @throws CheckpointException if there are checkpoints but all are damaged, because a new run would replace them
      */
     static Resumption open(JobSettings job, CheckpointStore store) {
         RunSettings settings = job.run();
@@ -42,22 +43,25 @@ final class Resumption implements AutoCloseable {
         return new Resumption(job, newest);
     }
 
-    /** What the run was; empty for a new run, and where nobody asks. */
+    /**
+     * Returns the identity of the resumed run. Empty for a new run, and for a checkpoint without an identity if
+     * {@code resume_anyway} is set.
+     */
     Optional<RunIdentity> former() {
         return checkpoint.filter(former -> !settings.resumeAnyway()
                 || Files.exists(former.folder().resolve(RunIdentity.FILE)))
                 .map(former -> RunIdentity.of(former).inTermsOf(job));
     }
 
-    /** Steps that are done. */
+    /** Returns the number of completed steps. */
     long step() { return checkpoint.map(each -> each.state().step()).orElse(0L); }
 
     /**
-     * Refuses to go on as another run.
+     * Checks that the settings and data match the resumed run.
      *
-     * @param schedule the schedule that these settings make of a number of steps
-     * @param warned is told instead, where the user wants to go on anyway
-     * @throws CheckpointException naming each key with both values
+     * @param schedule creates the learning rate schedule for a total number of steps
+     * @param warned receives the differences as a warning if {@code resume_anyway} is set
+     * @throws CheckpointException with the old and the new value of each differing key
      */
     void requireSame(RunIdentity now, LongFunction<Schedule> schedule, Consumer<String> warned) {
         List<String> arithmetic = former().map(now::otherArithmetic).orElse(List.of());
@@ -94,12 +98,15 @@ final class Resumption implements AutoCloseable {
                 + former.totalSteps() + ", for which the learning rates so far were made");
     }
 
-    /** A schedule that has not used the number of steps yet does not mind another one. */
+    /**
+     * Returns whether both schedules have the same factors for all completed steps. If so, the total number of steps
+     * can change.
+     */
     private boolean sameRates(Schedule now, Schedule former) {
         return LongStream.range(0, step()).allMatch(step -> now.factor(step) == former.factor(step));
     }
 
-    /** Puts the checkpoint back and lets it go. */
+    /** Loads the checkpoint and closes it. */
     Optional<CheckpointState> restore(Checkpointing checkpointing) {
         Optional<CheckpointState> state = checkpoint.map(checkpointing::restore);
         close();

@@ -9,18 +9,18 @@ import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.ModelSettings;
 
 /**
- * What a run computes in, and with which kernels.
+ * The data type of a run's computations.
  *
- * @param dtype never {@code auto}
- * @param note the line that says so when it begins; none where it is as asked
+ * @param dtype the selected type, never {@code auto}
+ * @param note message for the user if the type was selected automatically or is slow on the device
  */
 record RunArithmetic(ComputeDType dtype, Optional<String> note) {
-    /** The key of {@link RunIdentity} under which a run that goes on finds the type that it began with. */
+    /** Key of the data type in {@link RunIdentity}, which a resumed run reads. */
     private static final String DTYPE = "dtype";
 
     /**
-     * What is asked for; with {@code auto} what the run began with, unless the device is slow in it, or is fastest
-     * with.
+     * Returns the requested type. For {@code auto}, a run that began in float32 keeps it; otherwise the type depends on
+     * the device and the method.
      */
     static RunArithmetic of(JobSettings settings, Optional<RunIdentity> former) {
         ComputeDType asked = settings.model().dtype();
@@ -37,7 +37,7 @@ record RunArithmetic(ComputeDType dtype, Optional<String> note) {
         return new RunArithmetic(asked.settled(device), asked.note(device));
     }
 
-    /** What the last digits of a run depend on beside its settings. */
+    /** Returns the data type and kernels, which affect the rounding of results. */
     static Map<String, Object> identity(ModelSettings model) {
         Map<String, Object> identity = new LinkedHashMap<>();
         identity.put(DTYPE, model.dtype().toString());

@@ -2,14 +2,12 @@ package dev.hone.train.run;
 
 import module java.base;
 import dev.hone.model.AdapterFolder;
-import dev.hone.model.backbone.Model;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.train.checkpoint.FileDigest;
 import dev.hone.train.checkpoint.FolderDigests;
-import dev.hone.train.loop.Supply;
+import dev.hone.train.loop.StepSize;
 import dev.hone.train.memory.MemoryPlan;
 import dev.hone.train.offline.ModelOpening;
-import dev.hone.train.optim.Optimizer;
 import dev.hone.train.settings.FrozenReference;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.ReferenceSettings;
@@ -17,45 +15,40 @@ import dev.hone.train.settings.TeacherSettings;
 import dev.hone.train.settings.TrainingSettings;
 
 /**
- * The way that a run will take: how its steps are cut, how many there are, and what decides its result.
+ * The number of steps of a run, their micro-batch size, and the run's identity.
  *
- * @param weights digests of the folders that were looked at
- * @param warnings for the user, before the first step
+ * @param weights digests of model folders
+ * @param warnings messages for the user before the first step
  */
 record RunCourse(MemoryPlan plan, long totalSteps, RunIdentity identity, FolderDigests weights, List<String> warnings) {
-    /**
-     * @param former of the run that goes on, whose steps were cut in its own way
-     * @param frozenLayers layers at the bottom that backward never reaches
-     * @param ranks who take the steps together
-     * @param besideBytes of other models that will be there all the time
-     */
-    static RunCourse of(JobSettings settings, Model policy, Optimizer optimizer, Supply supply,
-            Optional<RunIdentity> former, int frozenLayers, Collective ranks, long besideBytes) {
+    /** @param former identity of the resumed run, whose micro-batch size is kept */
+    static RunCourse of(JobSettings settings, JobRun.Learner learner, StepSize size, Optional<RunIdentity> former,
+            Collective ranks) {
         TrainingSettings training = settings.training();
         int asked = training.optimFusedBackward()
-                ? Math.toIntExact(Math.min(Integer.MAX_VALUE, supply.largestStep()))
+                ? Math.toIntExact(Math.min(Integer.MAX_VALUE, size.largestStep()))
                 : former.filter(run -> training.microbatchTokens() == 0)
                         .map(run -> Math.toIntExact(run.microbatchTokens())).orElse(training.microbatchTokens());
-        int neighbours = ranks.size() == 1 ? 1 : Math.max(1, training.placed().size()); // they take the same rows
-        MemoryPlan plan = MemoryPlan.of(policy, training,
-                new MemoryPlan.Cut(supply.longestRow(), supply.longestSequence(),
-                        neighbours * supply.largestStep(), asked, ranks),
-                besideBytes + (settings.learning().optimOffload() ? 0 : optimizer.bytes()), frozenLayers);
-        long total = training.totalSteps(supply.stepsPerEpoch());
+        int neighbours = ranks.size() == 1 ? 1 : Math.max(1, training.placed().size()); // they process the same rows
+        MemoryPlan plan = MemoryPlan.of(learner.policy(), training,
+                new MemoryPlan.Cut(size.longestRow(), size.longestSequence(),
+                        neighbours * size.largestStep(), asked, ranks, learner.dropout()),
+                settings.learning().optimOffload() ? 0 : learner.optimizer().bytes(), learner.frozenLayers());
+        long total = training.totalSteps(size.stepsPerEpoch());
         FolderDigests weights = new FolderDigests();
         return new RunCourse(plan, total,
-                RunIdentity.of(settings, content(settings, supply, weights), total, plan.microbatchTokens()), weights,
-                training.fewSteps(supply.stepsPerEpoch()).stream().toList());
+                RunIdentity.of(settings, content(settings, size, weights), total, plan.microbatchTokens()), weights,
+                training.fewSteps(size.stepsPerEpoch()).stream().toList());
     }
 
-    /** The same way in shorter micro-batches, or longer ones. */
+    /** Returns a copy with another micro-batch size. */
     RunCourse with(int microbatchTokens) {
         return new RunCourse(plan.with(microbatchTokens), totalSteps, identity.with(microbatchTokens), weights,
                 warnings);
     }
 
-    private static Map<String, Object> content(JobSettings settings, Supply supply, FolderDigests weights) {
-        Map<String, Object> content = new LinkedHashMap<>(supply.content());
+    private static Map<String, Object> content(JobSettings settings, StepSize size, FolderDigests weights) {
+        Map<String, Object> content = new LinkedHashMap<>(size.content());
         content.put("config.json of the model",
                 FileDigest.of(AdapterFolder.weights(settings.model().model()).resolve("config.json")).sha256());
         content.putAll(ModelOpening.of(settings).content(weights));

@@ -9,23 +9,26 @@ import dev.hone.train.settings.RunSettings;
 import tools.jackson.core.JacksonException;
 
 /**
- * The date and time that chat templates write, for as long as a run lasts: that of its beginning, also if it goes on
- * another day. Rows would have other tokens otherwise.
+ * The date and time that chat templates use during a run. It is the start of the run, even if the run resumes on
+ * another day, because a different date would change the tokens of the rows.
  */
 record RunDate(OffsetDateTime began) {
-    /** That of the run to go on with, else now. */
+    /** Returns the date of the resumed run, or the current time for a new run. */
     static RunDate of(RunSettings run) {
         return new RunDate((run.resume() ? former(run.out()) : Optional.<OffsetDateTime>empty())
                 .orElseGet(OffsetDateTime::now));
     }
 
-    /** That of the first rank. */
+    /** Returns the date of the first rank. */
     RunDate among(Collective ranks) {
         byte[] first = ranks.gather(text().getBytes(StandardCharsets.UTF_8)).getFirst();
         return new RunDate(OffsetDateTime.parse(new String(first, StandardCharsets.UTF_8)));
     }
 
-    /** That of the newest checkpoint; if it has none, as in older versions, the time in the manifest of the run. */
+    /**
+     * Reads the date from the newest checkpoint. Older versions did not store it there, so the start time in the run's
+     * manifest is used instead.
+     */
     private static Optional<OffsetDateTime> former(Path out) {
         CheckpointFolder checkpoints = new CheckpointFolder(out, warning -> {});
         return Stream.concat(
@@ -43,13 +46,13 @@ record RunDate(OffsetDateTime began) {
                             .stream()
                     : Stream.empty();
         } catch (IOException | JacksonException | DateTimeException damaged) {
-            return Stream.empty(); // a damaged checkpoint is refused with its reason when it is opened
+            return Stream.empty(); // opening a damaged checkpoint later reports the reason
         }
     }
 
     String text() { return began.toString(); }
 
-    /** Does the work of the run, whose templates write this date. */
+    /** Runs a task in which chat templates use this date. */
     <T> T during(Supplier<T> work) {
         return ChatTemplate.at(Clock.fixed(began.toInstant(), began.getOffset()), work);
     }

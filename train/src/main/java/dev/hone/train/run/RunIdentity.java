@@ -5,7 +5,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.ConfigWriter;
-import dev.hone.train.loop.RowSupply;
+import dev.hone.train.loop.TrainingRows;
 import dev.hone.train.checkpoint.Checkpoint;
 import dev.hone.train.checkpoint.CheckpointJson;
 import dev.hone.train.checkpoint.CheckpointState;
@@ -13,17 +13,17 @@ import dev.hone.train.settings.JobSettings;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What decides the result of a run, kept in each checkpoint as {@code run.json}: a run that goes on with the same ends
- * as if it had never stopped. Where files stand, what is written and when, threads, device, and how a step is cut are
- * no part of it.
+ * The settings and data that determine the result of a run, stored as {@code run.json} in each checkpoint. A resumed
+ * run with the same identity has the same result as an uninterrupted one. File locations, logging, checkpoints,
+ * threads, the device and the micro-batch size are not compared.
  *
- * @param settings those that change the result, by key
- * @param data the settings that made rows of the data, by key; they count where the rows differ
- * @param content what the files held: training rows, evaluation rows, the model's configuration
- * @param arithmetic what it computes in and with; it may change, and the last digits with it
- * @param totalSteps steps of the whole run, on which most schedules depend
- * @param microbatchTokens how steps are cut, so that sums are rounded alike when the run goes on
- * @param date what chat templates write as the date and time, with its offset; empty for runs that kept none
+ * @param settings settings that affect the result, by key
+ * @param data settings that affect the rows, by key; compared only if the rows differ
+ * @param content digests of the training rows, the evaluation rows and the model's configuration
+ * @param arithmetic data type and kernels; they can change, which affects the rounding of results
+ * @param totalSteps steps of the whole run, which affect most learning rate schedules
+ * @param microbatchTokens micro-batch size, reused on resume so that sums are rounded in the same way
+ * @param date date and time with offset for chat templates; empty for runs of older versions
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 record RunIdentity(Map<String, Object> settings, Map<String, Object> data, Map<String, Object> content,
@@ -43,7 +43,7 @@ record RunIdentity(Map<String, Object> settings, Map<String, Object> data, Map<S
         arithmetic = CheckpointState.asRead(arithmetic);
     }
 
-    /** The identity of a run with these settings, whose files hold this content. */
+    /** Creates the identity of a run. */
     static RunIdentity of(JobSettings run, Map<String, Object> content, long totalSteps, long microbatchTokens) {
         Map<String, Object> settings = new LinkedHashMap<>();
         settings.put(ROWS_PER_STEP, run.training().rowsPerStep());
@@ -58,12 +58,12 @@ record RunIdentity(Map<String, Object> settings, Map<String, Object> data, Map<S
                 microbatchTokens, Optional.empty());
     }
 
-    /** @throws dev.hone.train.checkpoint.CheckpointException when the checkpoint has none, or a damaged one */
+    /** @throws dev.hone.train.checkpoint.CheckpointException if the checkpoint has no identity or a damaged one */
     static RunIdentity of(Checkpoint checkpoint) { return checkpoint.file(FILE, RunIdentity.class); }
 
     /**
-     * The same run in the words of this version, to compare it with one of these settings: a setting that it does not know
-     * has its default, and one that was renamed has its new name.
+     * Converts an identity that was written by another version, so that it can be compared with current settings. New
+     * settings get their defaults, and renamed settings get their new names.
      */
     RunIdentity inTermsOf(JobSettings now) {
         JobSettings then;
@@ -72,7 +72,7 @@ record RunIdentity(Map<String, Object> settings, Map<String, Object> data, Map<S
                     read(now.learning(), settings), read(now.adapter(), settings), now.run(),
                     now.own().stream().map(record -> read(record, settings)).toList());
         } catch (ConfigException unknown) {
-            return this; // the comparison names what differs
+            return this; // the comparison reports the differences
         }
         RunIdentity same = of(then, content, totalSteps, microbatchTokens);
         Map<String, Object> own = new LinkedHashMap<>(same.settings);
@@ -82,9 +82,11 @@ record RunIdentity(Map<String, Object> settings, Map<String, Object> data, Map<S
         return new RunIdentity(own, same.data, content, arithmetic, totalSteps, microbatchTokens, date);
     }
 
-    /** A record with the stored values of its settings; those that no identity has are as they are now. */
+    /**
+     * Creates a record from the stored values. Settings that are not part of the identity keep their current values.
+     */
     private static <R extends Record> R read(R now, Map<String, Object> stored) {
-        @SuppressWarnings("unchecked") // a record's own class
+        @SuppressWarnings("unchecked") // the class of a record instance
         Class<R> type = (Class<R>) now.getClass();
         ConfigReader reader = ConfigReader.of(List.of(type));
         Map<String, Object> values = ConfigWriter.toMap(now);
@@ -104,7 +106,7 @@ record RunIdentity(Map<String, Object> settings, Map<String, Object> data, Map<S
 
     byte[] json() { return CheckpointJson.bytes(this); }
 
-    /** What differs from a former identity, a line for each key: what is found, and what the former had. */
+    /** Returns one line for each difference, with the current and the former value. */
     List<String> differences(RunIdentity former) {
         List<String> told = new ArrayList<>(differences(settings, former.settings));
         Map<String, Object> rows = comparable(former);
@@ -117,14 +119,17 @@ record RunIdentity(Map<String, Object> settings, Map<String, Object> data, Map<S
         return Collections.unmodifiableList(told);
     }
 
-    /** The content without what the other run did not look at: whoever reads a part of the data knows only that. */
+    /**
+     * Returns the content without digests that the other run does not have, because a run that reads only a part of the
+     * data has only the digest of that part.
+     */
     private Map<String, Object> comparable(RunIdentity other) {
         Map<String, Object> comparable = new LinkedHashMap<>(content);
-        comparable.keySet().removeIf(key -> key.contains(RowSupply.ROWS) && !other.content.containsKey(key));
+        comparable.keySet().removeIf(key -> key.contains(TrainingRows.ROWS) && !other.content.containsKey(key));
         return comparable;
     }
 
-    /** Whether only the number of its rows is known, not their digest. */
+    /** Returns whether the identity has only the number of rows and no digest of them. */
     boolean countsRows() { return content.values().stream().anyMatch(RunIdentity::isCount); }
 
     private static boolean isCount(@Nullable Object rows) {
@@ -133,7 +138,7 @@ record RunIdentity(Map<String, Object> settings, Map<String, Object> data, Map<S
 
     private static String count(Object rows) { return rows.toString().replaceFirst(" \\(sha256 .*", ""); }
 
-    /** What differs in how it computes: another result in the last digits, but no other run. */
+    /** Returns differences in data type and kernels. They only affect the rounding of results. */
     List<String> otherArithmetic(RunIdentity former) {
         Map<String, Object> known = new LinkedHashMap<>(arithmetic);
         known.keySet().retainAll(former.arithmetic.keySet());

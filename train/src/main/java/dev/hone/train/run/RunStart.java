@@ -27,13 +27,13 @@ import dev.hone.train.settings.RolloutSettings;
 import dev.hone.train.settings.RunSettings;
 import dev.hone.train.settings.TrainingSettings;
 
-/** What a run settles before its first step: whether it goes on or begins, and the facts that its manifest keeps. */
+/** Checks that a run can start, and collects the data for its manifest and checkpoints. */
 final class RunStart {
     private RunStart() {}
 
     /**
-     * Looks at the names and headers of the weights, so that a folder without any, or with pickle files only, is
-     * refused before data is read and before an older run is removed.
+     * Checks the names and headers of the weight files. A folder without weights, or with only pickle files, is thus
+     * rejected before data is read and before a previous run is deleted.
      */
     static void requireWeights(JobSettings settings) {
         ModelOpening opening = ModelOpening.of(settings);
@@ -41,7 +41,7 @@ final class RunStart {
         opening.requireFormer();
     }
 
-    /** Refuses a folder that holds another run, unless it is gone on with or shall be removed. */
+    /** Rejects a folder with another run, unless the user resumes or overwrites it. */
     static void requireFree(RunSettings settings, RunFolder folder) {
         folder.requireOwn();
         List<Long> steps = new CheckpointFolder(folder.root(), warning -> {}).steps();
@@ -55,7 +55,17 @@ final class RunStart {
         }
     }
 
-    /** Refuses what several ranks cannot do, and that which makes them meet at other times. */
+    /** @throws dev.hone.config.ConfigException if a metric is set to select the best checkpoint, but the run has no evaluation */
+    static void requireEvaluation(JobSettings settings, boolean evaluators) {
+        boolean evaluates = settings.run().evaluates()
+                && (evaluators || settings.data().evalSplit() > 0 || !settings.data().evalData().isEmpty());
+        settings.run().metricForBestModel().filter(metric -> !metric.endsWith("loss")) // the default of other tools
+                .ifPresent(metric -> new Checks().require(evaluates, "metric_for_best_model", metric,
+                        "nothing without an evaluation",
+                        "Set eval_data, eval_split or eval_questions, and an eval_strategy other than no.").done());
+    }
+
+    /** Rejects settings that several ranks do not support, or that would make them communicate at different times. */
     static void requireTogether(JobSettings settings, Collective ranks) {
         TrainingSettings training = settings.training();
         int writers = writers(settings);
@@ -74,12 +84,12 @@ final class RunStart {
                 .done();
     }
 
-    /** How many ranks write the same answers. */
+    /** Returns the number of ranks that generate the same completions together. */
     private static int writers(JobSettings settings) {
         return settings.find(RolloutSettings.class).map(RolloutSettings::tensorParallelSize).orElse(1);
     }
 
-    /** Refuses a policy of which ranks that write together cannot have a part each. */
+    /** Rejects a policy that cannot be split across the ranks that generate together. */
     static void requireSplit(Backbone policy, JobSettings settings) {
         int writers = writers(settings);
         new Checks().require(writers == 1 || policy instanceof Decoder decoder && decoder.splits(writers),
@@ -92,7 +102,7 @@ final class RunStart {
                 .done();
     }
 
-    /** Refuses a model whose rows cannot be shared among so many ranks. */
+    /** Rejects a model that cannot split its rows across this number of ranks. */
     static void requireContext(Backbone model, TrainingSettings training, Collective ranks) {
         int size = training.contextParallelSize();
         new Checks().require(size == ranks.context().size(), "context_parallel_size", size,
@@ -104,11 +114,11 @@ final class RunStart {
     }
 
     /**
-     * Refuses a run whose checkpoints and model the disk will not hold, before its first step instead of after its
-     * last.
+     * Checks before the first step that the disk has enough space for the checkpoints and the final model.
      *
-     * @param checkpoint bytes of one
-     * @param steps that are still to be taken
+     * @param checkpoint size of a checkpoint in bytes
+     * @param model size of the final model in bytes
+     * @param steps number of remaining steps
      */
     static void requireRoom(JobSettings settings, RunFolder folder, long checkpoint, long model, long steps) {
         RunSettings run = settings.run();
@@ -116,7 +126,7 @@ final class RunStart {
         long kept = run.saveTotalLimit() + (evaluates ? 1 : 0);
         long saves = evaluates ? steps : Math.min(steps, 1 + steps / run.savesEvery(steps, 1));
         long there = new CheckpointFolder(folder.root(), warning -> {}).steps().size();
-        long most = Math.max(0, Math.min(there + saves, kept + 1) - there); // an older one goes when the newest is whole
+        long most = Math.max(0, Math.min(there + saves, kept + 1) - there); // the oldest is deleted after a save
         long last = Math.max(0, Math.min(there + saves, kept) - there);
         long needed = Math.max(most * checkpoint, last * checkpoint + model);
         long free = RunFiles.free(folder.root());
@@ -130,7 +140,7 @@ final class RunStart {
 
     private static String megabytes(long bytes) { return String.format(Locale.ROOT, "%,.1f MB", bytes / 1e6); }
 
-    /** Small files that make a checkpoint a model folder of its own, or an adapter's. */
+    /** Returns the small files that make a checkpoint a complete model or adapter folder. */
     static Map<String, byte[]> companions(ModelSettings settings, Model model, RunIdentity identity) {
         Map<String, byte[]> files = new LinkedHashMap<>();
         Model policy = model.parts().getFirst().model();
@@ -148,7 +158,7 @@ final class RunStart {
         return files;
     }
 
-    /** Puts tokenizer and template beside a saved model; the template is the one that the model was trained with. */
+    /** Copies the tokenizer to a saved model and adds the chat template that was used in training. */
     static void copyTokenizer(Path from, Path to, Optional<ChatTemplate> template) {
         HubFolder.copyCompanions(from, to);
         template.map(ChatTemplate::source).ifPresent(source -> RunFiles.replace(to.resolve("chat_template.jinja"),

@@ -5,15 +5,15 @@ import dev.hone.train.loop.RunLoop;
 import dev.hone.train.report.BeforeAfter;
 
 /**
- * How a run ended.
+ * The result of a run.
  *
- * @param end why
- * @param steps optimizer steps done
- * @param changed what the run changed, in a sentence
+ * @param end reason for the end of the run
+ * @param steps number of optimizer steps
+ * @param changed the change of the key metrics in one sentence
  * @param model folder of the saved model
- * @param report the page about the run
- * @param metrics the last value of each metric; those of evaluations are the saved weights'
- * @param samples what the model wrote before and after
+ * @param report path of the HTML report
+ * @param metrics last value of each training metric, and the evaluation metrics of the saved weights
+ * @param samples completions before and after training
  */
 public record RunSummary(RunLoop.End end, long steps, String changed, Path model, Path report,
         Map<String, Double> metrics, List<BeforeAfter> samples) {

@@ -21,15 +21,15 @@ import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.settings.JobSettings;
 
 /**
- * What a run ends with: a whole model, an adapter, or the two merged.
+ * Saves the result of a run: a model, an adapter, or a model with a merged adapter.
  *
- * @param weights the value of each parameter
+ * @param weights returns the value of each parameter
  */
 record SavedModel(JobSettings settings, Function<Parameter, Tensor> weights) {
     /**
-     * Writes a model, or its adapter. A merge is made in float32 from the files of the base, however it was trained.
+     * Writes a model or its adapter. Merging always computes in float32 from the files of the base model.
      *
-     * @param beside writes more files into the folder before it is put in place
+     * @param beside writes additional files to the folder before it is renamed to its final name
      */
     void write(Model.Part part, RunFolder folder, Consumer<Path> beside) {
         Model model = part.model();
@@ -48,7 +48,7 @@ record SavedModel(JobSettings settings, Function<Parameter, Tensor> weights) {
         }));
     }
 
-    /** Names the end token that the model was taught, so that other programs stop there. */
+    /** Writes the trained end token to the configuration files, so that other programs stop at it. */
     private void nameEnd(Path place) {
         if (Tokenizer.file(place).isEmpty()) { return; }
         Tokenizer tokenizer = Tokenizer.load(settings.model().text());
@@ -59,12 +59,12 @@ record SavedModel(JobSettings settings, Function<Parameter, Tensor> weights) {
                 ? Optional.empty()
                 : ChatTemplate.ofModelFolder(place).map(own -> own.withSpecialTokens(special));
         GenerationDefaults none = new GenerationDefaults(Sampling.GREEDY, Set.of(), Optional.empty());
-        // the one that the template writes after a reply comes last
+        // The last end token is the one that the template writes after a reply.
         EndTokens.of(none, tokenizer, template).stream().reduce((first, last) -> last)
                 .ifPresent(end -> EndTokenFiles.name(place, end));
     }
 
-    /** Bytes of the tensors of a model that was not saved yet. */
+    /** Returns the size of a model in bytes before it is saved. */
     static long bytes(JobSettings settings, Model policy) {
         return policy.parts().stream().map(Model.Part::model).mapToLong(model -> {
             boolean alone = model.adapter().isPresent() && !settings.adapter().mergeAdapter();
@@ -81,7 +81,7 @@ record SavedModel(JobSettings settings, Function<Parameter, Tensor> weights) {
     private void adapter(Model model, Adapter adapter, Path place) {
         adapter.save(place, settings.run().saveDtype().dtype(), weights);
         if (model instanceof RewardModel) {
-            // what the base's does not say: pooling, normaliser, names of labels
+            // Pooling, normalizer and label names are missing from the configuration of the base model.
             HubFolder.write(place.resolve("config.json"), model.savedConfig());
         }
     }

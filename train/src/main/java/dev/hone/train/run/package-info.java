@@ -1,4 +1,4 @@
-/** From settings to a saved model. */
+/** Training runs from the settings to the saved model. */
 @NullMarked
 package dev.hone.train.run;
 

@@ -8,8 +8,8 @@ import dev.hone.objective.advantage.ReferenceSync;
 import dev.hone.train.optim.LearningSettings;
 
 /**
- * What of the adapter's settings does not fit together or the rest of a run: all mistakes at once, before any file
- * is read.
+ * Checks the adapter settings against each other and against the rest of the run. It reports all errors together,
+ * before any file is read.
  */
 final class AdapterChecks {
     private static final List<String> OF_CODES = List.of("quantisation", "double_quant", "quant_block_size");
@@ -26,10 +26,10 @@ final class AdapterChecks {
         this.given = ConfigWriter.toMap(adapter);
         Map<String, Object> usual = ConfigWriter.toMap(AdapterSettings.full());
         given.entrySet().removeIf(entry -> entry.getValue().equals(usual.get(entry.getKey())));
-        if (adapter.trainMode() != TrainMode.QLORA) { given.remove("double_quant", false); } // no codes, no scales
+        if (adapter.trainMode() != TrainMode.QLORA) { given.remove("double_quant", false); } // only nf4 has scales
     }
 
-    /** @throws dev.hone.config.ConfigException naming each setting, what was expected and why */
+    /** @throws dev.hone.config.ConfigException for each invalid setting, with the expected value and the reason */
     static void require(AdapterSettings adapter, ModelSettings model, LearningSettings learning, List<Record> more) {
         AdapterChecks own = new AdapterChecks(adapter);
         boolean saved = AdapterFolder.isAdapter(model.model());
@@ -58,7 +58,7 @@ final class AdapterChecks {
         given.forEach((key, value) -> checks.require(!keys.contains(key), key, value, expected, advice));
     }
 
-    /** What says nothing for this kind of adapter. */
+    /** Refuses settings that do not apply to this type of adapter. */
     private void meaning(boolean saved) {
         if (adapter.trainMode().virtual()) {
             virtual();
@@ -79,7 +79,7 @@ final class AdapterChecks {
         }
     }
 
-    /** What does not go with learned tokens, whose sort is the mode. */
+    /** Refuses settings that do not apply to prompt tuning or prefix tuning. */
     private void virtual() {
         List<String> known = Stream.of(AdapterSettings.OF_VIRTUAL, OF_CODES, OF_ANY_ADAPTER).flatMap(List::stream)
                 .toList();
@@ -153,7 +153,7 @@ final class AdapterChecks {
         }
     }
 
-    /** What of the rest of a run means nothing, or something else, beside an adapter. */
+    /** Refuses settings of the run that have no effect or another meaning with an adapter. */
     private void beside(LearningSettings learning, List<Record> more) {
         String frozen = "With an adapter the model's own layers are frozen. To train some layers give lora_layers_to_transform.";
         checks.require(learning.numLayersUnfrozen() == -1, "num_layers_unfrozen", learning.numLayersUnfrozen(),

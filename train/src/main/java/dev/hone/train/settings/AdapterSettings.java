@@ -14,54 +14,65 @@ import dev.hone.model.backbone.Model;
 import dev.hone.model.layer.Quantisation;
 
 /**
- * Whether all weights train or an adapter beside frozen ones, and which adapter; names and defaults are those of TRL
- * and PEFT.
+ * Chooses between training all weights and training an adapter on frozen weights. Names and defaults are the same as in
+ * TRL and PEFT.
  */
 @SettingGroup("Adapter")
 public record AdapterSettings(
-        @Setting(value = "full", doc = "full: all weights train. lora: an adapter beside frozen weights. qlora: beside frozen weights"
-                + " that are quantised. prompt_tuning: learned tokens before every sequence. prefix_tuning: learned keys and values"
-                + " before every sequence, in each layer.") TrainMode trainMode,
-        @Setting(value = "16", min = 1, doc = "Rank of the adapter's matrices.") int loraR,
-        @Setting(value = "32", above = 0, doc = "The adapter's product is scaled by lora_alpha / lora_r.") double loraAlpha,
-        @Setting(value = "0.05", min = 0, below = 1, doc = "Dropout on what the adapter reads, while training.") double loraDropout,
-        @Setting(value = "all-linear", doc = "Modules with an adapter: ends of names (q_proj,v_proj), re: and a regular expression for"
-                + " whole names, or all-linear: every projection but the head and the routers of experts.") List<String> loraTargetModules,
-        @Setting(doc = "Modules without one all the same: ends of names, or re: and a regular expression.") List<String> loraExcludeModules,
-        @Setting(doc = "Only these layers, counted from 0; none given = all.") List<Integer> loraLayersToTransform,
-        @Setting(doc = "Modules that train whole, by the end of their names; the score head of a model that scores always does.") List<String> loraModulesToSave,
+        @Setting(value = "full", doc = "full = train all weights; lora = train a LoRA adapter on frozen"
+                + " weights; qlora = the same on quantised weights; prompt_tuning = learn tokens that precede every"
+                + " sequence; prefix_tuning = learn keys and values that precede every sequence in each layer.") TrainMode trainMode,
+        @Setting(value = "16", min = 1, doc = "Rank of the adapter matrices.") int loraR,
+        @Setting(value = "32", above = 0, doc = "Scale of the adapter: its output is multiplied by lora_alpha /"
+                + " lora_r.") double loraAlpha,
+        @Setting(value = "0.05", min = 0, below = 1, doc = "Dropout on the adapter's input during training.") double loraDropout,
+        @Setting(value = "all-linear", doc = "Modules with an adapter: name endings (q_proj,v_proj), re: with a"
+                + " regular expression for complete names, or all-linear for all projections except the head and expert"
+                + " routers.") List<String> loraTargetModules,
+        @Setting(doc = "Modules to leave out: name endings, or re: with a regular expression.") List<String> loraExcludeModules,
+        @Setting(doc = "Layers with an adapter, counted from 0; empty = all.") List<Integer> loraLayersToTransform,
+        @Setting(doc = "Modules to train completely, by name ending. The score head of a reward model is always"
+                + " trained.") List<String> loraModulesToSave,
         @Setting(value = "false", doc = "Scale by lora_alpha / √lora_r (arXiv 2312.03732).") boolean useRslora,
-        @Setting(value = "false", doc = "Train the length of each row on its own (DoRA, arXiv 2402.09353).") boolean useDora,
-        @Setting(value = "true", doc = "Start: true (changes nothing at first), gaussian (likewise), pissa (the largest singular vectors,"
-                + " arXiv 2404.02948) or pissa_niter_N (found in N iterations).") String initLoraWeights,
-        @Setting(doc = "Ranks by a regular expression for the end of a name, such as v_proj: 8.") Map<String, String> loraRankPattern,
-        @Setting(doc = "The same for lora_alpha.") Map<String, String> loraAlphaPattern,
-        @Setting(value = "20", min = 1, doc = "Tokens that prompt_tuning or prefix_tuning learns.") int numVirtualTokens,
-        @Setting(value = "random", doc = "Where prompt_tuning starts: random (deviation 1), sample_vocab (tokens drawn from the vocabulary)"
-                + " or text.") PromptStart promptTuningInit,
-        @Setting(doc = "Text whose tokens it starts from, repeated or cut off.") Optional<String> promptTuningInitText,
-        @Setting(value = "false", doc = "Let two layers make the keys and values of prefix_tuning from learned rows; what they make is saved.") boolean prefixProjection,
-        @Setting(value = "0", min = 0, doc = "Width between the two layers; 0 = that of the keys of all heads.") int encoderHiddenSize,
-        @Setting(names = Setting.Names.MODEL, doc = "Folder of a saved adapter to go on with; it says what it is.") Optional<Path> adapter,
-        @Setting(value = "nf4", aliases = "bnb_4bit_quant_type", doc = "What qlora keeps frozen matrices as: nf4 (4 bits), int8, or stored: the blocks of a GGUF file, on the CPU.") Codes quantisation,
+        @Setting(value = "false", doc = "Train the magnitude of each weight row separately (DoRA, arXiv"
+                + " 2402.09353).") boolean useDora,
+        @Setting(value = "true", doc = "Initial weights: true or gaussian (the model's output does not change"
+                + " at first), pissa (largest singular vectors, arXiv 2404.02948) or pissa_niter_N (the same,"
+                + " approximated in N iterations).") String initLoraWeights,
+        @Setting(doc = "Rank of individual modules, by a regular expression for the end of the name, such as"
+                + " v_proj: 8.") Map<String, String> loraRankPattern,
+        @Setting(doc = "lora_alpha of individual modules, in the same form.") Map<String, String> loraAlphaPattern,
+        @Setting(value = "20", min = 1, doc = "Number of tokens that prompt_tuning or prefix_tuning learns.") int numVirtualTokens,
+        @Setting(value = "random", doc = "Initial embeddings of prompt_tuning: random (standard deviation 1),"
+                + " sample_vocab (random tokens of the vocabulary) or text.") PromptStart promptTuningInit,
+        @Setting(doc = "Initial text for prompt_tuning_init text; its tokens are repeated or cut to"
+                + " num_virtual_tokens.") Optional<String> promptTuningInitText,
+        @Setting(value = "false", doc = "Compute the keys and values of prefix_tuning with a two-layer network"
+                + " during training. The saved adapter has only the keys and values.") boolean prefixProjection,
+        @Setting(value = "0", min = 0, doc = "Hidden size of this network; 0 = total size of the key heads.") int encoderHiddenSize,
+        @Setting(names = Setting.Names.MODEL, doc = "Folder of a saved adapter to continue from. The type and"
+                + " settings of the adapter are read from it.") Optional<Path> adapter,
+        @Setting(value = "nf4", aliases = "bnb_4bit_quant_type", doc = "Format of the frozen weights with"
+                + " qlora: nf4 (4 bits), int8, or stored (the blocks of a GGUF file; CPU only).") Codes quantisation,
         @Setting(value = "true", aliases = {
                 "bnb_4bit_use_double_quant",
-                "use_bnb_nested_quant"}, doc = "Quantise the scales of nf4 too (double quantisation).") boolean doubleQuant,
-        @Setting(value = "64", min = 32, max = 4096, doc = "Numbers of nf4 that share a scale, a power of two.") int quantBlockSize,
-        @Setting(value = "false", aliases = "save_merged", doc = "End with a whole model, the adapter merged into it, instead of the adapter's"
-                + " folder.") boolean mergeAdapter) {
-    /** Forms of frozen matrices. */
+                "use_bnb_nested_quant"}, doc = "Quantise the scales of nf4 as well (double quantisation).") boolean doubleQuant,
+        @Setting(value = "64", min = 32, max = 4096, doc = "Number of nf4 weights that share a scale; a power"
+                + " of two.") int quantBlockSize,
+        @Setting(value = "false", aliases = "save_merged", doc = "Save a complete model with the adapter merged"
+                + " into it, instead of an adapter folder.") boolean mergeAdapter) {
+    /** Formats of frozen matrices. */
     public enum Codes {
         NF4, INT8, STORED
     }
 
-    /** Starts of learned tokens. */
+    /** Initial embeddings of prompt tuning. */
     public enum PromptStart {
         RANDOM, SAMPLE_VOCAB, TEXT
     }
 
     private static final String REGEX = "re:";
-    /** Keys that say something with learned tokens, and nothing else. */
+    /** Settings that apply only to prompt tuning and prefix tuning. */
     static final List<String> OF_VIRTUAL = List.of("num_virtual_tokens", "prompt_tuning_init",
             "prompt_tuning_init_text", "prefix_projection", "encoder_hidden_size");
     private static final String ALL_LINEAR = "all-linear";
@@ -75,13 +86,13 @@ public record AdapterSettings(
         loraAlphaPattern = Map.copyOf(loraAlphaPattern);
     }
 
-    /** All weights train. */
+    /** The settings for training all weights. */
     public static AdapterSettings full() { return ConfigReader.record(AdapterSettings.class, Map.of()); }
 
     /**
-     * What a fresh adapter is; {@link AdapterChecks} has looked at the settings.
+     * The specification of a new adapter. {@link AdapterChecks} must have validated the settings.
      *
-     * @param base the model that gets it
+     * @param base the model to adapt
      * @param text folder of the tokenizer
      */
     public AdapterSpec spec(Model base, Path text) {
@@ -138,7 +149,7 @@ public record AdapterSettings(
         };
     }
 
-    /** How frozen matrices are kept. */
+    /** The format of the frozen matrices. */
     public Quantisation codes() {
         if (trainMode != TrainMode.QLORA) { return Quantisation.NONE; }
         return switch (quantisation) {
@@ -148,11 +159,11 @@ public record AdapterSettings(
         };
     }
 
-    /** What decides the result of a run, by key; nothing where all weights train. */
+    /** The settings that determine the result of a run, by key; empty if all weights train. */
     public Map<String, Object> identity() {
         if (!trainMode.adapts()) { return Map.of(); }
         Map<String, Object> identity = new LinkedHashMap<>(ConfigWriter.toMap(this));
-        identity.keySet().removeAll(List.of("adapter", "merge_adapter")); // files count by what they hold
+        identity.keySet().removeAll(List.of("adapter", "merge_adapter")); // the adapter's files are compared by content
         identity.keySet().removeIf(key -> !key.equals("train_mode") && trainMode.virtual() != OF_VIRTUAL.contains(key));
         return identity;
     }

@@ -1,16 +1,41 @@
 package dev.hone.train.settings;
 
 import module java.base;
+import dev.hone.config.Checks;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 
-/** How answers of one or two models are judged. */
+/** Settings for evaluating the completions of one or two models. */
 @SettingGroup("Evaluation")
 public record ComparisonSettings(
-        @Setting(names = Setting.Names.MODEL, doc = "Folder of another model that answers the same prompts, such as what a run began with.") Optional<Path> before,
+        @Setting(names = Setting.Names.MODEL, doc = "Folder of a second model that answers the same prompts,"
+                + " such as the model before training.") Optional<Path> before,
         @Setting(required = true, doc = "Folder for evaluation.json and answers.jsonl.") Path out,
         @Setting(value = "256", min = 1, aliases = {
-                "max_new_tokens", "response_length"}, doc = "Longest answer in tokens.") int maxCompletionLength,
-        @Setting(value = "0", min = 0, doc = "Divides the scores before a token is drawn; 0 = the likeliest token each time.") double temperature,
-        @Setting(value = "0", min = 0, doc = "Prompts to answer at most, from the first on; 0 = all.") int maxSamples,
-        @Setting(value = "42", doc = "Of all draws; both models draw alike.") long seed) {}
+                "max_new_tokens",
+                "response_length"}, doc = "Maximum length of a completion in tokens.") int maxCompletionLength,
+        @Setting(value = "0", min = 0, doc = "Sampling temperature; 0 = always the most probable token.") double temperature,
+        @Setting(value = "0", min = 0, doc = "Maximum number of prompts, from the first one; 0 = all.") int maxSamples,
+        @Setting(value = "42", doc = "Seed of the sampling, the same for both models.") long seed) {
+    /** Questions that the model answers at each evaluation during training. */
+    @SettingGroup("Questions during training")
+    public record Questions(
+            @Setting(names = Setting.Names.DATASET, doc = "Questions with expected answers that the model answers at each"
+                    + " evaluation. The scores are metrics such as eval_exact_match, which metric_for_best_model can name.") List<String> evalQuestions,
+            @Setting(doc = "Checks of these answers, as in reward of hone evaluate. Default: exact_match, if eval_metrics"
+                    + " is empty.") List<String> evalReward,
+            @Setting(doc = "Text metrics of these answers, as in metrics of hone evaluate: bleu, rouge_l and others of"
+                    + " docs/evaluation.md.") List<String> evalMetrics,
+            @Setting(value = "256", min = 1, doc = "Maximum length of these answers in tokens.") int evalMaxCompletionLength) {
+        public Questions {
+            evalQuestions = List.copyOf(evalQuestions);
+            evalReward = List.copyOf(evalReward);
+            evalMetrics = List.copyOf(evalMetrics);
+            new Checks().require(!evalQuestions.isEmpty() || evalReward.isEmpty(), "eval_reward", evalReward,
+                    "nothing without eval_questions", "Name the file with the questions.")
+                    .require(!evalQuestions.isEmpty() || evalMetrics.isEmpty(), "eval_metrics", evalMetrics,
+                            "nothing without eval_questions", "Name the file with the questions.")
+                    .done();
+        }
+    }
+}

@@ -7,28 +7,30 @@ import dev.hone.config.SettingGroup;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.registry.RewardRules;
 
-/** What answers cost, where that is bounded beside what they earn. */
+/** Costs of completions, for methods that limit the cost while they maximise the reward. */
 @SettingGroup("Costs")
 public record CostSettings(
-        @Setting(doc = "Costs by name with options and weights, as rewards are; above the threshold is too much.") List<String> cost,
-        @Setting(names = Setting.Names.MODEL, aliases = "cost_model_path", doc = "Folder of a cost model whose score is a cost, too.") Optional<Path> costModel,
-        @Setting(value = "", min = 0, doc = "Fixed price of costs in the rewards, R - cost_penalty * C, with one critic; none ="
-                + " a multiplier that follows the bound, with a critic of its own for costs.") Optional<Double> costPenalty,
-        @Setting(names = Setting.Names.MODEL, doc = "Folder of the model that a separate critic of costs begins as, such as the cost model; none = the"
-                + " policy's own, with a fresh head.") Optional<Path> costValueModel) {
+        @Setting(doc = "Cost functions with options and weights, in the same form as reward. Costs above"
+                + " threshold are too high.") List<String> cost,
+        @Setting(names = Setting.Names.MODEL, aliases = "cost_model_path", doc = "Folder of a cost model, which is used"
+                + " in addition to cost.") Optional<Path> costModel,
+        @Setting(value = "", min = 0, doc = "Use the reward R - cost_penalty * C with a single critic. Default:"
+                + " a multiplier that adapts to threshold, with a separate critic for costs.") Optional<Double> costPenalty,
+        @Setting(names = Setting.Names.MODEL, doc = "Folder of the initial model of a separate cost critic,"
+                + " such as the cost model. Default: the policy's model with a new head.") Optional<Path> costValueModel) {
     public CostSettings {
         cost = List.copyOf(cost);
         new Checks().require(costPenalty.isEmpty() || costValueModel.isEmpty(), "cost_value_model", costValueModel,
                 "nothing with cost_penalty", "A fixed price needs no critic of costs.").done();
     }
 
-    /** Whether a multiplier follows the bound, rather than a fixed price. */
+    /** Whether a multiplier adapts to the cost limit; otherwise the penalty is constant. */
     public boolean bounded() { return costPenalty.isEmpty(); }
 
-    /** Costs that are chosen, not yet open. */
+    /** Parses the cost functions without opening them. */
     public List<RewardRules.Chosen> chosen() { return RewardSettings.chosen(costModel, cost); }
 
-    /** @param given by the program */
+    /** @param given costs that the calling program provides */
     public void require(List<NamedReward> given) {
         new Checks().require(!given.isEmpty() || costModel.isPresent() || !cost.isEmpty(), "cost", "nothing",
                 "a cost, such as length(target=50), or cost_model", "Without one there is nothing to bound.").done();

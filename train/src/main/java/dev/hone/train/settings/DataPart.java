@@ -9,28 +9,28 @@ import dev.hone.config.Problem;
 import dev.hone.config.Setting;
 
 /**
- * One entry of the data with how much of it an epoch has, as {@code rows.jsonl(share=0.2, size=1000)} says it.
+ * A data set with its options for an epoch, such as {@code rows.jsonl(share=0.2, size=1000)}.
  *
- * @param path a file, a folder or a glob: one set, however many files it has
- * @param share of its rows that an epoch has, drawn anew each time; 2 = each of them twice
- * @param size rows that an epoch has of it at most; 0 = no limit
- * @param weight its part of an epoch beside the weights of the others, as the probabilities of interleave_datasets
- *         in Hugging Face's datasets library, until the first set has given all it may
- * @param priority the column with a number for each row: one with 2 is drawn twice as often as one with 1
- * @param priorityScale exponent of that number; 0 = all alike (arXiv 1511.05952, eq. 1, where it is α)
+ * @param path a file, a folder or a glob; all its files form one data set
+ * @param share of the rows in an epoch, sampled again each time; 2 = each row twice
+ * @param size maximum number of rows in an epoch; 0 = no limit
+ * @param weight share of an epoch relative to the weights of the other data sets, like the probabilities of
+ *         interleave_datasets in Hugging Face's datasets library. The epoch ends when the first data set is used up.
+ * @param priority column with a number for each row: a row with 2 is sampled twice as often as a row with 1
+ * @param priorityScale exponent of the priority; 0 = equal priorities (arXiv 1511.05952, eq. 1, α)
  */
 public record DataPart(@Setting(required = true, doc = "File, folder or glob.") String path,
-        @Setting(value = "1", above = 0, max = 1000, doc = "Share of the rows that an epoch has.") double share,
-        @Setting(value = "0", min = 0, doc = "Rows of an epoch at most; 0 = no limit.") int size,
-        @Setting(above = 0, doc = "Part of an epoch beside the weights of the others.") Optional<Double> weight,
-        @Setting(doc = "Column by which rows are drawn more or less often.") String priority,
+        @Setting(value = "1", above = 0, max = 1000, doc = "Share of the rows in an epoch.") double share,
+        @Setting(value = "0", min = 0, doc = "Maximum number of rows in an epoch; 0 = no limit.") int size,
+        @Setting(above = 0, doc = "Share of an epoch, relative to the weights of the other data sets.") Optional<Double> weight,
+        @Setting(doc = "Column with the relative sampling frequency of each row.") String priority,
         @Setting(value = "1", min = 0, doc = "Exponent of the priority.") double priorityScale) {
     public DataPart {
         new Checks().require(priorityScale == 1 || !priority.isEmpty(), "priority_scale", priorityScale,
                 "a priority beside it", "Name the column: priority=COLUMN.").done();
     }
 
-    /** @throws ConfigException with every mistake in what is said of the entry */
+    /** @throws ConfigException with all errors in the entries */
     static List<DataPart> all(String key, List<String> entries) {
         List<Problem> problems = new ArrayList<>();
         List<DataPart> parts = new ArrayList<>();
@@ -55,6 +55,6 @@ public record DataPart(@Setting(required = true, doc = "File, folder or glob.") 
         return List.copyOf(parts);
     }
 
-    /** Whether an epoch has anything else than each row once. */
+    /** Whether an epoch differs from reading each row once. */
     public boolean draws() { return share != 1 || size > 0 || weight.isPresent() || !priority.isEmpty(); }
 }

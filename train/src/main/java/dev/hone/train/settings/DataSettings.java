@@ -7,6 +7,7 @@ import dev.hone.config.SettingGroup;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
 import dev.hone.text.data.Columns;
+import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.DialogueFormat;
 import dev.hone.text.data.ReadOptions;
@@ -16,37 +17,41 @@ import dev.hone.text.data.Sample;
 import dev.hone.text.encode.Truncation;
 import dev.hone.text.template.ChatTemplate;
 
-/** What the model learns from. */
+/** The training and evaluation data and how they are read. */
 @SettingGroup("Data")
 public record DataSettings(
         @Setting(names = Setting.Names.DATASET, required = true, aliases = {
-                "dataset_name", "dataset"}, doc = "Files, folders or globs: .jsonl, .json, .csv,"
-                        + " .parquet, also .gz and .zst. Behind each may stand what an epoch has of it: (share=0.2),"
-                        + " (size=1000), (weight=2), (priority=COLUMN).") List<String> data,
-        @Setting(names = Setting.Names.DATASET, doc = "Files for evaluation; none = eval_split of the data.") List<String> evalData,
-        @Setting(value = "0", min = 0, doc = "Share of the rows held out for evaluation; from 1 their number.") double evalSplit,
-        @Setting(doc = "Column with whole texts; empty = found from the rows.") String datasetTextField,
-        @Setting(doc = "Column with the turns of a dialogue; empty = found.") String messagesField,
-        @Setting(doc = "Column with prompts; empty = found.") String promptField,
-        @Setting(doc = "Column with completions; empty = found.") String completionField,
-        @Setting(value = "auto", doc = "How turns are marked inside a text column: none, hh (\\n\\nHuman: …), hashes"
-                + " (###Human: …), or auto: as the rows have it, where a chat template can write them anew.") DialogueFormat dialogueFormat,
-        @Setting(value = "false", doc = "Leave unusable rows out and count them, instead of stopping at the first.") boolean skipBadRows,
-        @Setting(files = true, aliases = "chat_template_path", doc = "Chat template: a built-in name, a .jinja file,"
-                + " none = texts as they are, or empty = the model's.") String chatTemplate,
-        @Setting(doc = "System turn before every dialogue and prompt that has none.") String systemPrompt,
-        @Setting(value = "1024", min = 2, aliases = "max_seq_length", doc = "Longest row in tokens; longer ones are truncated.") int maxLength,
-        @Setting(value = "keep_start", doc = "Which part of a longer row is kept: keep_start or keep_end.") Truncation truncationMode,
-        @Setting(doc = "Train on the last reply only; default: on for prompt-completion data.") Optional<Boolean> completionOnlyLoss,
-        @Setting(doc = "Train on assistant turns only; default: on for dialogues.") Optional<Boolean> assistantOnlyLoss,
-        @Setting(value = "false", doc = "Join rows into bins of max_length tokens, so that a step holds more; rows never see"
-                + " each other.") boolean packing,
-        @Setting(value = "bfd", doc = "How rows are joined: bfd, bfd_split or wrapped.") dev.hone.text.encode.Packing packingStrategy,
-        @Setting(value = "true", doc = "A new order of the rows in each epoch.") boolean shuffleDataset,
-        @Setting(doc = "What the model is told of each reply before it, so that it can be asked for later: columns, fields of"
-                + " turns or labels, such as quality, lang; length is counted.") List<String> properties,
-        @Setting(value = "0.5", min = 0, below = 1, doc = "Probability that a property is left out, so that replies can do"
-                + " without.") double propertyDropout) {
+                "dataset_name", "dataset"}, doc = "Files, folders or globs: .jsonl, .json, .csv, .parquet, also"
+                        + " compressed as .gz or .zst. Options in parentheses set the part of a data set that an epoch uses:"
+                        + " (share=0.2), (size=1000), (weight=2), (priority=COLUMN).") List<String> data,
+        @Setting(names = Setting.Names.DATASET, doc = "Files for evaluation; empty = eval_split of the data.") List<String> evalData,
+        @Setting(value = "0", min = 0, doc = "Rows of the data to hold out for evaluation: below 1 a share,"
+                + " otherwise a number of rows.") double evalSplit,
+        @Setting(doc = "Column with complete texts; empty = detected.") String datasetTextField,
+        @Setting(doc = "Column with conversations (lists of messages); empty = detected.") String messagesField,
+        @Setting(doc = "Column with prompts; empty = detected.") String promptField,
+        @Setting(doc = "Column with completions; empty = detected.") String completionField,
+        @Setting(value = "auto", doc = "Markers of the turns inside a text column: hh (\\n\\nHuman: …), hashes"
+                + " (###Human: …), none, or auto to detect them if there is a chat template.") DialogueFormat dialogueFormat,
+        @Setting(value = "false", doc = "Skip unusable rows and report their number, instead of stopping at the"
+                + " first one.") boolean skipBadRows,
+        @Setting(files = true, aliases = "chat_template_path", doc = "Chat template: a built-in name, a .jinja"
+                + " file, or none for plain text; empty = the model's template.") String chatTemplate,
+        @Setting(doc = "System message for dialogues and prompts that have none.") String systemPrompt,
+        @Setting(value = "1024", min = 2, aliases = "max_seq_length", doc = "Maximum length of a row in tokens;"
+                + " longer rows are truncated.") int maxLength,
+        @Setting(value = "keep_start", doc = "Part of a long row to keep: its start or its end.") Truncation truncationMode,
+        @Setting(doc = "Compute the loss only on the last reply. Default: true for prompt-completion data.") Optional<Boolean> completionOnlyLoss,
+        @Setting(doc = "Compute the loss only on assistant messages. Default: true for dialogues.") Optional<Boolean> assistantOnlyLoss,
+        @Setting(value = "false", doc = "Pack several rows into one sequence of max_length tokens. Attention"
+                + " does not cross row boundaries.") boolean packing,
+        @Setting(value = "bfd", doc = "How rows are packed: bfd = best fit, long rows are truncated; bfd_split"
+                + " = best fit, long rows are split; wrapped = all rows in sequence, cut every max_length tokens.") dev.hone.text.encode.Packing packingStrategy,
+        @Setting(value = "true", doc = "Shuffle the rows in each epoch.") boolean shuffleDataset,
+        @Setting(doc = "Columns, message fields or labels to write before each reply, such as quality or lang,"
+                + " so that you can request these properties when generating. length is computed from the reply.") List<String> properties,
+        @Setting(value = "0.5", min = 0, below = 1, doc = "Probability of leaving out a property, so that the"
+                + " model also learns to reply without it.") double propertyDropout) {
     public DataSettings {
         new Checks().require(evalData.isEmpty() || evalSplit == 0, "eval_split", evalSplit + " beside eval_data", "0",
                 "Give eval_data or eval_split, not both.")
@@ -57,41 +62,41 @@ public record DataSettings(
         DataPart.all("eval_data", evalData);
     }
 
-    /** The entries of the data, each with what an epoch has of it. */
+    /** The training data sets with their options for an epoch. */
     public List<DataPart> parts() { return DataPart.all("data", data); }
 
-    /** The same of the data for evaluation, which is drawn once. */
+    /** The evaluation data sets with their options. They are sampled once. */
     public List<DataPart> evalParts() { return DataPart.all("eval_data", evalData); }
 
-    /** Files, folders and globs of the data alone. */
+    /** Files, folders and globs of the training data, without options. */
     public List<String> inputs() { return parts().stream().map(DataPart::path).toList(); }
 
     public List<String> evalInputs() { return evalParts().stream().map(DataPart::path).toList(); }
 
-    /** Prompts and completions are named together, where completions are read. */
+    /** Checks that prompt and completion columns are named together. */
     void requirePartners() {
         new Checks().require(promptField.isEmpty() == completionField.isEmpty(),
                 promptField.isEmpty() ? "prompt_field" : "completion_field", "empty",
                 "a column, as its partner is named", "Name both columns or neither.").done();
     }
 
-    /** Turns inside of texts are looked for where a template is there to write them. */
+    /** Disables the detection of turns inside texts if there is no chat template to format them. */
     public static ReadOptions marked(ReadOptions options, Optional<ChatTemplate> template) {
         return options.dialogueFormat() == DialogueFormat.AUTO && template.isEmpty()
                 ? options.withDialogueFormat(DialogueFormat.NONE)
                 : options;
     }
 
-    /** Columns that are read beside those of the rows' shape. */
+    /** Additional columns to read: properties and priorities. */
     public List<String> fields() {
         return Stream.concat(properties.stream(), Stream.of(parts(), evalParts()).flatMap(List::stream)
                 .map(DataPart::priority).filter(column -> !column.isEmpty())).distinct().toList();
     }
 
     /**
-     * Samples with the properties that are asked for.
+     * Adds the system prompt and the properties to samples.
      *
-     * @param template that writes them
+     * @param template formats the messages
      */
     public Dataset told(Dataset given, Optional<ChatTemplate> template) {
         Dataset samples = systemPrompt.isEmpty() ? given : withSystem(given, template);
@@ -114,11 +119,20 @@ public record DataSettings(
                 .toList(), given.schema(), given.skipped());
     }
 
-    /** How files are read. */
+    /** Options for reading the files. */
     public ReadOptions readOptions() {
         requirePartners();
         return new ReadOptions(new Columns(datasetTextField, messagesField, promptField, completionField, ""),
                 dialogueFormat, skipBadRows);
+    }
+
+    /** Options for reading prompts. All other columns remain available to rewards by their names. */
+    public ReadOptions promptOptions() {
+        String column = !promptField.isEmpty()
+                ? promptField
+                : !messagesField.isEmpty() ? messagesField : datasetTextField;
+        return new ReadOptions(column.isEmpty() ? Columns.detected() : Columns.ofParts(Map.of("prompt", column)),
+                dialogueFormat, skipBadRows, DataKind.PROMPTS);
     }
 
     /** The same settings for other files. */
@@ -129,7 +143,10 @@ public record DataSettings(
                 propertyDropout);
     }
 
-    /** Demonstrations in other files, read as hone sft does: with this template, as long as these rows may be. */
+    /**
+     * Settings for demonstrations in other files. They are read as in {@code hone sft}, with the same chat template and
+     * maximum length.
+     */
     public DataSettings demonstrations(List<String> files) {
         return new DataSettings(files, List.of(), 0, "", "", "", "", dialogueFormat, skipBadRows, chatTemplate,
                 systemPrompt, maxLength,

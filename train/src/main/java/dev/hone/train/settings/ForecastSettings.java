@@ -11,54 +11,62 @@ import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.train.optim.OptimizerKind;
 
-/** A run to be forecast. */
+/** Settings of a run whose memory and time are estimated. */
 @SettingGroup("Forecast")
 public record ForecastSettings(
-        @Setting(names = Setting.Names.CONFIG, required = true, aliases = "model_name_or_path", doc = "Model folder or config.json; no weight is read.") Path model,
-        @Setting(value = dev.hone.objective.registry.Objectives.DEMONSTRATIONS, doc = "The method: a command that trains.") String objective,
-        @Setting(value = "full", doc = "What trains: full, lora, qlora, prompt_tuning or prefix_tuning.") TrainMode trainMode,
-        @Setting(value = "-1", min = -1, doc = "Layers that train, counted from the top, with final norm and head; -1 = all. What is below is"
-                + " in memory once for the policy and a reference.") int numLayersUnfrozen,
-        @Setting(value = "16", min = 1, doc = "Rank of the adapter on all matrices of the layers.") int loraR,
-        @Setting(value = "0.05", min = 0, below = 1, doc = "Dropout on what the adapter reads; above 0 answers to one prompt do not"
-                + " share it.") double loraDropout,
-        @Setting(value = "20", min = 1, doc = "Tokens that prompt_tuning or prefix_tuning learns.") int numVirtualTokens,
-        @Setting(value = "auto", doc = "What is computed in: bf16 (with float32 masters), fp32, or auto: what the device is fastest"
-                + " with.") ComputeDType dtype,
-        @Setting(value = "adamw", doc = "Optimizer, as optim has it.") String optim,
-        @Setting(value = "1024", min = 2, doc = "Tokens of a row: prompt and answer; of a pair, of each side.") int maxLength,
-        @Setting(value = "256", min = 1, doc = "Tokens of an answer: that the policy writes, or of a pair, whose prompt is"
-                + " shared.") int maxCompletionLength,
-        @Setting(value = "8", min = 1, doc = "Rows of a step: texts, pairs, or answers of online methods.") int rows,
-        @Setting(min = 1, doc = "Answers to each prompt; none = what is usual for the method.") Optional<Integer> numGenerations,
-        @Setting(value = "0", min = 0, doc = "Tokens that go through the model together; 0 = at most 4096, and at least a row, pair or"
-                + " group of answers.") int microbatchTokens,
-        @Setting(value = "false", doc = "Whether layers are computed twice instead of kept.") boolean gradientCheckpointing,
-        @Setting(value = "true", doc = "Whether the run is longer than its save_steps: a copy of weights and optimizer state is then"
-                + " kept, from which checkpoints are written while training goes on.") boolean checkpoints,
-        @Setting(names = Setting.Names.CONFIG, aliases = "teacher_model", doc = "Folder or config.json of a reward model in the same process, or of the teacher of a distillation.") Optional<Path> rewardModel,
-        @Setting(value = "separate", doc = "Critic of ppo and a2c: separate or shared.") CriticSettings.Kind critic,
-        @Setting(value = "0", min = 0, doc = "Layers that a shared critic has for itself.") int numValueLayersUnfrozen,
-        @Setting(doc = "Whether online methods hold the policy near a reference; none = as the method does.") Optional<Boolean> reference,
-        @Setting(value = "1", min = 1, doc = "Devices that share the work; on a command line also a range, such as 8…1024.") int devices,
-        @Setting(min = 1, doc = "The end of a range of devices, which is gone through by doubling: time and memory of each become a"
-                + " table.") Optional<Integer> maxDevices,
-        @Setting(above = 0, doc = "GB/s at which the devices add up gradients (busbw of nccl-tests); none = what was measured between"
-                + " hosts with such devices.") Optional<Double> busBandwidth,
-        @Setting(doc = "HTML page for the table of a range, with charts and what is assumed.") Optional<Path> report,
-        @Setting(value = "cpu", doc = "What they are: cpu, a100-40, a100-80, h100, h200, l40s or rtx4090.") DeviceKind device,
-        @Setting(value = "none", doc = "What is spread over the devices: none, zero1 (optimizer), zero2 (gradients too) or zero3 (weights"
-                + " too).") Sharding sharding,
-        @Setting(value = "1", min = 1, doc = "Devices that write the answers to the same prompts together, each with a part of every layer;"
-                + " over a range of devices the least with which the run fits.") int tensorParallelSize,
-        @Setting(doc = "Models that sit on devices of their own, as model_placement has it; none = each device has all, and what would be"
-                + " faster is told.") List<String> modelPlacement) {
-    /** What is spread over devices (arXiv 1910.02054). */
+        @Setting(names = Setting.Names.CONFIG, required = true, aliases = "model_name_or_path", doc = "Model folder or config.json; the"
+                + " weights are not read.") Path model,
+        @Setting(value = dev.hone.objective.registry.Objectives.DEMONSTRATIONS, doc = "Training method: the name of its"
+                + " command.") String objective,
+        @Setting(value = "full", doc = "Weights to train: all (full) or an adapter (lora, qlora, prompt_tuning,"
+                + " prefix_tuning).") TrainMode trainMode,
+        @Setting(value = "-1", min = -1, doc = "Number of top layers to train, with the final norm and the"
+                + " head; -1 = all. Policy and reference model share the layers below.") int numLayersUnfrozen,
+        @Setting(value = "16", min = 1, doc = "Rank of the adapter matrices, for an adapter on all matrices of"
+                + " the layers.") int loraR,
+        @Setting(value = "0.05", min = 0, below = 1, doc = "Dropout on the adapter's input; above 0,"
+                + " completions of one prompt cannot share its computation.") double loraDropout,
+        @Setting(value = "20", min = 1, doc = "Number of tokens that prompt_tuning or prefix_tuning learns.") int numVirtualTokens,
+        @Setting(value = "auto", doc = "Number type of the computation; auto = the fastest one for the device.") ComputeDType dtype,
+        @Setting(value = "adamw", doc = "Optimizer, as in the training commands.") String optim,
+        @Setting(value = "1024", min = 2, doc = "Tokens per row, prompt and completion together; for pairs,"
+                + " tokens of each side.") int maxLength,
+        @Setting(value = "256", min = 1, doc = "Tokens per completion: generated by the policy, or one side of"
+                + " a pair.") int maxCompletionLength,
+        @Setting(value = "8", min = 1, doc = "Rows per step: texts, pairs, or generated completions.") int rows,
+        @Setting(min = 1, doc = "Completions per prompt. Default: the method's default.") Optional<Integer> numGenerations,
+        @Setting(value = "0", min = 0, doc = "Number of generations that are completed in the background during"
+                + " training.") int maxStaleness,
+        @Setting(value = "0", min = 0, doc = "Tokens per forward pass; 0 = at most 4096, but at least one row,"
+                + " pair or group.") int microbatchTokens,
+        @Setting(value = "false", doc = "Recompute layers in the backward pass to save memory.") boolean gradientCheckpointing,
+        @Setting(value = "true", doc = "Whether the run writes checkpoints during training. It then needs"
+                + " memory for a copy of the weights and the optimizer state.") boolean checkpoints,
+        @Setting(names = Setting.Names.CONFIG, aliases = "teacher_model", doc = "Folder or config.json of a reward model"
+                + " in the same process, or of the teacher for distillation.") Optional<Path> rewardModel,
+        @Setting(value = "separate", doc = "Critic of ppo and a2c.") CriticSettings.Kind critic,
+        @Setting(value = "0", min = 0, doc = "Number of the policy's top layers that a shared critic copies.") int numValueLayersUnfrozen,
+        @Setting(doc = "Whether an RL method uses a reference model. Default: as the method does.") Optional<Boolean> reference,
+        @Setting(value = "1", min = 1, doc = "Number of devices that share the work, or a range such as 8…1024"
+                + " on the command line.") int devices,
+        @Setting(min = 1, doc = "End of a range of devices. The number of devices is doubled until it is"
+                + " reached, and a table shows time and memory of each.") Optional<Integer> maxDevices,
+        @Setting(above = 0, doc = "Bandwidth for summing gradients over the devices, in GB/s (busbw of"
+                + " nccl-tests). Default: a measured value for hosts with such devices.") Optional<Double> busBandwidth,
+        @Setting(doc = "HTML file for the table of a range, with charts and assumptions.") Optional<Path> report,
+        @Setting(value = "cpu", doc = "Type of the devices: cpu, a100-40, a100-80, h100, h200, l40s or rtx4090.") DeviceKind device,
+        @Setting(value = "none", doc = "Distribute over the devices: zero1 = optimizer state; zero2 = optimizer"
+                + " state and gradients; zero3 = weights as well.") Sharding sharding,
+        @Setting(value = "1", min = 1, doc = "Number of devices that split every layer during generation. For a"
+                + " range of devices: the smallest number with which the run fits.") int tensorParallelSize,
+        @Setting(doc = "Models on separate devices, as in the training commands. Empty = each device has all"
+                + " models; the output then names a faster placement, if there is one.") List<String> modelPlacement) {
+    /** Data that is distributed over devices (arXiv 1910.02054). */
     public enum Sharding {
         NONE, ZERO1, ZERO2, ZERO3
     }
 
-    /** Memory and rates as their makers state them; those of the CPU are measured where they are needed. */
+    /** Memory and speed according to the manufacturers. The speed of the CPU is measured when needed. */
     public enum DeviceKind {
         CPU(0, 0, 0, 0, Link.ETHERNET), A100_40(40e9, 312e12, 19.5e12, 1.55e12, Link.FOUR_HDR), A100_80(80e9, 312e12,
                 19.5e12, 2.0e12, Link.FOUR_HDR), H100(80e9, 989e12, 67e12, 3.35e12, Link.EIGHT_NDR), H200(141e9, 989e12,
@@ -80,20 +88,20 @@ public record ForecastSettings(
             this.link = link;
         }
 
-        /** Bytes; 0 = whatever the machine has. */
+        /** Bytes; 0 = the memory of this machine. */
         public double memory() { return memory; }
 
-        /** Operations a second in matrix products. */
+        /** Operations per second in matrix products. */
         public double products(DType dtype) { return dtype == DType.BFLOAT16 ? bf16 : fp32; }
 
-        /** Bytes a second. */
+        /** Bytes per second. */
         public double bandwidth() { return bandwidth; }
 
-        /** How hosts with eight of them are usually connected. */
+        /** The usual connection of hosts with eight of these devices. */
         public Link link() { return link; }
     }
 
-    /** What all-reduces between hosts were measured to reach, in GB/s, as nccl-tests counts it. */
+    /** Measured bandwidth of all-reduces between hosts in GB/s (busbw of nccl-tests). */
     public enum Link {
         ETHERNET(1.1, "10 Gb/s Ethernet at 90 %"), ONE_HDR(24,
                 "one 200 Gb/s adapter, NVIDIA/nccl issue 1048"), FOUR_HDR(86,
@@ -139,22 +147,24 @@ public record ForecastSettings(
         return ConfigReader.record(ForecastSettings.class, values);
     }
 
-    /** The models of each of the devices that take the same rows; empty where each has all. */
+    /** The models of each device in a group that processes the same rows; empty if each device has all models. */
     public List<Set<ModelRole>> placed() { return ModelRole.parse(modelPlacement); }
 
-    /** Bytes a second at which a tensor is added up over all devices, divided by 2 (n − 1) / n. */
+    /**
+     * Bus bandwidth of an all-reduce in bytes per second: bytes summed per second, times 2 (n − 1) / n for n devices.
+     */
     public double link() { return 1e9 * busBandwidth.orElse(device.link().busBandwidth); }
 
-    /** Where that number is from. */
+    /** The source of the bandwidth. */
     public String linkSource() { return busBandwidth.isPresent() ? "given" : device.link().source; }
 
-    /** The number type that is computed in; every GPU of the list is fastest with bfloat16. */
+    /** The data type of the computation. All GPUs in the list are fastest with bfloat16. */
     public DType computed() {
         return device == DeviceKind.CPU
                 ? dtype.on(Device.CPU)
                 : dtype == ComputeDType.AUTO ? DType.BFLOAT16 : dtype.on(Device.CPU);
     }
 
-    /** What there is to say of it. */
+    /** A remark about the data type, if there is one. */
     public Optional<String> note() { return device == DeviceKind.CPU ? dtype.note(Device.CPU) : Optional.empty(); }
 }

@@ -5,10 +5,11 @@ import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 
 /**
- * The model that a policy is held near to while it learns from rewards.
+ * The reference model of RL methods, which limits how far the policy moves away from it.
  *
  * @param refModel its folder
  */
-@SettingGroup("Reference")
+@SettingGroup("Reference model")
 public record FrozenReference(
-        @Setting(names = Setting.Names.MODEL, doc = "Folder of the reference; none = the model as it is before the first step.") Optional<Path> refModel) {}
+        @Setting(names = Setting.Names.MODEL, doc = "Folder of the reference model. Default: the model before"
+                + " the first step.") Optional<Path> refModel) {}

@@ -4,25 +4,26 @@ import module java.base;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigWriter;
 import dev.hone.hub.Hub;
+import dev.hone.objective.Need;
 import dev.hone.objective.Objective;
 import dev.hone.tensor.ComputeDType;
 import dev.hone.tensor.Engine;
 import dev.hone.train.optim.LearningSettings;
 
 /**
- * Everything that can be set for a run.
+ * All settings of a run.
  *
- * @param own records of the method: its objective, and what else it asks for
+ * @param own records of the method: its objective and additional settings
  */
 public record JobSettings(ModelSettings model, DataSettings data, TrainingSettings training, LearningSettings learning,
         AdapterSettings adapter, RunSettings run, List<Record> own) {
-    /** @throws dev.hone.config.ConfigException for an adapter that does not fit the rest */
+    /** @throws dev.hone.config.ConfigException if the adapter settings do not fit the other settings */
     public JobSettings {
         own = List.copyOf(own);
         AdapterChecks.require(adapter, model, learning, own);
     }
 
-    /** The records, for readers, help and schema; those of the method before those of the run. */
+    /** All records, for readers, help and schema. The method's records precede the record of the run. */
     public static List<Class<? extends Record>> types(List<Class<? extends Record>> own) {
         List<Class<? extends Record>> types = new ArrayList<>(List.of(ModelSettings.class, DataSettings.class,
                 TrainingSettings.class, LearningSettings.class, AdapterSettings.class));
@@ -32,9 +33,9 @@ public record JobSettings(ModelSettings model, DataSettings data, TrainingSettin
     }
 
     /**
-     * The settings that a reader of {@link #types} took in.
+     * The settings from a reader of {@link #types}.
      *
-     * @param own the method's own records, as they were given to {@link #types}
+     * @param own the method's records, as passed to {@link #types}
      */
     public static JobSettings of(Config config, List<Class<? extends Record>> own) {
         return new JobSettings(config.get(ModelSettings.class), config.get(DataSettings.class),
@@ -43,38 +44,41 @@ public record JobSettings(ModelSettings model, DataSettings data, TrainingSettin
                 own.stream().<Record>map(config::get).toList());
     }
 
-    /** The same run, computed in that type. */
+    /** The same run with another data type for the computation. */
     public JobSettings in(ComputeDType dtype) {
         return new JobSettings(new ModelSettings(model.model(), dtype, model.device(), model.threads()), data, training,
                 learning, adapter, run, own);
     }
 
-    /** The same run on another of the host's CUDA devices, where none is named. */
+    /** The same run on the CUDA device for a rank of this host, unless the settings name a device. */
     public JobSettings on(int rank) {
         return new JobSettings(model.on(rank, Engine.cudaDevices()), data, training, learning, adapter, run, own);
     }
 
-    /** The same run with folders and files where it names models and data sets on the hub, which are fetched. */
+    /** The same run with local paths instead of hub names. Models and data sets are downloaded. */
     public JobSettings resolved(Hub hub) {
         return new JobSettings(hub.resolve(model), hub.resolve(data), training, learning, hub.resolve(adapter), run,
                 own.stream().map(hub::resolve).toList());
     }
 
-    /** The record of that type among the method's own. */
+    /** The method's record of the given type. */
     public <T> T own(Class<T> type) {
         return find(type).orElseThrow(() -> new IllegalArgumentException("settings without " + type.getSimpleName()));
     }
 
-    /** The record of that type among the method's own, where it has one. */
+    /** The method's record of the given type, if it has one. */
     public <T> Optional<T> find(Class<T> type) {
         return own.stream().filter(type::isInstance).map(type::cast).findFirst();
     }
 
-    /** The objective among the method's own records. */
+    /** The objective of the method. */
     public Objective<?> objective() {
         return own.stream().filter(Objective.class::isInstance).map(record -> (Objective<?>) record).findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("settings without an objective"));
     }
+
+    /** Minimum number of rows in a step: two if the objective compares rows. */
+    public int leastRows() { return objective().needs().contains(Need.WHOLE_STEP) ? 2 : 1; }
 
     public Map<String, Object> toMap() {
         List<Record> all = new ArrayList<>(List.of(model, data, training, learning, adapter));

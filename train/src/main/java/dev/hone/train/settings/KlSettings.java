@@ -4,15 +4,17 @@ import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.objective.advantage.KlController;
 
-/** The price, taken off the rewards, for leaving the reference. */
-@SettingGroup("Distance from the reference")
+/** The KL penalty on rewards, which keeps the policy close to the reference model. */
+@SettingGroup("KL penalty")
 public record KlSettings(
         @Setting(value = "0.05", min = 0, aliases = {
-                "init_kl_coef", "beta"}, doc = "Weight of the distance from the reference in the"
-                        + " rewards; 0 = no reference is loaded.") double klCoef,
-        @Setting(value = "0", min = 0, doc = "Distance, nats per answer, that kl_coef is steered to; 0 = kl_coef stays.") double klTarget,
-        @Setting(value = "10000", above = 0, doc = "Answers in which an error moves kl_coef by a fifth.") double klHorizon,
-        @Setting(value = "0", min = 0, doc = "Distance, nats per answer, beyond which the run goes back to its last good"
-                + " checkpoint and ends; 0 = never.") double klLimit) {
+                "init_kl_coef", "beta"}, doc = "Weight of the KL penalty in the rewards; 0 = no reference model"
+                        + " is loaded.") double klCoef,
+        @Setting(value = "0", min = 0, doc = "Target KL divergence from the reference model, in nats per"
+                + " completion; kl_coef adapts to reach it. 0 = kl_coef is constant.") double klTarget,
+        @Setting(value = "10000", above = 0, doc = "Number of completions after which kl_coef has changed by 20"
+                + " %, if the KL divergence is 20 % or more off the target.") double klHorizon,
+        @Setting(value = "0", min = 0, doc = "Maximum KL divergence from the reference model, in nats per"
+                + " completion. If it is exceeded, the run restores its last good checkpoint and ends. 0 = no limit.") double klLimit) {
     public KlController controller() { return new KlController(klCoef, klTarget, klHorizon); }
 }

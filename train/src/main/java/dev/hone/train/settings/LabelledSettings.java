@@ -14,22 +14,24 @@ import dev.hone.text.data.Schema;
 import dev.hone.text.encode.EncodeOptions;
 import dev.hone.text.encode.Truncation;
 
-/** How data that says how good answers are is read: pairs, verdicts, rankings, scores. */
+/** How to read data with labels for completions: pairs, verdicts, rankings and scores. */
 @SettingGroup("Labelled data")
 public record LabelledSettings(
-        @Setting(doc = "Columns by the part of a row that they hold, such as chosen=better_answer or"
-                + " prompt=context+question; others are found from the rows. Parts: prompt, system, tools, history, chosen,"
-                + " rejected, margin, reference, completion, label, answers, scores, ranks, best, score, prefix, steps, labels,"
-                + " first, second, better, safer, first_better, first_safer, first_safe, second_safe.") Map<String, String> columns,
-        @Setting(value = "false", doc = "Leave samples out, and count them, that do not fit max_length when their prompt is"
-                + " shortened, instead of stopping at the first. Answers are never cut.") boolean skipLongRows,
-        @Setting(value = "max_random", doc = "Which two answers of a scored list make a pair: any two, the best and the worst,"
-                + " the best two, or the best and any other.") PairOptions.Choice pairChoice,
-        @Setting(value = "42", doc = "Of the random choices of pairs.") long pairSeed,
-        @Setting(value = "0", doc = "Taken off a score for each character of its answer before answers are compared.") double lengthPenalty,
-        @Setting(value = "1", doc = "Margin of a pair from a scored list, for a difference of 1 between the scores.") double marginScale,
-        @Setting(value = "\\n", doc = "Written after each step of a solution; its last token carries the label. \\n is a line"
-                + " break, \\t a tab.") String stepSeparator) {
+        @Setting(doc = "Columns by their role in a row, such as chosen=better_answer or"
+                + " prompt=context+question; other columns are detected. Roles: prompt, system, tools, history, chosen,"
+                + " rejected, margin, reference, completion, label, answers, scores, ranks, best, score, prefix, steps,"
+                + " labels, first, second, better, safer, first_better, first_safer, first_safe, second_safe.") Map<String, String> columns,
+        @Setting(value = "false", doc = "Skip rows that are longer than max_length even with a shortened"
+                + " prompt, and report their number, instead of stopping at the first one. Completions are never"
+                + " truncated.") boolean skipLongRows,
+        @Setting(value = "max_random", doc = "Which two completions of a scored list form a pair: random = any"
+                + " two, max_min = best and worst, max_max = the best two, max_random = the best and any other.") PairOptions.Choice pairChoice,
+        @Setting(value = "42", doc = "Seed of the random choice of pairs.") long pairSeed,
+        @Setting(value = "0", doc = "Subtracted from a score for each character of the completion, before"
+                + " scores are compared.") double lengthPenalty,
+        @Setting(value = "1", doc = "Margin of a pair from a scored list, per unit of score difference.") double marginScale,
+        @Setting(value = "\\n", doc = "Text after each step of a solution; its last token carries the label."
+                + " \\n is a line break, \\t a tab.") String stepSeparator) {
     private static final String SEPARATOR = "\\n";
 
     public LabelledSettings {
@@ -43,22 +45,22 @@ public record LabelledSettings(
                 "Its last token carries the label of a step.").done();
     }
 
-    /** Columns found from the rows, best against any other answer, no row left out. */
+    /** The defaults: detected columns, pairs of the best and any other completion, no skipped rows. */
     public static LabelledSettings defaults() { return ConfigReader.record(LabelledSettings.class, Map.of()); }
 
-    /** The separator of steps as it is written. */
+    /** The step separator with line breaks and tabs. */
     public String separator() { return stepSeparator.replace("\\n", "\n").replace("\\t", "\t"); }
 
-    /** How pairs are drawn from scored lists. */
+    /** Options for choosing pairs from scored lists. */
     public PairOptions pairOptions() { return new PairOptions(pairChoice, pairSeed, lengthPenalty, marginScale); }
 
     /**
-     * How samples become rows of tokens. Of dialogues whose marks were found in the texts, as HH-RLHF has them, those
-     * that do not fit are left out and counted: nobody wrote them for this model.
+     * Options for encoding samples. If dialogues were detected in the texts, as in HH-RLHF, rows that are too long are
+     * skipped and counted, because the data was not written for this model.
      *
-     * @param skip leaves out what does not fit in any case
-     * @param asked for the texts
-     * @param schema that was found
+     * @param skip whether to skip rows that are too long in any case
+     * @param asked the dialogue format in the settings
+     * @param schema the detected schema
      */
     public EncodeOptions options(int maxLength, boolean skip, DialogueFormat asked, Schema schema) {
         boolean found = asked == DialogueFormat.AUTO && schema.dialogues() != DialogueFormat.NONE;
@@ -66,9 +68,11 @@ public record LabelledSettings(
                 .withStepSeparator(separator());
     }
 
-    /** How files are read, the columns of both records together. */
+    /** Options for reading the files, with the columns of both records. */
     public ReadOptions readOptions(DataSettings data, DataKind kind) {
-        if (kind != DataKind.PROMPTS) { data.requirePartners(); }
+        boolean prompts = kind == DataKind.PROMPTS;
+        if (prompts && columns.isEmpty()) { return data.promptOptions(); }
+        if (!prompts) { data.requirePartners(); }
         Map<String, String> parts = new TreeMap<>(columns);
         String system = parts.getOrDefault("system", "");
         parts.remove("system");
@@ -80,9 +84,9 @@ public record LabelledSettings(
     }
 
     /**
-     * Refuses settings that mean nothing for a kind of data, instead of passing over them.
+     * Refuses settings that have no effect for a kind of data, instead of ignoring them.
      *
-     * @throws dev.hone.config.ConfigException with all of them
+     * @throws dev.hone.config.ConfigException with all such settings
      */
     public void requireFor(DataKind kind, DataSettings data) {
         Checks checks = new Checks();
@@ -118,9 +122,11 @@ public record LabelledSettings(
                         answers)
                 .require(data.properties().isEmpty() || kind == DataKind.PROMPTS, "properties", data.properties(),
                         "nothing, for " + kind.title(), "All answers have their prompt in common.")
-                .require(data.messagesField().isEmpty(), "messages_field", data.messagesField(),
+                .require(data.messagesField().isEmpty() || kind == DataKind.PROMPTS, "messages_field",
+                        data.messagesField(),
                         "nothing, for " + kind.title(), "Name the parts of a row with columns.")
-                .require(data.datasetTextField().isEmpty() || kind == DataKind.GRADED, "dataset_text_field",
+                .require(data.datasetTextField().isEmpty() || kind == DataKind.GRADED || kind == DataKind.PROMPTS,
+                        "dataset_text_field",
                         data.datasetTextField(), "nothing, for " + kind.title(),
                         "Name the parts of a row with columns.")
                 .require(data.promptField().isEmpty()

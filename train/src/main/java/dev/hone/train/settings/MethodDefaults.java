@@ -10,8 +10,8 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The defaults of one method, from {@code defaults.yaml}. If {@code out} has a run, its defaults apply, so that runs and
- * pipelines of earlier versions resume although the defaults have changed.
+ * The defaults of one method, from {@code defaults.yaml}. If {@code out} contains a run, the defaults of that run
+ * apply, so that runs and pipelines of earlier versions can resume after defaults have changed.
  */
 final class MethodDefaults implements Defaults {
     private static final Map<String, Map<String, String>> ALL = all();

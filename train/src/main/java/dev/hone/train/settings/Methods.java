@@ -19,7 +19,7 @@ import dev.hone.objective.advantage.RewardShaping;
 import dev.hone.objective.policy.Lagrangian;
 import dev.hone.objective.registry.Objectives;
 
-/** What can be set of each method. */
+/** The settings of each training method. */
 public final class Methods {
     /** Tools whose configurations {@code hone config import} converts. */
     public static final List<ForeignTool> TOOLS = resource("tools.txt").lines()
@@ -36,7 +36,7 @@ public final class Methods {
         }
     }
 
-    /** A reader of these records that understands recipes of TRL too. */
+    /** A reader of these records that also accepts TRL configurations. */
     public static ConfigReader reader(List<? extends Class<? extends Record>> records) {
         return ConfigReader.of(records).with(TRL);
     }
@@ -46,8 +46,15 @@ public final class Methods {
         return reader(JobSettings.types(settings(entry))).with(MethodDefaults.of(entry.name()));
     }
 
-    /** The records of a method's own settings, the objective's among them. */
+    /** The records of a method's settings, including the objective. */
     public static List<Class<? extends Record>> settings(Objectives.Entry entry) {
+        List<Class<? extends Record>> own = new ArrayList<>(ofMethod(entry));
+        boolean answers = !own.contains(ScoreSettings.class) && !own.contains(QHeadSettings.class);
+        if (answers) { own.add(ComparisonSettings.Questions.class); }
+        return own;
+    }
+
+    private static List<Class<? extends Record>> ofMethod(Objectives.Entry entry) {
         if (!entry.extraSettings().isEmpty() || Objectives.inputs(entry.type()) == RolloutInputs.class) {
             return online(entry);
         }
@@ -66,17 +73,19 @@ public final class Methods {
         return own;
     }
 
-    /** Whether it learns what another model thinks of answers. */
+    /** Whether the method learns from the predictions of a teacher. */
     public static boolean learnsFromTeacher(Objectives.Entry entry) {
         return List.of(TeacherInputs.class, AlignedInputs.class).contains(Objectives.inputs(entry.type()));
     }
 
     private static List<Class<? extends Record>> online(Objectives.Entry entry) {
         List<Class<? extends Record>> own = new ArrayList<>(List.of(entry.type(), RolloutSettings.class,
-                RewardSettings.class));
+                RewardSettings.class, RolloutSettings.Environment.class));
         own.addAll(entry.extraSettings());
         if (Objectives.inputs(entry.type()) != TokenInputs.class) { own.add(FrozenReference.class); }
-        if (Objectives.inputs(entry.type()) == RolloutInputs.class) { own.add(PtxSettings.class); }
+        if (Objectives.inputs(entry.type()) == RolloutInputs.class) {
+            own.addAll(List.of(PtxSettings.class, RolloutSettings.Asynchronous.class));
+        }
         if (entry.extraSettings().contains(RewardShaping.class)) { own.add(KlSettings.class); }
         if (entry.extraSettings().contains(Gae.class) || entry.make().needs().contains(Need.VALUES)) {
             own.add(CriticSettings.class);
@@ -86,17 +95,17 @@ public final class Methods {
     }
 
     /**
-     * A run's settings from plain values, for code: the keys are those of the objective's command, and what is left out
-     * has its default.
+     * Creates the settings of a run from a map. The keys are the options of the objective's command; missing ones have
+     * their defaults.
      *
-     * @param objective by its name, such as {@code dpo}
-     * @throws dev.hone.config.ConfigException for keys or values that do not fit
+     * @param objective name, such as {@code dpo}
+     * @throws dev.hone.config.ConfigException if a key or value is invalid
      */
     public static JobSettings settings(String objective, Map<String, ?> values) {
         return settings(objective, reader -> reader.bind(values, ""));
     }
 
-    /** As {@link #settings(String, Map)} from the words of the objective's command. */
+    /** As {@link #settings(String, Map)}, from command-line arguments. */
     public static JobSettings settings(String objective, List<String> words) {
         return settings(objective, reader -> reader.parse(words));
     }

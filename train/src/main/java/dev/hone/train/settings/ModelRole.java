@@ -6,15 +6,15 @@ import dev.hone.config.ConfigException;
 import dev.hone.config.Nearest;
 import dev.hone.config.Problem;
 
-/** What a model of a run is there for. */
+/** The role of a model in a run. */
 public enum ModelRole {
     POLICY, CRITIC, REFERENCE, REWARD;
 
     /**
-     * Which models sit on each of some neighbouring ranks; those that are not named are with the policy.
+     * Parses the placement of models on neighbouring ranks. Models that are not named are placed with the policy.
      *
      * @param ranks names joined by {@code +}: {@code policy+reference, critic}
-     * @throws ConfigException for other names, a model in two places, and no policy in the first
+     * @throws ConfigException if a name is unknown or occurs twice, or if the first rank has no policy
      */
     static List<Set<ModelRole>> parse(List<String> ranks) {
         List<Set<ModelRole>> placed = new ArrayList<>();
@@ -45,7 +45,7 @@ public enum ModelRole {
                         .orElse("Name the models of each rank, the policy's first: policy+reference,critic+reward.")));
     }
 
-    /** @throws ConfigException where others than these models of a run shall have ranks of their own */
+    /** @throws ConfigException if a model that the run does not have is placed on a separate rank */
     public static void requireOnly(List<Set<ModelRole>> placed, Set<ModelRole> there) {
         List<String> others = placed.stream().skip(1).flatMap(Set::stream).filter(role -> !there.contains(role))
                 .map(ModelRole::text).toList();
@@ -56,13 +56,13 @@ public enum ModelRole {
                 .done();
     }
 
-    /** As {@link #parse} reads it. */
+    /** The inverse of {@link #parse}. */
     public static List<String> text(List<Set<ModelRole>> placed) {
         return placed.stream().map(each -> each.stream().sorted().map(ModelRole::text).collect(Collectors.joining("+")))
                 .toList();
     }
 
-    /** All ways to give the policy and others devices of their own, each with at least one of them. */
+    /** All ways to distribute the policy and other models over at least two devices. */
     public static List<List<Set<ModelRole>>> placements(Set<ModelRole> others) {
         List<List<Set<ModelRole>>> all = List.of(List.of(EnumSet.of(POLICY)));
         for (ModelRole role : others) {

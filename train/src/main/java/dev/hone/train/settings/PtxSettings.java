@@ -5,13 +5,14 @@ import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 
 /**
- * Demonstrations that are learned beside rewards, so that the policy keeps what it can (PPO-ptx, arXiv 2203.02155,
+ * Demonstrations to train on in addition to rewards, so that the policy keeps its abilities (PPO-ptx, arXiv 2203.02155,
  * eq. 2).
  */
-@SettingGroup("Demonstrations beside rewards")
+@SettingGroup("Demonstrations in addition to rewards (PPO-ptx)")
 public record PtxSettings(
-        @Setting(names = Setting.Names.DATASET, doc = "Demonstrations of which each step learns a few, too, as hone sft reads them: files, folders or globs.") List<String> ptxData,
-        @Setting(value = "1", above = 0, doc = "Weight of their loss, nats per trained token.") double ptxCoef,
-        @Setting(value = "8", min = 1, doc = "Demonstrations of a step.") int ptxBatchSize) {
+        @Setting(names = Setting.Names.DATASET, doc = "Demonstrations to train on in each step in addition to"
+                + " the rewards, in the format of hone sft: files, folders or globs.") List<String> ptxData,
+        @Setting(value = "1", above = 0, doc = "Weight of their loss, which is in nats per trained token.") double ptxCoef,
+        @Setting(value = "8", min = 1, doc = "Demonstrations per step.") int ptxBatchSize) {
     public PtxSettings { ptxData = List.copyOf(ptxData); }
 }

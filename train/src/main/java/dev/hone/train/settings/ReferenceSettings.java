@@ -4,8 +4,10 @@ import module java.base;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 
-/** The model that a policy is held near to. */
-@SettingGroup("Reference")
+/** The reference model for training on preferences. */
+@SettingGroup("Reference model")
 public record ReferenceSettings(
-        @Setting(names = Setting.Names.MODEL, doc = "Folder of the reference; none = the model as it is before the first step.") Optional<Path> refModel,
-        @Setting(doc = "Folder that keeps the reference's log-probs, by digests of model and rows, for any run that reads them; none = reference in out.") Optional<Path> referenceCache) {}
+        @Setting(names = Setting.Names.MODEL, doc = "Folder of the reference model. Default: the model before"
+                + " the first step.") Optional<Path> refModel,
+        @Setting(doc = "Folder that caches the reference model's log-probs for later runs with the same"
+                + " reference model and rows. Default: reference in out.") Optional<Path> referenceCache) {}

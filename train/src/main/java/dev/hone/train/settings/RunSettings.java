@@ -5,40 +5,61 @@ import dev.hone.config.Checks;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 
-/** What a run writes and when it looks at itself. */
+/** Output folder, checkpoints, logging and evaluation of a run. */
 @SettingGroup("Run")
 public record RunSettings(
-        @Setting(required = true, aliases = "output_dir", doc = "Folder of the run: model, checkpoints, metrics, report.") Path out,
-        @Setting(value = "false", aliases = "resume_from_checkpoint", doc = "Go on from the newest good checkpoint in out.") boolean resume,
-        @Setting(value = "false", doc = "Resume although settings or data are other than those of the checkpoint, so that the"
-                + " result is another, too.") boolean resumeAnyway,
-        @Setting(value = "false", aliases = "overwrite_output_dir", doc = "Start anew in a folder that holds a run: all that it left"
-                + " there is removed, other files stay.") boolean overwrite,
-        @Setting(value = "0", min = 0, doc = "Step after which the run ends with a checkpoint, as on Ctrl-C; below 1 a share of the run; 0 = its"
-                + " last. Learning rates are those of the whole run, which --resume with another stop_at finishes.") double stopAt,
-        @Setting(value = "steps", doc = "When checkpoints are written, besides that of the best evaluation: every save_steps, after each epoch, or"
-                + " no: only at the end and on Ctrl-C.") Rhythm saveStrategy,
-        @Setting(value = "500", min = 0, doc = "Steps between checkpoints; below 1 a share of the run; 0 = as save_strategy no.") double saveSteps,
-        @Setting(value = "2", min = 1, doc = "Checkpoints kept, besides the best.") int saveTotalLimit,
-        @Setting(value = "fp32", doc = "Number type of the saved model: fp32 or bf16.") SavedDType saveDtype,
-        @Setting(value = "5", min = 1e-6, doc = "Size of one file of the saved model, in GB.") double maxShardSize,
-        @Setting(value = "steps", doc = "When metrics.jsonl gets a row, with the means since the last one: every logging_steps, after each epoch, or"
-                + " no: at the first step and the last.") Rhythm loggingStrategy,
-        @Setting(value = "10", above = 0, doc = "Steps between rows of metrics.jsonl; below 1 a share of the run.") double loggingSteps,
-        @Setting(aliases = "evaluation_strategy", doc = "When held-out rows are looked at: every eval_steps, after each epoch, or no: never; none = after"
-                + " each epoch, or every eval_steps where they are given.") Optional<Rhythm> evalStrategy,
-        @Setting(value = "0", min = 0, doc = "Steps between evaluations; below 1 a share of the run; 0 = logging_steps.") double evalSteps,
-        @Setting(value = "true", doc = "Evaluate before the first step too, so that the report can say what changed.") boolean evalOnStart,
-        @Setting(value = "0", min = 0, doc = "Evaluations without a better eval_loss after which the run stops; 0 = never.") int earlyStoppingPatience,
-        @Setting(value = "0", min = 0, doc = "How much better eval_loss must be to count.") double earlyStoppingThreshold,
-        @Setting(value = "true", doc = "End with the weights of the best evaluation, where there was one.") boolean loadBestModelAtEnd,
-        @Setting(value = "3", min = 0, doc = "Prompts from the data whose continuations are shown before and after in the report.") int samples,
-        @Setting(value = "true", doc = "Write TensorBoard event files.") boolean tensorboard) {
+        @Setting(required = true, aliases = "output_dir", doc = "Folder of the run: model, checkpoints, metrics"
+                + " and report.") Path out,
+        @Setting(value = "false", aliases = "resume_from_checkpoint", doc = "Continue from the latest valid"
+                + " checkpoint in out.") boolean resume,
+        @Setting(value = "false", doc = "Resume even if settings or data differ from those of the checkpoint."
+                + " The result then differs from an uninterrupted run.") boolean resumeAnyway,
+        @Setting(value = "false", aliases = "overwrite_output_dir", doc = "Start again in a folder that contains a"
+                + " run. The files of the old run are deleted, all other files stay.") boolean overwrite,
+        @Setting(value = "0", min = 0, doc = "End the run with a checkpoint after this step, as Ctrl-C does;"
+                + " below 1, a share of the run; 0 = run to the end. The learning rate schedule is that of the complete"
+                + " run; continue with --resume and another stop_at.") double stopAt,
+        @Setting(value = "steps", doc = "When to write checkpoints: every save_steps, after each epoch, or only"
+                + " at the end and on Ctrl-C (no). The checkpoint of the best evaluation is always written.") Rhythm saveStrategy,
+        @Setting(value = "500", min = 0, doc = "Steps between checkpoints; below 1, a share of the run; 0 ="
+                + " same as save_strategy no.") double saveSteps,
+        @Setting(value = "2", min = 1, doc = "Number of checkpoints to keep, in addition to the best one.") int saveTotalLimit,
+        @Setting(value = "fp32", doc = "Number type of the saved model.") SavedDType saveDtype,
+        @Setting(value = "5", min = 1e-6, doc = "Maximum size of a file of the saved model, in GB.") double maxShardSize,
+        @Setting(value = "steps", doc = "When to write a row to metrics.jsonl, with the means since the last"
+                + " row: every logging_steps, after each epoch, or only at the first and last step (no).") Rhythm loggingStrategy,
+        @Setting(value = "10", above = 0, doc = "Steps between rows of metrics.jsonl; below 1, a share of the"
+                + " run.") double loggingSteps,
+        @Setting(aliases = "evaluation_strategy", doc = "When to evaluate on held-out data: every eval_steps,"
+                + " after each epoch, or never (no). Default: every eval_steps if set, otherwise after each epoch.") Optional<Rhythm> evalStrategy,
+        @Setting(value = "0", min = 0, doc = "Steps between evaluations; below 1, a share of the run; 0 ="
+                + " logging_steps.") double evalSteps,
+        @Setting(value = "true", doc = "Evaluate before the first step, to compare with the result.") boolean evalOnStart,
+        @Setting(doc = "Metric of the evaluation that decides which checkpoint is the best, such as eval_reward."
+                + " Default: eval_loss, or the reward if the policy generates completions.") Optional<String> metricForBestModel,
+        @Setting(doc = "Whether higher values of metric_for_best_model are better. Default: true, unless its name"
+                + " ends with loss or perplexity, or is ter.") Optional<Boolean> greaterIsBetter,
+        @Setting(value = "0", min = 0, doc = "Stop after this many evaluations without a better"
+                + " metric_for_best_model; 0 = never.") int earlyStoppingPatience,
+        @Setting(value = "0", min = 0, doc = "Minimum improvement that counts as better.") double earlyStoppingThreshold,
+        @Setting(value = "true", doc = "Save the weights of the best evaluation, if there was an evaluation,"
+                + " instead of the last weights.") boolean loadBestModelAtEnd,
+        @Setting(value = "3", min = 0, doc = "Number of prompts from the data for which the report compares"
+                + " completions before and after training.") int samples,
+        @Setting(value = "true", doc = "Write TensorBoard event files.") boolean tensorboard,
+        @Setting(doc = "Experiment trackers that receive the metrics: mlflow, wandb, trackio; all = those that are"
+                + " configured; none = no TensorBoard files either.") List<String> reportTo,
+        @Setting(doc = "Project or experiment in the trackers. Default: hone, or the tracker's environment variable.") Optional<String> project,
+        @Setting(doc = "Name of the run in the trackers. Default: the name of the folder out.") Optional<String> runName) {
     public RunSettings {
+        reportTo = List.copyOf(reportTo);
         new Checks().require(!(resume && overwrite), "overwrite", "true beside resume", "one of the two", "").done();
     }
 
-    /** When something is done again. */
+    /** Whether to write event files for TensorBoard. */
+    public boolean tensorboard() { return tensorboard && !reportTo.contains("none"); }
+
+    /** The interval of a repeated action. */
     public enum Rhythm {
         NO, STEPS, EPOCH;
 
@@ -52,18 +73,28 @@ public record RunSettings(
         }
     }
 
-    /** Steps after which a run of so many ends for now. */
+    /** Whether a higher value of a metric is better. */
+    public boolean greaterIsBetter(String metric) {
+        return greaterIsBetter.orElse(!metric.matches(".*(loss|perplexity)|(eval_)?ter"));
+    }
+
+    /** The step after which a run of {@code total} steps stops for now. */
     public long stopsAt(long total) {
         return stopAt == 0 ? total : (long) Math.min((double) total, stopAt < 1 ? Math.ceil(stopAt * total) : stopAt);
     }
 
-    /** Steps from one checkpoint to the next in a run of so many, of which an epoch has so many. */
+    /**
+     * Steps between checkpoints.
+     *
+     * @param total steps of the run
+     * @param epoch steps of an epoch
+     */
     public long savesEvery(long total, long epoch) { return saveStrategy.every(saveSteps, total, epoch); }
 
-    /** The same for rows of metrics. */
+    /** Steps between rows of metrics; parameters as in {@link #savesEvery}. */
     public long logsEvery(long total, long epoch) { return loggingStrategy.every(loggingSteps, total, epoch); }
 
-    /** The same for evaluations. */
+    /** Steps between evaluations; parameters as in {@link #savesEvery}. */
     public long evaluatesEvery(long total, long epoch) {
         return evalStrategy.orElse(evalSteps > 0 ? Rhythm.STEPS : Rhythm.EPOCH)
                 .every(evalSteps > 0 ? evalSteps : loggingSteps, total, epoch);

@@ -2,7 +2,7 @@ package dev.hone.train.settings;
 
 import dev.hone.tensor.DType;
 
-/** Number types of a saved model. */
+/** Data types of a saved model. */
 public enum SavedDType {
     FP32(DType.FLOAT32), BF16(DType.BFLOAT16);
 

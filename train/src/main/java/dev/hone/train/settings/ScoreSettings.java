@@ -5,12 +5,12 @@ import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.model.head.Pooling;
 
-/** The head of a model that scores. */
+/** The score head of a reward model. */
 @SettingGroup("Score head")
 public record ScoreSettings(
-        @Setting(doc = "Which hidden state is scored: last, first or mean; none = the last token of a decoder, the first of an"
-                + " encoder, or what a saved model says.") Optional<Pooling> pooling,
-        @Setting(value = "false", doc = "Keep mean and deviation of the training answers' scores in the saved model; hone score"
-                + " then gives normalised ones.") boolean normaliseScores,
-        @Setting(value = "false", doc = "Learn a vector for the tokens of the prompt and one for those of the answer, added to what is embedded; other"
-                + " programs pass over them.") boolean roleEmbeddings) {}
+        @Setting(doc = "Hidden state that is scored: last token, first token or mean of all tokens. Default:"
+                + " the saved model's setting, otherwise last for decoders and first for encoders.") Optional<Pooling> pooling,
+        @Setting(value = "false", doc = "Store the mean and standard deviation of the training scores in the"
+                + " model. hone score then prints normalised scores.") boolean normaliseScores,
+        @Setting(value = "false", doc = "Learn one embedding that is added to prompt tokens and one for"
+                + " completion tokens. Other programs ignore these embeddings.") boolean roleEmbeddings) {}

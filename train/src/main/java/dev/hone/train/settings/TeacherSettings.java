@@ -8,24 +8,39 @@ import dev.hone.model.layer.Quantisation;
 import dev.hone.tensor.ComputeDType;
 
 /**
- * The model that a student learns from, and whose answers both read. {@code beta}, the divergence, is the objective's.
+ * The teacher for distillation, and the completions on which teacher and student are compared. The divergence
+ * ({@code beta}) is a setting of the objective.
  */
 @SettingGroup("Teacher")
 public record TeacherSettings(
-        @Setting(names = Setting.Names.MODEL, aliases = "teacher_model_name_or_path", doc = "Folder of the teacher, or of an adapter, which names its base; it reads the student's tokens. None = the model itself as it is before its first step, shown privileged_context.") Optional<Path> teacherModel,
-        @Setting(value = "auto", doc = "What the teacher computes in: bf16, fp32, or auto: as the student.") ComputeDType teacherDtype,
-        @Setting(value = "none", doc = "What the teacher's matrices are kept as: none, nf4 (4 bits), int8, or stored: the blocks of a GGUF file, on the CPU.") Quantisation.Kind teacherQuantisation,
-        @Setting(value = "0", min = 0, doc = "Compare only so many of the teacher's best tokens, and all others as one: they are read once and kept, and the teacher is not in memory while the student learns. Needs lmbda 0 and no seq_kd. 0 = the whole vocabulary, read in each step. With teacher_url: how many are asked for beside the token that stands there, whoever wrote it.") int teacherTopK,
-        @Setting(doc = "Folder that keeps what teacher_top_k reads, by digests of teacher and rows, for any run that learns from them; none = reference in out.") Optional<Path> teacherCache,
-        @Setting(value = "0.5", min = 0, max = 1, doc = "Share of the steps that learn from answers that the student has just written to the rows' prompts (on-policy); the others learn from the rows' own.") double lmbda,
-        @Setting(value = "false", doc = "Let the teacher write the answers of the other steps (sequence-level distillation).") boolean seqKd,
-        @Setting(value = "0.9", above = 0, doc = "Divides the scores before a token of a written answer is drawn.") double temperature,
-        @Setting(value = "128", min = 1, aliases = "max_completion_length", doc = "Longest written answer in tokens.") int maxNewTokens,
-        @Setting(doc = "Column with what the teacher reads beside the prompt, and the student does not: a hint, or the answer itself.") String privilegedContext,
-        @Setting(value = TeacherSettings.PROMPT, doc = "How the teacher's prompt is made of the student's and privileged_context; \\n is a line break.") String teacherPromptTemplate,
-        @Setting(value = "0", min = 0, max = 1, doc = "Without teacher_model: how far the teacher moves to the student after a step; 0 = it stays as it was, 1 = it is the student.") double teacherUpdateRate,
-        @Setting(value = "1", min = 1, doc = "Optimizer steps between two moves of the teacher.") int teacherSyncSteps,
-        @Setting(value = "1", min = 1, doc = "Steps that learn from the same written answers.") int numIterations) {
+        @Setting(names = Setting.Names.MODEL, aliases = "teacher_model_name_or_path", doc = "Folder of the teacher, or of an"
+                + " adapter, whose configuration names the base model. The teacher must have the student's tokenizer."
+                + " Default: the initial model itself, with privileged_context in its prompt.") Optional<Path> teacherModel,
+        @Setting(value = "auto", doc = "Number type of the teacher's computation; auto = same as the student.") ComputeDType teacherDtype,
+        @Setting(value = "none", doc = "Format of the teacher's weights: none = not quantised, nf4 (4 bits),"
+                + " int8, or stored (the blocks of a GGUF file; CPU only).") Quantisation.Kind teacherQuantisation,
+        @Setting(value = "0", min = 0, doc = "Compare only the teacher's k most probable tokens, with all other"
+                + " tokens as one class; 0 = the whole vocabulary. The teacher's values are computed once and cached,"
+                + " so that the teacher uses no memory during training; this requires lmbda 0 and seq_kd false. With"
+                + " teacher_url: number of tokens to request for each position in addition to the actual token, for all"
+                + " completions.") int teacherTopK,
+        @Setting(doc = "Folder that caches the values of teacher_top_k for later runs with the same teacher and"
+                + " rows. Default: reference in out.") Optional<Path> teacherCache,
+        @Setting(value = "0.5", min = 0, max = 1, doc = "Share of the steps that train on completions of the"
+                + " student (on-policy). The other steps train on the completions in the data.") double lmbda,
+        @Setting(value = "false", doc = "In the other steps, train on completions that the teacher generates"
+                + " (sequence-level distillation).") boolean seqKd,
+        @Setting(value = "0.9", above = 0, doc = "Sampling temperature of generated completions.") double temperature,
+        @Setting(value = "128", min = 1, aliases = "max_completion_length", doc = "Maximum length of a generated"
+                + " completion in tokens.") int maxNewTokens,
+        @Setting(doc = "Column with additional text for the teacher, such as a hint or the solution. The"
+                + " student does not see it.") String privilegedContext,
+        @Setting(value = TeacherSettings.PROMPT, doc = "Template of the teacher's prompt, with {prompt} and"
+                + " {privileged_context}; \\n is a line break.") String teacherPromptTemplate,
+        @Setting(value = "0", min = 0, max = 1, doc = "Without teacher_model: share of the student's weights in"
+                + " each update of the teacher; 0 = the teacher never changes, 1 = it equals the student.") double teacherUpdateRate,
+        @Setting(value = "1", min = 1, doc = "Optimizer steps between updates of the teacher.") int teacherSyncSteps,
+        @Setting(value = "1", min = 1, doc = "Number of steps that use the same generated completions.") int numIterations) {
     static final String PROMPT = "{prompt}\\n\\n{privileged_context}";
 
     private static final Pattern PLACE = Pattern.compile("\\{(prompt|privileged_context)}");
@@ -49,7 +64,7 @@ public record TeacherSettings(
                 .done();
     }
 
-    /** How the teacher's matrices are kept. */
+    /** The format of the teacher's matrices. */
     public Quantisation codes() {
         return switch (teacherQuantisation) {
             case NONE -> Quantisation.NONE;
@@ -59,16 +74,21 @@ public record TeacherSettings(
         };
     }
 
-    /** What the teacher is asked. */
+    /**
+     * The teacher's prompt.
+     *
+     * @param own the student's prompt
+     * @param context the privileged context
+     */
     public String prompt(String own, String context) {
         return PLACE.matcher(teacherPromptTemplate.replace("\\n", "\n"))
                 .replaceAll(place -> Matcher.quoteReplacement(place.group().equals("{prompt}") ? own : context));
     }
 
     /**
-     * What is wrong with these beside a server, or without one.
+     * Checks these settings together with the settings of a teacher server.
      *
-     * @param server that may have the teacher
+     * @param server can be unconfigured
      */
     public void require(Checks checks, TeacherServer server) {
         checks.require(teacherModel.isPresent() || server.named() || !privilegedContext.isEmpty(), "teacher_model",
@@ -84,6 +104,6 @@ public record TeacherSettings(
                         "Written answers are new in each step, so nothing can be kept of them: give lmbda 0.");
     }
 
-    /** Whether answers are written at all. */
+    /** Whether training uses generated completions. */
     public boolean writes() { return lmbda > 0 || seqKd; }
 }

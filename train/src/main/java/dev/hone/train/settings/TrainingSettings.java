@@ -5,39 +5,50 @@ import dev.hone.config.Checks;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 
-/** How many steps, how large, and what keeps them steady and in memory. */
+/** Number and size of the steps, regularisation, memory use and parallelism. */
 @SettingGroup("Steps")
 public record TrainingSettings(
-        @Setting(value = "8", min = 1, doc = "Rows of a step, times gradient_accumulation_steps; on several devices they share them.") int perDeviceTrainBatchSize,
-        @Setting(value = "1", min = 1, doc = "Multiplies the rows of a step; the result is that of one large batch.") int gradientAccumulationSteps,
-        @Setting(value = "3", above = 0, doc = "Passes over the data; fractions allowed.") double numTrainEpochs,
-        @Setting(value = "-1", min = -1, doc = "Steps in all, instead of num_train_epochs; -1 = by epochs.") long maxSteps,
-        @Setting(value = "1", min = 0, doc = "Gradients are scaled down to this norm; 0 = never.") double maxGradNorm,
-        @Setting(value = "0", min = 0, doc = "NEFTune: strength of the noise on embeddings while training (arXiv 2310.05914).") double neftuneNoiseAlpha,
-        @Setting(min = 0, doc = "Mixtures of experts: weight of the loss that keeps them equally busy; 0 = off; else the model's own.") Optional<Double> routerAuxLossCoef,
-        @Setting(doc = "Learn without the dropout that the model's config.json names; none = so in all methods but sft. An adapter's own is lora_dropout.") Optional<Boolean> disableDropout,
-        @Setting(value = "42", doc = "Of row order, dropout and noise.") long seed,
-        @Setting(value = "0", min = 0, doc = "Tokens that go through the model together; 0 = chosen from the memory. Changes"
+        @Setting(value = "8", min = 1, doc = "Rows per step, multiplied by gradient_accumulation_steps. Several"
+                + " devices share these rows.") int perDeviceTrainBatchSize,
+        @Setting(value = "1", min = 1, doc = "Factor for the rows per step. The result is the same as with one"
+                + " large batch.") int gradientAccumulationSteps,
+        @Setting(value = "3", above = 0, doc = "Passes over the data; can be a fraction.") double numTrainEpochs,
+        @Setting(value = "-1", min = -1, doc = "Total number of steps, instead of num_train_epochs; -1 = use"
+                + " num_train_epochs.") long maxSteps,
+        @Setting(value = "1", min = 0, doc = "Maximum norm of the gradients; 0 = no clipping.") double maxGradNorm,
+        @Setting(value = "0", min = 0, doc = "NEFTune: strength of the noise on embeddings during training"
+                + " (arXiv 2310.05914); 0 = off.") double neftuneNoiseAlpha,
+        @Setting(min = 0, doc = "Mixture of experts: weight of the load-balancing loss; 0 = off. Default: the"
+                + " model's value.") Optional<Double> routerAuxLossCoef,
+        @Setting(doc = "Train without dropout: that of the model and lora_dropout. Default: true for all methods"
+                + " except sft.") Optional<Boolean> disableDropout,
+        @Setting(value = "42", doc = "Seed of row order, dropout and noise.") long seed,
+        @Setting(value = "0", min = 0, doc = "Tokens per forward pass; 0 = chosen to fit the memory. Changes"
                 + " memory and speed, not the result.") int microbatchTokens,
-        @Setting(value = "auto", aliases = "activation_checkpointing", doc = "Recompute layers in backward to save memory: auto, on, off,"
-                + " or feed_forward: only the inside of each feed-forward.") Recompute gradientCheckpointing,
-        @Setting(value = "-1", min = -1, doc = "How many of the lowest layers that train are recomputed whole; -1 = what gradient_checkpointing"
-                + " says, with auto the fewest that make room for a micro-batch.") int gradientCheckpointingLayers,
-        @Setting(value = "false", doc = "Move what recomputed layers keep, their inputs, out of the way until backward: on the CPU into a"
-                + " file that the system pages in and out, on CUDA into page-locked host memory; slower, same result.") boolean activationOffloading,
-        @Setting(value = "false", aliases = "optimizer_in_bwd", doc = "Step each layer inside of backward, as soon as its gradients are complete,"
-                + " and free them. Needs gradient_accumulation_steps 1, microbatch_tokens 0 and max_grad_norm 0.") boolean optimFusedBackward,
-        @Setting(value = "none", doc = "What several devices keep a part of each instead of all: none, zero1 (the optimizer's state), zero2"
-                + " (gradients too) or zero3 (weights too). Changes memory and speed, not the result.") ForecastSettings.Sharding sharding,
-        @Setting(value = "1", min = 1, doc = "How many devices take the same rows together, each a part of their tokens, for rows too long"
-                + " for one. Changes memory and speed, not the result.") int contextParallelSize,
-        @Setting(doc = "Models that sit on devices of their own while a policy learns from rewards: those of each device, joined by +, as in"
-                + " policy+reference,critic+reward. Devices then take the same rows together, as many as are named; none = each has all"
-                + " models. Changes memory and speed, not the result.") List<String> modelPlacement,
-        @Setting(value = "3", min = 1, doc = "Stop after this many steps in a row whose loss or gradient is not finite.") int maxSkippedSteps) {
-    /** So few steps from a small learning rate leave a model as it is. */
+        @Setting(value = "auto", aliases = "activation_checkpointing", doc = "Recompute layers in the backward pass"
+                + " to save memory; feed_forward recomputes only the feed-forward blocks.") Recompute gradientCheckpointing,
+        @Setting(value = "-1", min = -1, doc = "Number of layers to recompute completely, from the lowest"
+                + " trained layer upwards; -1 = as gradient_checkpointing says. auto recomputes as few layers as the"
+                + " memory allows.") int gradientCheckpointingLayers,
+        @Setting(value = "false", doc = "Move the inputs of recomputed layers out of device memory until the"
+                + " backward pass: on the CPU to a memory-mapped file, on CUDA to page-locked host memory. Slower, same"
+                + " result.") boolean activationOffloading,
+        @Setting(value = "false", aliases = "optimizer_in_bwd", doc = "Update each layer during the backward"
+                + " pass and free its gradients at once. Requires gradient_accumulation_steps 1, microbatch_tokens 0"
+                + " and max_grad_norm 0.") boolean optimFusedBackward,
+        @Setting(value = "none", doc = "Distribute over the devices: zero1 = optimizer state; zero2 = optimizer"
+                + " state and gradients; zero3 = weights as well; none = each device keeps everything. Changes memory"
+                + " and speed, not the result.") ForecastSettings.Sharding sharding,
+        @Setting(value = "1", min = 1, doc = "Number of devices that split each sequence, for rows that are too"
+                + " long for one device. Changes memory and speed, not the result.") int contextParallelSize,
+        @Setting(doc = "RL methods: models on separate devices. List the models of each device, joined by +,"
+                + " for example policy+reference,critic+reward. Each group of this many devices processes the same"
+                + " rows. Empty = each device has all models. Changes memory and speed, not the result.") List<String> modelPlacement,
+        @Setting(value = "3", min = 1, doc = "Stop after this many consecutive steps with a loss or gradient"
+                + " that is not finite.") int maxSkippedSteps) {
+    /** Below this number of steps, a small learning rate hardly changes a model. */
     private static final long FEW_STEPS = 20;
-    /** Steps after which one usually sees something. */
+    /** Number of steps after which training usually has a visible effect. */
     private static final long ENOUGH_STEPS = 100;
 
     public TrainingSettings {
@@ -71,7 +82,7 @@ public record TrainingSettings(
                 .done();
     }
 
-    /** When inner results of layers are made again instead of kept. */
+    /** Which activations are recomputed in the backward pass instead of stored. */
     public enum Recompute {
         AUTO, ON, OFF, TRUE, FALSE, FEED_FORWARD;
 
@@ -79,22 +90,22 @@ public record TrainingSettings(
 
         public boolean always() { return this == ON || this == TRUE; }
 
-        /** Whether all layers may run again. */
+        /** Whether whole layers can be recomputed. */
         boolean whole() { return always() || this == AUTO; }
 
-        /** Whether a number of layers means something. */
+        /** Whether the number of recomputed layers can be set. */
         boolean counted() { return this == AUTO || this == FEED_FORWARD; }
 
         public boolean never() { return this == OFF || this == FALSE; }
     }
 
-    /** The models of each of the devices that take the same rows; empty where each has all. */
+    /** The models of each device in a group that processes the same rows; empty if each device has all models. */
     public List<Set<ModelRole>> placed() { return ModelRole.parse(modelPlacement); }
 
-    /** Rows of one optimizer step. */
+    /** Rows per optimizer step. */
     public int rowsPerStep() { return Math.multiplyExact(perDeviceTrainBatchSize, gradientAccumulationSteps); }
 
-    /** Statistics before a run by epochs that has too few steps to change a model. */
+    /** A warning if a run by epochs has too few steps to change the model. */
     public Optional<String> fewSteps(long stepsPerEpoch) {
         long steps = totalSteps(stepsPerEpoch);
         return maxSteps > 0 || steps >= FEW_STEPS
@@ -106,6 +117,13 @@ public record TrainingSettings(
                         steps, steps == 1 ? "step" : "steps", stepsPerEpoch, Math.ceilDiv(ENOUGH_STEPS, stepsPerEpoch),
                         Math.ceilDiv(ENOUGH_STEPS, stepsPerEpoch) * stepsPerEpoch, perDeviceTrainBatchSize));
     }
+
+    /**
+     * Whether dropout applies.
+     *
+     * @param usual the default of the method
+     */
+    public boolean dropout(boolean usual) { return disableDropout.map(disabled -> !disabled).orElse(usual); }
 
     /** Optimizer steps of the whole run. */
     public long totalSteps(long stepsPerEpoch) {

@@ -1,4 +1,4 @@
-/** All that can be set. */
+/** The settings of the training commands. */
 @NullMarked
 package dev.hone.train.settings;
 

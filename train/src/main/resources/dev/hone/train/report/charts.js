@@ -10,6 +10,7 @@
     : value && Math.abs(value) < 1e-3 ? value.toExponential(2)
     : Number.isInteger(value) || Math.abs(value) >= 1000 ? Math.round(value).toLocaleString("en") : value.toPrecision(4);
 
+  // The legend has the values under the pointer, else the last ones.
   const draw = (place, chart) => {
     // Values that are not finite are texts; they become gaps, marked on the axis.
     const told = uPlot.join(chart.lines.map(line => [line.x, line.y]));
@@ -32,14 +33,14 @@
       legend: {markers: {fill: css, width: 0}},
       cursor: {y: false, sync: {key: "run", setSeries: false}, points: {size: 7, width: 0, fill: css}, hover: {prox: 12}},
       hooks: {draw: [marks]},
-      series: [{label: chart.across, value: (_, value) => exact(value)}, ...chart.lines.map((line, index) => ({
+      series: [{label: chart.across, value: (_, value) => exact(value ?? data[0].at(-1))}, ...chart.lines.map((line, index) => ({
         label: line.name,
         class: line.style,
         stroke: () => colour(`--c${line.colour % 6}`),
         alpha: line.style === "FAINT" ? .45 : 1,
         width: line.style === "FAINT" || line.style === "DOTS" ? 1.2 : 2,
         points: line.style === "DOTS" ? {show: true, size: 7, fill: () => colour(`--c${line.colour % 6}`)} : {size: 4},
-        value: (_, value, series, i) => i == null ? "" : exact(told[index + 1][i]),
+        value: (_, value, series, i) => exact(i == null ? told[index + 1].findLast(each => each != null) : told[index + 1][i]),
       }))],
     }, data, place);
   };

@@ -99,7 +99,7 @@ output_dir: {else: {out: "{}"}}
 overwrite_output_dir: {else: {overwrite: "{}"}}
 logging_steps save_steps save_strategy save_total_limit eval_steps eval_strategy load_best_model_at_end: same
 resume_from_checkpoint: {false: {}, else: {resume: true}}
-report_to: {none: {tensorboard: false}, tensorboard: {}, later: "Hone sends nothing to {}; a run's folder has metrics.jsonl, report.html and TensorBoard files."}
+report_to: {else: {report_to: "{*}"}}
 push_to_hub: {false: {}, later: "`hone push OUT/model org/name` uploads the model after the run."}
 hub_model_id: {else: {}}
 

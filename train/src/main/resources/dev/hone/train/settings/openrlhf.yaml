@@ -134,4 +134,5 @@ vllm.enforce_eager enforce_eager vllm.enable_sleep vllm_enable_sleep deepspeed_e
 
 data.image_key data.max_images_per_prompt actor.freeze_visual_encoder: {else: "Hone trains language models; it reads no images."}
 train.agent_func_path agent_func_path: {else: "Answers are written in one piece here, without an agent's environment."}
-train.async_enable async_train train.partial_rollout_enable: {false: {}, note: "Answers are written and learned from in turn."}
+train.async_enable async_train: {false: {}, true: {max_staleness: 1}}
+train.partial_rollout_enable: {false: {}, note: "All tokens of an answer come from the same weights."}

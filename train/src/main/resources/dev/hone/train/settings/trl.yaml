@@ -142,12 +142,7 @@ save_safetensors save_on_each_node enable_jit_checkpoint: {else: {}}
 ignore_data_skip restore_callback_states_from_checkpoint: {false: {}, note: "A resumed run finds its place by itself, bit for bit."}
 push_to_hub: {false: {}, later: "the model was not uploaded; hone push {out}/model {hub_model_id|'org/name'} does it"}
 hub_model_id hub_strategy hub_token hub_private_repo hub_always_push hub_revision hub_model_revision push_to_hub_revision push_to_hub_model_id push_to_hub_organization push_to_hub_token: {else: {}}
-report_to:
-  none: {tensorboard: false}
-  tensorboard: {tensorboard: true}
-  all: {}
-  later: "Hone sent nothing to {}; the metrics are in {out}: metrics.jsonl, report.html and TensorBoard files"
-run_name project trackio_space_id trackio_bucket_id trackio_static_space_id wandb_project wandb_entity wandb_run_group: {else: {}}
+trackio_space_id trackio_bucket_id trackio_static_space_id wandb_project wandb_entity wandb_run_group: {else: {}}
 logging_dir: {note: "TensorBoard files lie in out."}
 disable_tqdm log_level log_level_replica log_on_each_node: {else: {}}
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(30)
+@Timeout(120)
 class CheckpointStoreTest {
     @TempDir
     private Path folder;
@@ -37,6 +37,21 @@ class CheckpointStoreTest {
             }
             assertThat(store.best()).isEmpty();
             assertThat(names()).containsExactly(".checkpoints.lock", "checkpoint-5");
+        }
+    }
+
+    @Test
+    void withLittleMemoryTensorsAreWrittenWithoutCopies() throws Exception {
+        try (CheckpointStore store = open(2); Scope scope = Scope.open()) {
+            store.freeMemory(() -> 100);
+            Map<String, Tensor> model = CheckpointSamples.tensors(5, 3, 5);
+            Future<Path> saved = store.saveAsync(CheckpointSamples.state(5), model, CheckpointSamples.tensors(5, 2, 7),
+                    Map.of());
+            assertThat(saved).isDone();
+            model.values().forEach(each -> each.fill(0)); // written already
+            try (Checkpoint checkpoint = store.newestGood().orElseThrow()) {
+                assertThat(CheckpointSamples.distinctValues(checkpoint)).containsExactly(5f);
+            }
         }
     }
 

@@ -84,6 +84,25 @@ class TrainingDataTest {
                 9L, 10L);
     }
 
+    /** {@code hone data} shows the prompts that a run with rewards reads. */
+    @Test
+    void promptsAreReadInOneWay() throws IOException {
+        Path file = file("a.jsonl", IntStream.range(0, 10)
+                .mapToObj(i -> "{\"question\": [{\"role\": \"user\", \"content\": \"number %d\"}], \"answer\": \"%d\"}"
+                        .formatted(i % 4, i))
+                .toArray(String[]::new));
+        Settings settings = settings(file, "--messages_field", "question", "--eval_split", "0.3");
+        TrainingData shown = TrainingData.load(DataKind.PROMPTS, MODEL, settings.data(), settings.labelled());
+        PromptText read = PromptText.load(MODEL, settings.data());
+        assertThat(read.training()).extracting(PromptRow::ids)
+                .containsExactlyElementsOf(
+                        shown.training().examples().stream().map(row -> row.packed().ids()).toList());
+        assertThat(read.evaluation()).extracting(PromptRow::ids).containsExactlyElementsOf(
+                shown.evaluation().orElseThrow().examples().stream().map(row -> row.packed().ids()).toList());
+        assertThat(read.warnings()).anyMatch(warning -> warning.contains("3 of 3 held-out rows"));
+        assertThat(shown.report().warnings()).containsAll(read.warnings());
+    }
+
     @Test
     void oneLargePromptIsHeldOutWholeOrRefused() throws IOException {
         String[] rows = {pair("a", "1", "2"), pair("a", "3", "4"), pair("b", "1", "2"), pair("b", "3", "4"),
@@ -169,7 +188,7 @@ class TrainingDataTest {
     void longRowsEndTheReadOrAreLeftOut() throws IOException {
         Path file = file("a.jsonl", pair("p", "word ".repeat(60).strip(), "no"), pair("q", "a", "b"));
         assertThatThrownBy(() -> pairs(file, "--max_length", "40")).isInstanceOf(DataException.class)
-                .hasMessageContainingAll("a.jsonl", "line 1", "never cut", "skip_long_rows");
+                .hasMessageContainingAll("a.jsonl", "line 1", "never truncated", "skip_long_rows");
         TrainingData text = pairs(file, "--max_length", "40", "--skip_long_rows");
         assertThat(text.training().size()).isEqualTo(1);
         assertThat(text.training().counts().tooLong()).isEqualTo(1);
@@ -219,12 +238,12 @@ class TrainingDataTest {
         Path pairs = file("pairs.jsonl", ask + call("chosen", "") + no, ask + call("chosen", "3") + no);
         Path pairsOfCalls = file("calls.jsonl", ask + call("chosen", "") + no);
         Path rows = file("rows.jsonl", ask + call("completion", "") + "}", ask + call("completion", "3") + "}");
-        String expected = "1 of 2 rows have a reply that only calls a tool, the first ";
+        String expected = "1 of 2 rows have a reply that consists of a tool call, the first ";
         assertThat(pairs(pairs).report().warnings()).anyMatch(warning -> warning.startsWith(expected + pairs));
         assertThat(TrainingData.demonstrations(MODEL, settings(rows).data(), SampleOrder.Reads.ALL).report().warnings())
                 .anyMatch(warning -> warning.startsWith(expected + rows));
         assertThatThrownBy(() -> pairs(pairsOfCalls)).isInstanceOf(DataException.class)
-                .hasMessageContaining("1 of 1 rows").hasMessageContaining("learn to say nothing");
+                .hasMessageContaining("1 of 1 rows").hasMessageContaining("learn empty replies");
         Path template = Files.writeString(folder.resolve("calls.jinja"),
                 "{% for m in messages %}{{ m.role + m.content }}"
                         + "{% if m.tool_calls %}{{ m.tool_calls | tojson }}{% endif %}<|im_end|>{% endfor %}"

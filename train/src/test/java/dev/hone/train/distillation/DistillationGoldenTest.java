@@ -11,8 +11,8 @@ import dev.hone.objective.TeacherInputs;
 import dev.hone.objective.distillation.Gkd;
 import dev.hone.objective.distillation.Sdft;
 import dev.hone.tensor.DType;
-import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
+import dev.hone.tensor.TestDevice;
 import dev.hone.tensor.safetensors.Fixture;
 import dev.hone.testkit.Golden;
 import dev.hone.text.encode.Column;
@@ -23,7 +23,7 @@ import dev.hone.train.loop.TokenStep;
 import dev.hone.train.loop.TrainStep;
 import dev.hone.train.loop.Trainer;
 import dev.hone.train.loop.TrainerGoldenTest;
-import dev.hone.train.offline.PolicyCopy;
+import dev.hone.train.offline.FollowingCopy;
 import dev.hone.train.offline.ReferenceModel;
 import dev.hone.train.optim.Optimizer;
 import org.junit.jupiter.api.Tag;
@@ -37,7 +37,7 @@ class DistillationGoldenTest {
     private static final Path RUNS = Golden.path("distill", "runs");
 
     private static Decoder model(JsonNode folder) {
-        return Models.decoder(Golden.path(folder.asString()), DType.FLOAT32, Device.CPU);
+        return Models.decoder(Golden.path(folder.asString()), DType.FLOAT32, TestDevice.HERE);
     }
 
     @ParameterizedTest
@@ -67,14 +67,13 @@ class DistillationGoldenTest {
                 options.get("distillation_is_clip").asDouble());
         try (Decoder student = model(options.get("student"));
                 Fixture batches = Fixture.open(RUNS.resolve(name).resolve("batches.safetensors"))) {
-            PolicyCopy teacher = new PolicyCopy(model(options.get("student")), student);
             Map<IntBuffer, int[]> longer = new HashMap<>();
-            TokenStep steps = new TokenStep(student, new TeacherLoss<>(
-                    new TeacherModel(ReferenceModel.itself(teacher.decoder()), Optional.of(new TeacherPrompts(longer))),
-                    sdft), ForwardOptions.PLAIN);
-            try (FollowingTeacher all = new FollowingTeacher(steps, teacher,
+            try (FollowingCopy teacher = new FollowingCopy("teacher", model(options.get("student")), student,
                     options.path("teacher_update_rate").asDouble(0), 1)) {
-                replay(name, student, all, step -> {
+                TokenStep steps = new TokenStep(student, new TeacherLoss<>(new TeacherModel(
+                        ReferenceModel.itself(teacher.decoder()), Optional.of(new TeacherPrompts(longer))), sdft),
+                        ForwardOptions.PLAIN);
+                replay(name, student, followed(steps, teacher), step -> {
                     Map<Example, int[]> rows = answers(batches, step, "teacher_input_ids");
                     rows.forEach((row, read) -> longer.put(IntBuffer.wrap(AnswerWriter.prompt(row)),
                             Arrays.copyOf(read, read.length - AnswerWriter.answer(row).length)));
@@ -82,6 +81,16 @@ class DistillationGoldenTest {
                 });
             }
         }
+    }
+
+    private static TrainStep followed(TrainStep step, FollowingCopy teacher) {
+        return new TrainStep() {
+            @Override public Result train(Batch batch, long seed, long done) { return step.train(batch, seed, done); }
+
+            @Override public Result evaluate(Batch batch) { return step.evaluate(batch); }
+
+            @Override public void stepped(long steps) { teacher.stepped(steps); }
+        };
     }
 
     static void replay(String name, Decoder student, TrainStep steps, IntFunction<Batch> batches) {

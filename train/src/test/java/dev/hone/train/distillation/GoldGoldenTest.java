@@ -7,6 +7,7 @@ import module java.base;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.ForwardOptions;
 import dev.hone.model.hub.Models;
+import dev.hone.tensor.TestDevice;
 import dev.hone.text.encode.Example;
 import dev.hone.text.encode.Packed;
 import dev.hone.text.encode.TokenAlignment;
@@ -20,7 +21,6 @@ import dev.hone.objective.AlignedInputs;
 import dev.hone.objective.distillation.AlignedObjective.Joining;
 import dev.hone.objective.distillation.Gold;
 import dev.hone.tensor.DType;
-import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
@@ -79,7 +79,7 @@ class GoldGoldenTest {
                     number(options.get("uld_hybrid_matched_weight")),
                     number(options.get("uld_hybrid_unmatched_weight")), Gold.XToken.NONE, 0);
             Tensor loss = gold.compute(new AlignedInputs(Tensors.cat(students, 0), Tensors.cat(teachers, 0),
-                    common.on(Device.CPU), Tensors.of(weights).to(leaf.dtype()), likelihood(leaf, student)));
+                    common.on(TestDevice.HERE), Tensors.of(weights).to(leaf.dtype()), likelihood(leaf, student)));
             double value = expected.get("loss").asDouble();
             assertThat(loss.item()).isCloseTo(value, within(1e-6 + 1e-5 * value));
             loss.backward();
@@ -123,7 +123,7 @@ class GoldGoldenTest {
             Tensor own = common.projection().map(each -> each.of(AlignedTeacher.mean(student.exp(), sides.get(0))))
                     .orElseGet(() -> AlignedTeacher.joined(student, tokens, sides.get(0), gold.joining()));
             Tensor loss = gold.compute(new AlignedInputs(own,
-                    AlignedTeacher.joined(teacher, tokens, sides.get(1), gold.joining()), common.on(Device.CPU),
+                    AlignedTeacher.joined(teacher, tokens, sides.get(1), gold.joining()), common.on(TestDevice.HERE),
                     Tensors.full(1.0 / sides.get(0).size(), DType.FLOAT32, sides.get(0).size()),
                     student.gather(1, tokens).mean()));
             assertThat(loss.item()).isCloseTo(expected.get("loss").asDouble(), within(1e-5));
@@ -154,8 +154,8 @@ class GoldGoldenTest {
                 options.path("uld_crossentropy_weight").asDouble(0), 0.5, Optional.empty(), Optional.empty(),
                 Gold.XToken.NONE, 0);
         Map<IntBuffer, TokenAlignment> aligned = new HashMap<>();
-        try (Decoder student = Models.decoder(own, DType.FLOAT32, Device.CPU);
-                ReferenceModel teacher = ReferenceModel.of(Models.decoder(other, DType.FLOAT32, Device.CPU));
+        try (Decoder student = Models.decoder(own, DType.FLOAT32, TestDevice.HERE);
+                ReferenceModel teacher = ReferenceModel.of(Models.decoder(other, DType.FLOAT32, TestDevice.HERE));
                 Fixture batches = Fixture.open(run.resolve("batches.safetensors"))) {
             CommonTokens all = CommonTokens.of(Vocabulary.read(own), student.vocabulary(), Vocabulary.read(other),
                     teacher.decoder().vocabulary());
@@ -188,7 +188,7 @@ class GoldGoldenTest {
             int width = (int) batches.get(of + model + "input_ids").size(1);
             return IntStream.range(0, ids.length / width).mapToObj(row -> {
                 int[] kept = IntStream.range(row * width, (row + 1) * width).filter(i -> mask[i] != 0).toArray();
-                return new Side(Tensors.zeros(DType.FLOAT32, Device.CPU, 1),
+                return new Side(Tensors.zeros(DType.FLOAT32, TestDevice.HERE, 1),
                         IntStream.of(kept).map(i -> ids[i]).toArray(),
                         IntStream.of(kept).map(i -> labels[i]).toArray(),
                         IntStream.of(kept).flatMap(i -> IntStream.of(offsets[2 * i], offsets[2 * i + 1])).toArray());

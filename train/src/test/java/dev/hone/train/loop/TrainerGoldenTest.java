@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import module java.base;
+import dev.hone.tensor.TestDevice;
 import dev.hone.text.encode.Example;
 import dev.hone.config.ConfigReader;
 import dev.hone.model.adapter.Adapter;
@@ -74,7 +75,7 @@ public class TrainerGoldenTest {
     }
 
     private static Decoder policy(Path run, boolean adapts) {
-        Decoder policy = Models.decoder(Golden.path("runs", "init"), DType.FLOAT32, Device.CPU);
+        Decoder policy = Models.decoder(Golden.path("runs", "init"), DType.FLOAT32, TestDevice.HERE);
         if (adapts) {
             Adapter adapter = Adapter.load(policy, run.resolve("init_adapter")); // the policy closes it
             assertThat(policy.trainableParameters()).isEqualTo(adapter.parameters());
@@ -148,7 +149,7 @@ public class TrainerGoldenTest {
             for (Parameter parameter : parameters) {
                 for (Parameter.Slice slice : parameter.slices()) {
                     try (Scope scope = Scope.open()) {
-                        Tensor distance = parameter.view(slice).sub(end.get(slice.name())).abs();
+                        Tensor distance = parameter.view(slice).to(Device.CPU).sub(end.get(slice.name())).abs();
                         assertThat(distance.max().item()).as(slice.name()).isLessThan(tolerance);
                         assertThat(distance.mean().item()).as("mean of " + slice.name()).isLessThan(1e-6);
                     }

@@ -303,7 +303,7 @@ class ForecastTest {
         assertThat(rows("grpo", lengths).row()).isEqualTo(70 + 8 * 30);
         assertThat(rows("sft", lengths).row()).isEqualTo(100);
         assertThat(rows("dpo", "--max_length", "100", "--max_completion_length", "30", "--train_mode", "lora").row())
-                .isEqualTo(2 * 100); // its dropout draws for each answer
+                .isEqualTo(70 + 2 * 30);
     }
 
     @Test

@@ -72,6 +72,15 @@ class MemoryPlanTest {
                 .isCloseTo((long) (gaps * 2048 * policy.width() * Float.BYTES), within(1L));
     }
 
+    /** Weights and state of 80 GB on a GPU of 149 GB; then two ranks with 20 GB each on one GPU. */
+    @Test
+    void whatLiesOnAGpuIsTakenOffOnce() {
+        long fixed = 80_000_000_000L;
+        assertThat(MemoryPlan.onGpu(149_000_000_000L - fixed, fixed, 1)).isCloseTo(24_300_000_000L, within(10L));
+        assertThat(MemoryPlan.onGpu(149_000_000_000L - 2 * 20_000_000_000L, 20_000_000_000L, 2))
+                .isCloseTo(32_150_000_000L, within(10L));
+    }
+
     @Test
     void aMicroBatchIsNeverLargerThanTheLargestStep() {
         TrainingSettings training = ConfigReader.of(List.of(TrainingSettings.class)).parse(List.of())

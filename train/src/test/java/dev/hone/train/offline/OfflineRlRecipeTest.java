@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.within;
 
 import module java.base;
 import dev.hone.config.ConfigException;
-import dev.hone.config.ConfigReader;
 import dev.hone.model.ModelException;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.backbone.Decoder;
@@ -44,7 +43,6 @@ import dev.hone.train.data.EpochBatches;
 import dev.hone.train.loop.RecipeRuns;
 import dev.hone.train.loop.SequenceStep;
 import dev.hone.train.run.RunSummary;
-import dev.hone.train.settings.QHeadSettings;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -86,8 +84,7 @@ class OfflineRlRecipeTest {
     }
 
     private static SequenceStep<IlqlInputs> trainStep(IlqlModel model) {
-        return new SequenceStep<>(new IlqlInputBuilder(model, ForwardOptions.PLAIN,
-                ConfigReader.record(QHeadSettings.class, Map.of())), OBJECTIVE);
+        return new SequenceStep<>(new IlqlInputBuilder(model, ForwardOptions.PLAIN), OBJECTIVE);
     }
 
     private static Batch batch(int microbatchTokens) {
@@ -155,8 +152,7 @@ class OfflineRlRecipeTest {
                 each.value().fill(0); // slow Qs of 0 whatever the states
             }
             SequenceStep<IlqlInputs> trainStep = new SequenceStep<>(
-                    new IlqlInputBuilder(model, ForwardOptions.PLAIN,
-                            ConfigReader.record(QHeadSettings.class, Map.of())),
+                    new IlqlInputBuilder(model, ForwardOptions.PLAIN),
                     fixed);
             trainStep.train(batch(20), 1, 0);
             List<Parameter> trained = model.parameters().stream().filter(Parameter::trainable).toList();

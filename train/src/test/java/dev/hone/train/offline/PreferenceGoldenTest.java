@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import module java.base;
+import dev.hone.tensor.TestDevice;
 import dev.hone.train.data.Microbatches;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.ForwardOptions;
@@ -16,7 +17,6 @@ import dev.hone.objective.ScoreInputs.ScorePairInputs;
 import dev.hone.objective.UnpairedObjective;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.tensor.DType;
-import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.safetensors.Fixture;
@@ -64,8 +64,8 @@ class PreferenceGoldenTest {
         for (boolean sharesPrompt : List.of(false, true)) {
             JsonNode golden = Golden.json(run.resolve("golden.json"));
             Object objective = objective(COMMANDS.get(trainer(run)), golden.get("options"));
-            try (Decoder policy = Models.decoder(Golden.path("runs", "init"), DType.FLOAT32, Device.CPU);
-                    Decoder reference = Models.decoder(Golden.path("runs", "init"), DType.FLOAT32, Device.CPU);
+            try (Decoder policy = Models.decoder(Golden.path("runs", "init"), DType.FLOAT32, TestDevice.HERE);
+                    Decoder reference = Models.decoder(Golden.path("runs", "init"), DType.FLOAT32, TestDevice.HERE);
                     Fixture batches = Fixture.open(run.resolve("batches.safetensors"))) {
                 CompletionReader reader = new CompletionReader(policy, ForwardOptions.PLAIN, Optional.empty());
                 if (objective instanceof UnpairedObjective judged) {
@@ -87,7 +87,8 @@ class PreferenceGoldenTest {
             @SuppressWarnings("unchecked")
             var objective = (dev.hone.objective.Objective<ScorePairInputs>) objective("reward", options);
             try (RewardModel model = RewardModel.start(Golden.path("runs", "init_reward"), HeadOptions.reward(1),
-                    DType.FLOAT32, Device.CPU); Fixture batches = Fixture.open(run.resolve("batches.safetensors"))) {
+                    DType.FLOAT32, TestDevice.HERE);
+                    Fixture batches = Fixture.open(run.resolve("batches.safetensors"))) {
                 ScoreKind<ScorePairInputs> kind = ScoreKind.of(objective);
                 replay(run, model,
                         new SequenceStep<>(new RewardModelRecipe.ScoreInputBuilder<>(model, ForwardOptions.PLAIN, kind),

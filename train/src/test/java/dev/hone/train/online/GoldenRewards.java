@@ -51,12 +51,12 @@ record GoldenRewards(List<RolloutGroup> groups, RewardScores scores) {
     static GoldenRewards of(GoldenRollouts step, Table table, Models models, AdvantageMaker.Method method) {
         List<List<Integer>> groups = step.groups();
         List<Example> rows = step.rows(true);
-        List<RolloutReader.Statistics> said = new RolloutReader(models.policy, 1, ValueBins.NONE,
+        List<Example> said = new RolloutReader(models.policy, 1, ValueBins.NONE,
                 new Microbatches(1000)).read(rows);
         List<Example> referred = new CompletionReader(models.reference, 1).withReference(rows, new Microbatches(1000));
         double[] prices = new double[groups.size() * SIZE];
         for (int i = 0; i < prices.length; i++) {
-            float[] own = said.get(i / SIZE).logProbs().get(i % SIZE);
+            float[] own = rows.get(i / SIZE).packed().split(said.get(i / SIZE).column(Column.BEHAVIOUR)).get(i % SIZE);
             Example row = referred.get(i / SIZE);
             float[] reference = row.packed().split(row.column(Column.REFERENCE)).get(i % SIZE);
             for (int t = 0; t < own.length; t++) { prices[i] += method.kl().beta() * (own[t] - reference[t]); }
@@ -67,7 +67,7 @@ record GoldenRewards(List<RolloutGroup> groups, RewardScores scores) {
         for (int g = 0; g < groups.size(); g++) {
             List<Rollout> own = new ArrayList<>();
             for (int i = 0; i < SIZE; i++) {
-                float[] logProbs = said.get(g).logProbs().get(i);
+                float[] logProbs = rows.get(g).packed().split(said.get(g).column(Column.BEHAVIOUR)).get(i);
                 int answer = groups.get(g).get(i);
                 own.add(new Rollout(g, i, step.prompts()[answer], step.completions()[answer], logProbs,
                         logProbs, List.of(), StopReason.LENGTH, Optional.of("")));

@@ -62,7 +62,7 @@ class HintedTeacherTest {
         try (Decoder policy = Models.decoder(Golden.path("runs", "init"), DType.FLOAT32, Device.CPU);
                 Decoder other = Models.decoder(Golden.path("distill", "runs", "teacher"), DType.FLOAT32, Device.CPU);
                 Scope scope = Scope.open()) {
-            HintedTeacher teacher = new HintedTeacher(() -> ReferenceModel.itself(other), objective, TEMPERATURE);
+            HintedTeacher teacher = new HintedTeacher(ReferenceModel.itself(other), objective, TEMPERATURE);
             List<Example> rows = rows();
             TokenBatch batch = TokenBatch.rounded(Packer.join(rows.stream().map(Example::packed).toList()),
                     policy.vocabulary(), Device.CPU);

@@ -33,7 +33,7 @@ class LogProbCheckTest {
             Example row = Example.of(new int[]{5, 6, 7}, List.of(ANSWER));
             float[] sampled = new RolloutReader(model, 1, ValueBins.NONE, new Microbatches(1000)).read(List.of(row))
                     .getFirst()
-                    .logProbs().getFirst()
+                    .column(Column.BEHAVIOUR)
                     .clone();
             for (int t = 0; t < sampled.length; t++) { sampled[t] += shift; }
             Example judged = row.with(Column.SAMPLED, sampled).with(Column.ADVANTAGE, new float[]{1, 1, 1})
@@ -41,9 +41,10 @@ class LogProbCheckTest {
             RolloutInputBuilder builder = new RolloutInputBuilder(model, ForwardOptions.PLAIN,
                     new RolloutInputBuilder.Reading(1, 8, false, ValueBins.NONE));
             Reinforce objective = (Reinforce) Objectives.find("reinforce").orElseThrow().make();
-            try (TrainStep guard = new LogProbCheck(new SequenceStep<>(builder, objective), DType.FLOAT32,
-                    true)) {
-                return guard.train(new Batch(List.of(List.of(judged)), 0, List.of("one"), told), 1, 0);
+            Batch batch = new Batch(List.of(List.of(judged)), 0, List.of("one"), told);
+            try {
+                return new LogProbCheck(DType.FLOAT32, true).after(batch, 0,
+                        new SequenceStep<>(builder, objective).train(batch, 1, 0));
             } finally {
                 model.parameters().forEach(dev.hone.tensor.autograd.Parameter::clearGradient);
             }

@@ -3,11 +3,10 @@ package dev.hone.train.online;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
-import dev.hone.objective.advantage.ValueBins;
-import dev.hone.train.data.Microbatches;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.head.ActorCritic;
 import dev.hone.model.hub.Models;
+import dev.hone.objective.advantage.ValueBins;
 import dev.hone.objective.policy.TopMask;
 import dev.hone.rollout.sampling.AllowedTokens;
 import dev.hone.rollout.sampling.GuideTopP;
@@ -17,9 +16,11 @@ import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Parameter;
+import dev.hone.text.encode.Column;
 import dev.hone.text.encode.Example;
 import dev.hone.text.tokenizer.TokenSet;
 import dev.hone.train.data.Batch;
+import dev.hone.train.data.Microbatches;
 import dev.hone.train.loop.RecipeRuns;
 import dev.hone.train.loop.TrainStep;
 import org.junit.jupiter.api.Test;
@@ -46,13 +47,12 @@ class MaskPolicyTest {
         Example row = Example.of(new int[]{5, 9, 7}, List.of(new int[]{4, 8}));
         return new RolloutReader(new ActorCritic(model, List.of()), 1, ValueBins.NONE, new Microbatches(99))
                 .read(List.of(row))
-                .getFirst().logProbs()
-                .getFirst();
+                .getFirst().column(Column.BEHAVIOUR);
     }
 
     @Test
     void itIsThePolicyRightAfterItWasRenewedAndAnEarlierOneBefore() {
-        try (Decoder policy = model(); MaskPolicy mask = new MaskPolicy(model(), policy, SETTINGS)) {
+        try (Decoder policy = model(); MaskPolicy mask = new MaskPolicy(model(), policy, SETTINGS, 4)) {
             float[] first = said(policy);
             assertThat(said(guide(mask.before(0, 0, ENDS)))).isEqualTo(first);
             learn(policy);
@@ -68,7 +68,7 @@ class MaskPolicyTest {
 
     @Test
     void whatMayBeDrawnIsKeptAndAsTheSettingsSay() {
-        try (Decoder policy = model(); MaskPolicy mask = new MaskPolicy(model(), policy, SETTINGS)) {
+        try (Decoder policy = model(); MaskPolicy mask = new MaskPolicy(model(), policy, SETTINGS, 4)) {
             AllowedTokens support = mask.before(0, 4, ENDS);
             assertThat(support.kept()).isTrue();
             assertThat(support.minNewTokens()).isEqualTo(4);
@@ -86,9 +86,9 @@ class MaskPolicyTest {
 
     @Test
     void checkpointsPutItBackInPlace() {
-        try (Decoder policy = model(); MaskPolicy mask = new MaskPolicy(model(), policy, SETTINGS)) {
+        try (Decoder policy = model(); MaskPolicy mask = new MaskPolicy(model(), policy, SETTINGS, 4)) {
             Decoder guide = guide(mask.before(0, 0, ENDS));
-            Map<String, Tensor> kept = mask.beside(new Nothing(), 4).stateDict().tensors();
+            Map<String, Tensor> kept = mask.stateDict().tensors();
             assertThat(kept).hasSameSizeAs(policy.parameters())
                     .allSatisfy((name, weight) -> assertThat(name).startsWith("mask_policy/"));
             float[] before = said(guide);
@@ -97,22 +97,13 @@ class MaskPolicyTest {
         }
     }
 
-    /** Learns nothing. */
-    private record Nothing() implements TrainStep {
-        @Override public Result train(Batch batch, long seed, long step) {
-            return new Result(0, dev.hone.objective.MetricTotals.NONE);
-        }
-
-        @Override public Result evaluate(Batch batch) { return train(batch, 0, 0); }
-    }
-
     @Test
     void itsNumberIsTold() {
-        try (Decoder policy = model(); MaskPolicy mask = new MaskPolicy(model(), policy, SETTINGS)) {
-            TrainStep trainStep = mask.beside(new Nothing(), 4);
+        try (Decoder policy = model(); MaskPolicy mask = new MaskPolicy(model(), policy, SETTINGS, 4)) {
             Batch none = new Batch(List.of(), 0, List.of());
             for (long step : new long[]{0, 7, 8, 15, 16, 40}) {
-                assertThat(trainStep.train(none, 0, step).metrics().reported()).containsEntry("mask/refreshes",
+                assertThat(mask.after(none, step, TrainStep.Result.NONE).metrics().reported()).containsEntry(
+                        "mask/refreshes",
                         (double) (step / 8));
             }
         }

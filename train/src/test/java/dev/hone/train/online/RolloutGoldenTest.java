@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import module java.base;
 import dev.hone.objective.advantage.ValueBins;
+import dev.hone.tensor.TestDevice;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.train.data.Microbatches;
 import dev.hone.train.data.ModelPlacement;
@@ -25,7 +26,6 @@ import dev.hone.objective.advantage.RewardShaping;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.reward.Rewards;
 import dev.hone.tensor.DType;
-import dev.hone.tensor.Device;
 import dev.hone.tensor.safetensors.Fixture;
 import dev.hone.testkit.Golden;
 import dev.hone.text.encode.Column;
@@ -109,10 +109,11 @@ class RolloutGoldenTest {
             Replay replay = Replay.of(model, golden);
             AdvantageMaker.Method method = method(golden);
             AdvantageMaker maker = new AdvantageMaker(model,
-                    () -> method.kl().beta() > 0 || method.referenceInLoss()
+                    method.kl().beta() > 0 || method.referenceInLoss()
                             ? Optional.of(ReferenceModel.itself(reference))
                             : Optional.empty(),
-                    method, rollouts(golden), new Microbatches(50), ModelPlacement.everywhere(Collective.ALONE));
+                    method, rollouts(golden), new Microbatches(50), ModelPlacement.everywhere(Collective.ALONE),
+                    true);
             try (Optimizer optimizer = replay.optimizer) {
                 ExperienceMaker.Result made = null;
                 Map<String, Double> metrics = Map.of();
@@ -137,7 +138,9 @@ class RolloutGoldenTest {
 
     private static boolean has(JsonNode golden, int step) { return golden.get("history").get(step).has("loss"); }
 
-    private static Decoder decoder() { return Models.decoder(Golden.path("runs", "init"), DType.FLOAT32, Device.CPU); }
+    private static Decoder decoder() {
+        return Models.decoder(Golden.path("runs", "init"), DType.FLOAT32, TestDevice.HERE);
+    }
 
     private static ActorCritic policy() { return new ActorCritic(decoder(), List.of()); }
 

@@ -219,20 +219,20 @@ class RolloutLawsTest {
     @EnumSource(value = Kind.class, mode = EnumSource.Mode.EXCLUDE, names = "NONE")
     void valuesAndLogProbsDoNotDependOnTheLayout(Kind kind) {
         try (ActorCritic model = model(kind)) {
-            List<float[]> shared = said(model, kind, true, said -> said.values().getFirst());
-            List<float[]> apart = said(model, kind, false, said -> said.values().getFirst());
+            List<float[]> shared = said(model, kind, true, Column.VALUE);
+            List<float[]> apart = said(model, kind, false, Column.VALUE);
             near(shared, apart);
-            near(said(model, kind, true, RolloutReader.Statistics::logProbs),
-                    said(model, kind, false, RolloutReader.Statistics::logProbs));
+            near(said(model, kind, true, Column.BEHAVIOUR),
+                    said(model, kind, false, Column.BEHAVIOUR));
             assertThat(shared.getFirst()[0]).as("the first values are those of the same state")
                     .isCloseTo(shared.get(1)[0], within(1e-5f));
         }
     }
 
     private static List<float[]> said(ActorCritic model, Kind kind, boolean sharesPrompt,
-            Function<RolloutReader.Statistics, List<float[]>> what) {
+            Column what) {
         return new RolloutReader(model, COLD, kind.bins(), new Microbatches(30)).read(rows(sharesPrompt, false))
-                .stream().map(what)
+                .stream().map(row -> row.packed().split(row.column(what)))
                 .flatMap(List::stream)
                 .toList();
     }
@@ -254,7 +254,7 @@ class RolloutLawsTest {
             List<List<float[]>> distances = new RolloutReader(model, COLD, ValueBins.NONE, new Microbatches(20))
                     .divergence(rows,
                             ReferenceModel.itself(other));
-            List<float[]> logProbs = said(model, Kind.NONE, false, RolloutReader.Statistics::logProbs);
+            List<float[]> logProbs = said(model, Kind.NONE, false, Column.BEHAVIOUR);
             List<Example> referred = new CompletionReader(other, COLD).withReference(rows, new Microbatches(20));
             for (int r = 0; r < rows.size(); r++) {
                 Example row = rows.get(r);
@@ -334,13 +334,13 @@ class RolloutLawsTest {
         KlController start = new KlController(0.5, 1e-3, 10);
         try (ActorCritic model = model(Kind.NONE);
                 Decoder other = Models.decoder(Golden.path("models", "llama"), DType.FLOAT32, Device.CPU)) {
-            AdvantageMaker maker = new AdvantageMaker(model, () -> Optional.of(ReferenceModel.itself(other)),
+            AdvantageMaker maker = new AdvantageMaker(model, Optional.of(ReferenceModel.itself(other)),
                     new AdvantageMaker.Method(
                             new RewardShaping(KlEstimator.K1, Optional.empty(), List.of(), Optional.empty()), start,
                             ConfigReader.record(MeanBaseline.class, Map.of()), ValueBins.NONE, false, false, 0,
                             Optional.empty(), OptimalValues.NONE),
                     ConfigReader.record(RolloutSettings.class, Map.of()), new Microbatches(100),
-                    ModelPlacement.everywhere(Collective.ALONE));
+                    ModelPlacement.everywhere(Collective.ALONE), true);
             List<RolloutGroup> groups = List.of(group());
             double first = shaped(maker, groups);
             double distance = (2.0 - first) / 0.5;

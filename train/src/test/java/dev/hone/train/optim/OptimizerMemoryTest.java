@@ -23,7 +23,13 @@ class OptimizerMemoryTest {
         }
 
         @Override public boolean away(Device device) { return true; }
+
+        @Override public Tensor near(Tensor gradient) {
+            COPIES.incrementAndGet();
+            return gradient.copy();
+        }
     };
+    private static final AtomicInteger COPIES = new AtomicInteger();
 
     @ParameterizedTest
     @CsvSource({"adamw, FLOAT32", "adamw, BFLOAT16", "adamw_8bit, FLOAT32", "adam, FLOAT32", "sgd, BFLOAT16",
@@ -32,7 +38,9 @@ class OptimizerMemoryTest {
             "schedule_free_adamw, BFLOAT16", "muon, BFLOAT16", "adafactor, BFLOAT16"})
     void stepsAreTheSame(String optim, DType dtype) {
         List<float[]> resident = stepped(optim, dtype, OptimizerMemory.RESIDENT);
+        COPIES.set(0);
         List<float[]> away = stepped(optim, dtype, ELSEWHERE);
+        assertThat(COPIES).hasValue(2 * 3); // each gradient travels whole, once a step
         List<float[]> untouched = stepped("sgd", dtype, OptimizerMemory.RESIDENT);
         for (int i = 0; i < resident.size(); i++) {
             // AdamW in one pass of our own, which muon uses for vectors, and by libtorch's kernel: the last bit differs

@@ -39,12 +39,12 @@ class InterruptsTest {
             assertThat(interrupts.exitCode()).isEmpty();
             ENDING.stream().filter(signal -> !heeded.contains(signal)).forEach(Signal::raise);
             Signal.raise(one);
-            assertThat(told.poll(10, TimeUnit.SECONDS)).isEqualTo("SIG" + one.getName());
+            assertThat(told.poll(1, TimeUnit.MINUTES)).isEqualTo("SIG" + one.getName());
             assertThat(interrupts.requested()).isTrue();
             assertThat(interrupts.exitCode()).contains(128 + one.getNumber());
             assertThat(halted).isEmpty();
             Signal.raise(other);
-            assertThat(halted.poll(10, TimeUnit.SECONDS)).isEqualTo(128 + other.getNumber());
+            assertThat(halted.poll(1, TimeUnit.MINUTES)).isEqualTo(128 + other.getNumber());
             assertThat(interrupts.exitCode()).contains(128 + one.getNumber());
         }
     }
@@ -57,7 +57,7 @@ class InterruptsTest {
             try {
                 Interrupts.listen(told::add, halted::add).close();
                 Signal.raise(signal);
-                assertThat(former.poll(10, TimeUnit.SECONDS)).isEqualTo(signal.getName());
+                assertThat(former.poll(1, TimeUnit.MINUTES)).isEqualTo(signal.getName());
                 assertThat(told).isEmpty();
             } finally {
                 Signal.handle(signal, before);

@@ -19,7 +19,7 @@ class JsonlSinkTest {
 
     private void run(long resumeStep, long from, long to) {
         try (JsonlSink sink = JsonlSink.open(file(), row -> row.step() <= resumeStep, InstantSource.system())) {
-            for (long step = from; step <= to; step++) { sink.record(step, Map.of("loss", 1.0 / step)); }
+            for (long step = from; step <= to; step++) { sink.metrics(step, Map.of("loss", 1.0 / step)); }
         }
     }
 
@@ -34,12 +34,12 @@ class JsonlSinkTest {
         values.put("rewards/\"odd\"\nname", 1e-300);
         values.put("a", 0.1 + 0.2);
         try (JsonlSink sink = JsonlSink.open(file(), row -> false, () -> Instant.ofEpochMilli(1_790_000_000_123L))) {
-            sink.record(7, values);
+            sink.metrics(7, values);
             JsonNode row = JSON.readTree(Files.readString(file()));
             assertThat(row.propertyNames()).containsExactly("step", "time", "loss", "rewards/\"odd\"\nname", "a");
             assertThat(row.get("time").doubleValue()).isEqualTo(1_790_000_000.123);
             assertThat(row.get("a").doubleValue()).isEqualTo(0.1 + 0.2);
-            sink.record(8, Map.of("loss", 2.0));
+            sink.metrics(8, Map.of("loss", 2.0));
         }
         assertThat(Files.readString(file())).endsWith("\n").hasLineCount(2);
         assertThat(steps()).containsExactly(7L, 8L);
@@ -48,9 +48,9 @@ class JsonlSinkTest {
     @Test
     void numbersThatJsonLacksAreStringsAndComeBack() throws IOException {
         try (JsonlSink sink = JsonlSink.open(file(), row -> false, InstantSource.system())) {
-            sink.record(1, Map.of("a", Double.NaN));
-            sink.record(2, Map.of("a", Double.POSITIVE_INFINITY));
-            sink.record(3, Map.of("a", Double.NEGATIVE_INFINITY));
+            sink.metrics(1, Map.of("a", Double.NaN));
+            sink.metrics(2, Map.of("a", Double.POSITIVE_INFINITY));
+            sink.metrics(3, Map.of("a", Double.NEGATIVE_INFINITY));
         }
         assertThat(Files.readAllLines(file())).map(line -> JSON.readTree(line).get("a").stringValue())
                 .containsExactly("NaN", "Infinity", "-Infinity");
@@ -97,7 +97,7 @@ class JsonlSinkTest {
     @Test
     void refusesMetricsNamedAsItsOwnColumns() {
         try (JsonlSink sink = JsonlSink.open(file(), row -> false, InstantSource.system())) {
-            assertThatThrownBy(() -> sink.record(1, Map.of("time", 1.0))).isInstanceOf(IllegalArgumentException.class)
+            assertThatThrownBy(() -> sink.metrics(1, Map.of("time", 1.0))).isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining("time");
         }
     }

@@ -27,9 +27,9 @@ class ProgressLineTest {
     @Test
     void aPlainLineSaysWhereTheRunStands() {
         ProgressLine line = line(false, 640, Duration.ofHours(1), 1);
-        line.record(119, values());
+        line.step(119, values());
         seconds(190.0 / 520);
-        line.record(120, values());
+        line.step(120, values());
         assertThat(printed().lines()).containsExactly("step 119/640 · loss 2.314 · 5,310 tok/s · lr 1.8e-4",
                 "step 120/640 · loss 2.314 · 5,310 tok/s · lr 1.8e-4 · 3 min 10 s left");
     }
@@ -39,7 +39,7 @@ class ProgressLineTest {
         ProgressLine line = line(false, 100, Duration.ofSeconds(10), 40);
         for (int step = 1; step <= 100; step++) {
             seconds(step <= 30 ? 1 : 0.01);
-            line.record(step, values());
+            line.step(step, values());
         }
         line.close();
         assertThat(printed().lines().map(text -> text.substring(5, text.indexOf('/')))).containsExactly("1", "11", "21",
@@ -52,7 +52,7 @@ class ProgressLineTest {
         ProgressLine line = line(true, 30, Duration.ofHours(1), 1000);
         for (int step = 1; step <= 30; step++) {
             seconds(0.02);
-            line.record(step, values());
+            line.step(step, values());
         }
         line.close();
         line.close();
@@ -68,7 +68,7 @@ class ProgressLineTest {
         ProgressLine line = line(true, 1_000_000_000, Duration.ofHours(1), 1);
         for (int step = 1; step <= 3; step++) {
             seconds(1);
-            line.record(999_999_900 + step,
+            line.step(999_999_900 + step,
                     Map.of("loss", -123.4567, "tokens_per_second", 123456789012345.0, "learning_rate", 1.23e-14));
         }
         assertThat(List.of(printed().split(CLEAR.replace("[", "\\["), -1))).allMatch(paint -> paint.length() < 80);
@@ -78,9 +78,9 @@ class ProgressLineTest {
     @Test
     void messagesAndEvaluationsGetLinesOfTheirOwn() {
         ProgressLine line = line(true, 10, Duration.ofHours(1), 1);
-        line.record(1, values());
+        line.step(1, values());
         line.message("saved checkpoint");
-        line.record(1, Map.of("eval_loss", 2.5));
+        line.metrics(1, Map.of("eval_loss", 2.5));
         String shown = "step 1/10 · loss 2.314 · 5,310 tok/s · lr 1.8e-4";
         String end = System.lineSeparator();
         assertThat(printed()).isEqualTo(CLEAR + shown + CLEAR + "saved checkpoint" + end + shown + CLEAR
@@ -92,7 +92,7 @@ class ProgressLineTest {
         ProgressLine line = line(false, 50, Duration.ofHours(1), 1);
         for (int step = 1; step <= 50; step++) {
             seconds(step == 20 || step == 35 ? 90 : 2);
-            line.record(step, values());
+            line.step(step, values());
         }
         List<String> left = printed().lines().filter(text -> text.endsWith("left"))
                 .map(text -> text.substring(text.lastIndexOf('·') + 2)).toList();
@@ -123,19 +123,19 @@ class ProgressLineTest {
     void worksWithoutATotalALossOrUnicode() {
         ProgressLine line = new ProgressLine(new PrintStream(bytes, true, StandardCharsets.US_ASCII), false, 0,
                 Duration.ofHours(1), 1, () -> nanos);
-        line.record(1, Map.of("reward", 0.00012, "learning_rate", 0.0));
+        line.step(1, Map.of("reward", 0.00012, "learning_rate", 0.0));
         seconds(1);
-        line.record(2, Map.of("loss", Double.NaN));
+        line.step(2, Map.of("loss", Double.NaN));
         assertThat(printed().lines()).containsExactly("step 1 | reward 1.2e-4 | lr 0", "step 2 | loss NaN");
     }
 
     @Test
     void showsWhatMattersInSuchARun() {
         ProgressLine line = line(false, 9, Duration.ofHours(1), 1);
-        line.record(1, Map.of("loss", 1e-9, "reward", 0.83, "objective/kl", 1.94, "completions/mean_length", 48.23));
-        line.record(2, Map.of("loss", 0.6, "rewards/margins", 0.42, "rewards/accuracies", 0.81, "rewards/chosen", 1.0));
-        line.record(3, Map.of("loss", 0.6, "accuracy", 0.75, "margin", 2.0));
-        line.record(3, Map.of("eval_loss", 0.6, "eval_accuracy", 0.5, "eval_runtime", 2.0));
+        line.step(1, Map.of("loss", 1e-9, "reward", 0.83, "objective/kl", 1.94, "completions/mean_length", 48.23));
+        line.step(2, Map.of("loss", 0.6, "rewards/margins", 0.42, "rewards/accuracies", 0.81, "rewards/chosen", 1.0));
+        line.step(3, Map.of("loss", 0.6, "accuracy", 0.75, "margin", 2.0));
+        line.metrics(3, Map.of("eval_loss", 0.6, "eval_accuracy", 0.5, "eval_runtime", 2.0));
         assertThat(printed().lines()).containsExactly("step 1/9 · reward 0.830 · length 48.2 · kl 1.940",
                 "step 2/9 · accuracy 0.810 · margin 0.420 · 0 s left", "step 3/9 · accuracy 0.750 · 0 s left",
                 "step 3/9 · held-out accuracy 0.500");

@@ -150,6 +150,26 @@ class RunReportTest {
     }
 
     @Test
+    void anEpisodeHasItsTurnsWithMarksAtTheTrainedOnes() throws IOException {
+        Path file = Files.writeString(folder.resolve("rollouts.jsonl"),
+                """
+                        {"step": 3, "prompt": "Weather in <b>Rome</b>?", "completion": "21", "stop": "end_token", "reward": 1, "turns": [\
+                        {"role": "assistant", "content": "I look.", "tool_calls": [{"function": {"name": "weather", "arguments": {"city": "<i>Rome"}}}]}, \
+                        {"role": "tool", "name": "weather", "content": "<script>21</script>"}, \
+                        {"role": "assistant", "content": "21", "text": "21<|im_end|>"}]}
+                        """);
+        String html = new RunReport(history(4), manifest(Map.of(), ""), List.of(), List.of(), file, Map.of(), Map.of())
+                .page("x", "The reward rose", "").html();
+        Document page = Markup.parse(html);
+        assertThat(texts(page, "h4")).startsWith("assistant · trained", "tool weather", "assistant · trained");
+        assertThat(texts(page, "pre")).contains("I look.\nweather {\"city\":\"<i>Rome\"}", "<script>21</script>",
+                "21<|im_end|>").doesNotContain("21");
+        assertThat(Markup.elements(page, "li").stream().filter(li -> li.getAttribute("class").equals("trained")))
+                .hasSize(6); // the episode is the best, the worst and a random one
+        assertThat(html).containsOnlyOnce("<script");
+    }
+
+    @Test
     void chartsFollowTheNamesOfTheMetrics() {
         Map<String, Set<String>> groups = MetricChart
                 .groups(List.of("learning_rate", "loss", "eval_loss", "epoch", "num_tokens",

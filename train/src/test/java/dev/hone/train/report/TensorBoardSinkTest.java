@@ -110,7 +110,7 @@ class TensorBoardSinkTest {
         values.put("rewards/chosen", Double.NaN);
         values.put("eval_loss", -1e-3);
         try (TensorBoardSink sink = open(-1)) {
-            sink.record(300_000_000_000L, values);
+            sink.metrics(300_000_000_000L, values);
         }
         List<List<Field>> events = events(onlyFile());
         assertThat(events).hasSize(2);

@@ -42,19 +42,35 @@ class AdapterRunTest {
     @BeforeEach
     void runs() { runs = RecipeRuns.in(folder); }
 
-    /** Modes, methods and what commonly fails together with them. */
+    /** Modes, methods and what commonly fails together with them: every two of these meet. */
     static Stream<String> combinations() {
-        List<String> lines = new ArrayList<>();
-        for (String mode : List.of("lora", "qlora", "qlora --quantisation int8")) {
-            for (String command : List.of("dpo", "kto", "orpo", "reward")) {
-                for (String beside : List.of("--gradient_checkpointing on", "--neftune_noise_alpha 5", "--dtype bf16",
-                        "--optim adamw_8bit --gradient_checkpointing feed_forward", "--optim muon --use_dora true",
-                        "--optim_fused_backward true --max_grad_norm 0")) {
-                    lines.add(command + " --train_mode " + mode + " " + beside);
-                }
-            }
-        }
-        return lines.stream();
+        List<String> modes = List.of("lora", "qlora", "qlora --quantisation int8");
+        List<String> commands = List.of("dpo", "kto", "orpo", "reward");
+        List<String> settings = List.of("--gradient_checkpointing on", "--neftune_noise_alpha 5", "--dtype bf16",
+                "--optim adamw_8bit --gradient_checkpointing feed_forward", "--optim muon --use_dora true",
+                "--optim_fused_backward true --max_grad_norm 0");
+        return IntStream.range(0, commands.size() * settings.size()).mapToObj(i -> {
+            int command = i / settings.size();
+            int beside = i % settings.size();
+            return commands.get(command) + " --train_mode " + modes.get((command + beside) % modes.size()) + " "
+                    + settings.get(beside);
+        });
+    }
+
+    /** Methods that compare log-probs train without dropout unless told otherwise, so answers share their prompt. */
+    @ParameterizedTest
+    @ValueSource(strings = {"dpo", "reward"})
+    void anAdapterDropsNothingWhereDropoutIsDisabled(String command) {
+        Path data = runs.data(command);
+        String line = command + " --train_mode lora --max_steps 2 --learning_rate 1e-2 " + TARGETS;
+        run(command, "usual", RecipeRuns.POLICY, data, line);
+        run(command, "none", RecipeRuns.POLICY, data, line + "--lora_dropout 0");
+        run(command, "drops", RecipeRuns.POLICY, data, line + "--disable_dropout false");
+        assertThat(runs.history("usual").curve("loss").ys()).isEqualTo(runs.history("none").curve("loss").ys());
+        assertThat(runs.history("usual").last("num_tokens")).isEqualTo(runs.history("none").last("num_tokens"));
+        assertThat(runs.history("drops").curve("loss").ys()).isNotEqualTo(runs.history("none").curve("loss").ys());
+        assertThat(runs.history("drops").last("num_tokens").getAsDouble())
+                .isGreaterThan(runs.history("none").last("num_tokens").getAsDouble());
     }
 
     @ParameterizedTest

@@ -4,32 +4,41 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
+import dev.hone.config.ConfigException;
+import dev.hone.model.ModelException;
+import dev.hone.model.backbone.Decoder;
+import dev.hone.model.hub.Models;
+import dev.hone.objective.distillation.Gkd;
+import dev.hone.tensor.DType;
+import dev.hone.tensor.Device;
+import dev.hone.tensor.collective.Collective;
+import dev.hone.tensor.safetensors.SafetensorsException;
+import dev.hone.testkit.Golden;
+import dev.hone.text.DataException;
+import dev.hone.train.data.ModelPlacement;
+import dev.hone.train.distillation.DistillationRecipe;
+import dev.hone.train.loop.FrozenModels;
+import dev.hone.train.loop.RecipeRuns;
+import dev.hone.train.loop.Resources;
+import dev.hone.train.loop.Run;
+import dev.hone.train.loop.StepPlan;
+import dev.hone.train.loop.StepSize;
+import dev.hone.train.report.RunListener;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
-
-import org.junit.jupiter.params.provider.CsvSource;
-import dev.hone.train.distillation.DistillationRecipe;
-import dev.hone.tensor.Device;
-import dev.hone.tensor.DType;
-import dev.hone.objective.distillation.Gkd;
-import dev.hone.model.hub.Models;
-import dev.hone.model.backbone.Decoder;
-import dev.hone.config.ConfigException;
-import dev.hone.model.ModelException;
-import dev.hone.text.DataException;
-import dev.hone.tensor.safetensors.SafetensorsException;
-import dev.hone.testkit.Golden;
-import dev.hone.train.loop.RecipeRuns;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whole runs of a student with its teacher. */
@@ -37,6 +46,9 @@ class DistillationRunTest {
     private static final Path TEACHER = Golden.path("distill", "runs").resolve("teacher");
 
     private static final Path FOREIGN = Golden.path("distill", "runs").resolve("teacher_llama3");
+
+    @TempDir
+    static Path shared;
 
     @TempDir
     Path folder;
@@ -160,14 +172,23 @@ class DistillationRunTest {
         assertThat(files(folder.resolve("cache").toString())).hasSize(3);
     }
 
-    /** A teacher that knows the answers by heart, in tokens of its own, brings the student to them. */
+    /** A teacher that knows the answers by heart, in tokens of its own; trained once for all cases. */
+    private static synchronized Path foreignTeacher() {
+        Path model = shared.resolve("teacher/model");
+        if (!Files.exists(model)) {
+            RecipeRuns own = RecipeRuns.in(shared);
+            own.run("sft", "teacher", FOREIGN, own.data("gkd"), "--max_steps", "40", "--learning_rate", "1e-2",
+                    "--per_device_train_batch_size", "12");
+        }
+        return model;
+    }
+
+    /** It brings the student to the answers. */
     @ParameterizedTest
     @ValueSource(strings = {"--lmbda 0", "--lmbda 0 --uld_use_hybrid_loss true", "--lmbda 0.5",
             "--lmbda 0 --xtoken_loss_type p_kl"})
     void aTeacherMayHaveAnotherTokenizer(String line) {
-        Path teacher = runs.run("sft", "teacher", FOREIGN, data, "--max_steps", "40", "--learning_rate", "1e-2",
-                "--per_device_train_batch_size", "12").model();
-        runs.run("gold", "run", RecipeRuns.POLICY, data, with(line, "--teacher_model", teacher.toString(),
+        runs.run("gold", "run", RecipeRuns.POLICY, data, with(line, "--teacher_model", foreignTeacher().toString(),
                 "--max_steps", "25", "--learning_rate", "5e-3", "--per_device_train_batch_size", "12",
                 "--max_new_tokens", "8"));
         double[] losses = runs.history("run").curve("loss").ys();
@@ -263,16 +284,48 @@ class DistillationRunTest {
         assertThat(Files.exists(folder.resolve("texts/model/model.safetensors"))).isTrue();
     }
 
-    /** What the memory plan leaves room for: the student's own base is in memory once. */
+    /** The memory plan looks at the memory that is free then. */
     @ParameterizedTest
-    @CsvSource({"--train_mode full, 1", "--train_mode lora, 1", "--teacher_top_k 5 --lmbda 0, 0"})
-    void theMemoryPlanCountsTheTeacher(String line, int times) {
+    @CsvSource({"--train_mode full, frozen plan", "--train_mode lora, frozen plan",
+            "--teacher_top_k 5 --lmbda 0, plan"})
+    void aTeacherThatStaysIsOpenedBeforeStepsArePlanned(String line, String expected) {
         List<String> words = runs.words("plan", RecipeRuns.POLICY, data,
                 with(line, "--teacher_model", TEACHER.toString()));
-        try (Decoder student = Models.decoder(RecipeRuns.POLICY, DType.FLOAT32, Device.CPU);
-                Decoder teacher = Models.decoder(TEACHER, DType.FLOAT32, Device.CPU)) {
+        List<String> calls = new ArrayList<>();
+        try (Decoder student = Models.decoder(RecipeRuns.POLICY, DType.FLOAT32, Device.CPU)) {
             DistillationRecipe recipe = new DistillationRecipe(RecipeRuns.settings("gkd", words), new Gkd(0.5));
-            assertThat(recipe.besideBytes(student)).isEqualTo(times * 4 * teacher.parameterCount());
+            assertThatThrownBy(() -> recipe.prepare(new Noting(calls), student))
+                    .isInstanceOf(CancellationException.class);
+        }
+        assertThat(String.join(" ", calls)).isEqualTo(expected);
+    }
+
+    /** Ends when steps are planned. */
+    private record Noting(List<String> calls, Resources resources) implements Run {
+        Noting(List<String> calls) { this(calls, new Resources()); }
+
+        @Override public Collective ranks() { return Collective.ALONE; }
+
+        @Override public ModelPlacement placement() { return ModelPlacement.everywhere(Collective.ALONE); }
+
+        @Override public boolean dropout() { return false; }
+
+        @Override public RunListener listener() {
+            return new RunListener() {
+            };
+        }
+
+        @Override public <T extends AutoCloseable> T own(T resource) { return resources.add(resource); }
+
+        @Override public <T extends FrozenModels> T frozen(Supplier<T> open) {
+            calls.add("frozen");
+            return own(open.get());
+        }
+
+        @Override public StepPlan plan(StepSize size) {
+            calls.add("plan");
+            resources.close();
+            throw new CancellationException();
         }
     }
 

@@ -10,10 +10,14 @@ import org.junit.jupiter.api.Test;
 
 class MainSettingsTest {
     private static List<String> lines(String method, Map<String, Object> given, Optional<LossMode> learned) {
+        return settings(method, given).lines(learned, 1);
+    }
+
+    private static MainSettings settings(String method, Map<String, Object> given) {
         Map<String, Object> all = new LinkedHashMap<>(given);
         all.putAll(Map.of("model", "m", "data", "d", "out", "o"));
         JobSettings settings = Methods.settings(method, all);
-        return new MainSettings(settings, all.keySet()).lines(learned, 1);
+        return new MainSettings(settings, all.keySet());
     }
 
     @Test
@@ -23,6 +27,15 @@ class MainSettingsTest {
                         "defaults: learning_rate 1e-6, num_train_epochs 3, max_length 1024, loss_type sigmoid");
         assertThat(lines("grpo", Map.of("max_steps", 9), Optional.empty())).last().asString()
                 .contains("max_completion_length 512").doesNotContain("num_train_epochs", "max_length");
+    }
+
+    @Test
+    void namesAnAdapterDropoutThatDoesNotApply() {
+        Map<String, Object> given = Map.of("train_mode", "lora", "lora_dropout", 0.1);
+        assertThat(settings("dpo", given).unusedDropout(false)).get().asString().contains("lora_dropout 0.1",
+                "disable_dropout");
+        assertThat(settings("dpo", given).unusedDropout(true)).isEmpty();
+        assertThat(settings("dpo", Map.of("train_mode", "lora")).unusedDropout(false)).isEmpty();
     }
 
     @Test

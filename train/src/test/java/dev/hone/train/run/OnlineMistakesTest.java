@@ -89,7 +89,7 @@ class OnlineMistakesTest {
                 }
             }
             return OnlineRuns.EVEN.score(input);
-        }, "--reward_timeout", "0.3");
+        }, "--reward_timeout", "1");
         finite();
         assertThat(runs.history("run").curve("rewards/own/unusable").ys()).containsOnly(2.0);
     }

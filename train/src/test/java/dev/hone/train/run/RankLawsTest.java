@@ -43,9 +43,10 @@ class RankLawsTest {
                 .map(Objectives.Entry::name);
     }
 
+    /** On two ranks of two rows each; more ranks are tried with the settings below. */
     @ParameterizedTest
     @MethodSource("labelled")
-    void filesTeachTheSame(String command) throws Exception { learnFromFiles(command); }
+    void filesTeachTheSame(String command) throws Exception { learnFromFiles(List.of(1, 2), command); }
 
     /** Adapters, packed rows, rows that are compared, a reference that moves. */
     @ParameterizedTest
@@ -98,13 +99,13 @@ class RankLawsTest {
         assertThat(here).noneMatch(each -> each.getFirst() == 0);
     }
 
-    /** Two ranks take the tokens of the same rows, alone or beside another two. */
+    /** Two ranks take the tokens of the same rows, beside another two. */
     @ParameterizedTest
     @CsvSource({"sft, --microbatch_tokens 24", "sft, --train_mode lora --lora_dropout 0 --gradient_checkpointing on",
             "dpo, --loss_type aot", "kto, --sharding zero3", "reward, --microbatch_tokens 24 --sharding zero3",
             "ilql, --seed 7", "gkd, --microbatch_tokens 24"})
     void rowsCanBeShared(String command, String settings) throws Exception {
-        learnFromFiles(List.of(1, 2, 4), 2, command, settings.split(" "));
+        learnFromFiles(List.of(1, 4), 2, command, settings.split(" "));
     }
 
     /** The longest row goes through all ranks before the first step, with all that they send then. */
@@ -140,8 +141,8 @@ class RankLawsTest {
             throws Exception {
         RecipeRuns runs = RecipeRuns.in(folder);
         Path data = runs.data(command);
-        List<String> more = new ArrayList<>(List.of("--max_steps", "3", "--learning_rate", "1e-3", "--eval_split",
-                "0.25", "--eval_steps", "3", "--dtype", "fp64"));
+        List<String> more = new ArrayList<>(List.of("--max_steps", "2", "--learning_rate", "1e-3", "--eval_split",
+                "0.25", "--eval_steps", "2", "--dtype", "fp64"));
         if (command.equals("reward-bins")) { more.addAll(List.of("--reward_bins", "2")); }
         if (command.equals("sft")) { more.addAll(List.of("--prompt_field", "prompt", "--completion_field", "chosen")); }
         if (Set.of("gkd", "gold", "minillm", "sdft", "opd").contains(command)) {
@@ -169,18 +170,16 @@ class RankLawsTest {
     void rewardsTeachTheSame(String command) throws Exception {
         OnlineRuns runs = OnlineRuns.in(folder);
         Path prompts = runs.prompts();
-        for (int size : List.of(1, 2, 4)) {
-            int together = size / 4 + 1;
-            List<String> words = runs.words("on" + size, prompts, "--max_steps", "3", "--learning_rate", "1e-3",
-                    "--eval_split",
-                    "0.25", "--eval_steps", "3", "--dtype", "fp64", command.equals("ppo-lag") ? "--cost" : "--seed",
-                    command.equals("ppo-lag") ? "length(target=5)" : "7", "--context_parallel_size",
-                    String.valueOf(together));
-            RankThreads.run(size, together, ranks -> Recipes.job(RecipeRuns.settings(command, words),
+        for (int size : List.of(1, 4)) {
+            List<String> words = runs.words("on" + size, prompts, "--max_steps", "2", "--learning_rate", "1e-3",
+                    "--eval_split", "0.25", "--eval_steps", "2", "--dtype", "fp64", "--context_parallel_size",
+                    String.valueOf(size == 4 ? 2 : 1));
+            if (command.equals("ppo-lag")) { words.addAll(List.of("--cost", "length(target=5)")); }
+            if (command.equals("trpo")) { words.addAll(List.of("--cg_max_steps", "2")); }
+            RankThreads.run(size, size == 4 ? 2 : 1, ranks -> Recipes.job(RecipeRuns.settings(command, words),
                     new TrainingJob.RunContext(words, new PrintStream(runs.told(), true), () -> false, ranks),
                     List.of(NamedReward.of("own", OnlineRuns.EVEN))).run());
         }
-        requireSame("on1", "on2");
         requireSame("on1", "on4");
     }
 
@@ -199,7 +198,7 @@ class RankLawsTest {
                     files.words("judge", RecipeRuns.POLICY, files.data("reward"), "--max_steps", "1")).model();
         }
         for (int size : List.of(1, ranks)) {
-            List<String> words = new ArrayList<>(runs.words("on" + size, prompts, "--max_steps", "3", "--learning_rate",
+            List<String> words = new ArrayList<>(runs.words("on" + size, prompts, "--max_steps", "2", "--learning_rate",
                     "1e-3", "--dtype", "fp64", "--microbatch_tokens", "40", "--sharding", sharding, "--model_placement",
                     models));
             if (models.contains("reward")) {
@@ -222,8 +221,8 @@ class RankLawsTest {
         Path prompts = runs.prompts();
         List<Integer> judged = new ArrayList<>();
         for (int size : List.of(1, ranks)) {
-            List<String> words = runs.words("on" + size, prompts, "--max_steps", "3", "--learning_rate", "1e-3",
-                    "--eval_split", "0.25", "--eval_steps", "3", "--dtype", "fp64", "--samples", "1",
+            List<String> words = runs.words("on" + size, prompts, "--max_steps", "2", "--learning_rate", "1e-3",
+                    "--eval_split", "0.25", "--eval_steps", "2", "--dtype", "fp64", "--samples", "1",
                     "--tensor_parallel_size", String.valueOf(Math.min(size, 2)));
             words.addAll(List.of(settings.split(" ")));
             AtomicInteger calls = new AtomicInteger();

@@ -81,7 +81,7 @@ final class CsvRows extends RowReader {
         Cells header = cells.read(line, lines::text);
         if (lines.ahead(1).stream().findFirst().filter(next -> RULE.matcher(next).matches()).isPresent()) {
             throw new DataException(
-                    origin + ": a line is drawn below the names of the columns, as in a table for reading;"
+                    origin + ": there is a line below the names of the columns, as in a table for reading;"
                             + " expected a row; export the table as CSV");
         }
         quotedHeader = !header.quoted().isEmpty();

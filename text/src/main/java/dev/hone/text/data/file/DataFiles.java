@@ -20,10 +20,10 @@ public final class DataFiles {
     private DataFiles() {}
 
     /**
-     * The data files that some inputs name: files, folders (all data files below them, hidden ones left out) and globs
-     * such as {@code data/train-*.parquet}. Sorted by name within each input, each file once.
+     * The data files in some inputs: files, folders (all data files below them except hidden ones) and globs such as
+     * {@code data/train-*.parquet}. They are sorted by name within each input, without duplicates.
      *
-     * @throws DataException if an input names nothing, or a file of an unknown kind
+     * @throws DataException if an input matches no file, or a file of an unknown type
      */
     public static List<Path> find(List<String> inputs) {
         if (inputs.isEmpty()) { throw new DataException("no data given: expected a file, a folder or a glob"); }
@@ -58,7 +58,7 @@ public final class DataFiles {
             return name.matches() && !"txt".equals(name.group(2)) && !NOTES.contains(file.getFileName().toString());
         }).toList();
         if (files.isEmpty()) {
-            throw new DataException("folder " + folder + " holds no data file: expected files ending in " + KNOWN
+            throw new DataException("folder " + folder + " has no data file: expected files ending in " + KNOWN
                     + all.stream().flatMap(file -> OtherFormat.advice(file).stream()
                             .map(advice -> "; of " + folder.relativize(file) + ": " + advice)).findFirst()
                             .orElse("; .txt files are read if you name them"));

@@ -4,8 +4,8 @@ import module java.base;
 import dev.hone.text.DataException;
 
 /**
- * The data files of a folder. Where some are named as those for evaluation are, {@code test.jsonl} or
- * {@code validation/part-0.parquet}, and others not, a training reads the others alone.
+ * The data files of a folder. Training ignores files whose names mark them as evaluation data, such as {@code
+ * test.jsonl} or {@code validation/part-0.parquet}, if there are other files.
  */
 public final class DataFolder {
     private static final Set<String> EVALUATION = Set.of("test", "tests", "testing", "val", "valid", "validation",
@@ -29,10 +29,10 @@ public final class DataFolder {
         return Arrays.stream(name.split("[^\\p{L}]+")).anyMatch(EVALUATION::contains);
     }
 
-    /** Inputs to learn from: of a folder the files that are not kept for evaluation. */
+    /** The training files of an input. */
     public static List<String> forTraining(List<String> inputs) { return files(inputs, folder -> folder.training); }
 
-    /** Inputs to evaluate on: of a folder the files that are kept for it, where there are such. */
+    /** The evaluation files of an input; all files if none is marked as such. */
     public static List<String> forEvaluation(List<String> inputs) {
         return files(inputs, folder -> folder.evaluation.isEmpty() ? folder.training : folder.evaluation);
     }
@@ -43,10 +43,7 @@ public final class DataFolder {
                 : Stream.of(input)).toList();
     }
 
-    /**
-     * Messages about the inputs: for each folder the files that a training reads and those that it leaves out, and
-     * unusual headers of tables.
-     */
+    /** Messages about the inputs: training files and ignored files of each folder, and unusual headers of tables. */
     public static List<String> notes(List<String> inputs) {
         Stream<String> folders = inputs.stream().map(Path::of).filter(Files::isDirectory).map(DataFolder::new)
                 .map(DataFolder::note);

@@ -7,7 +7,7 @@ import tools.jackson.core.exc.UnexpectedEndOfInputException;
 
 /** The division of a JSON file into values. */
 enum JsonForm {
-    /** The file holds no JSON. */
+    /** The file is not JSON. */
     NONE,
     /** Each line is a value. */
     LINES,

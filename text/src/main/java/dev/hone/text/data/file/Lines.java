@@ -18,7 +18,7 @@ final class Lines implements AutoCloseable {
                 1 << 16);
     }
 
-    /** Refuses a file without line breaks before it fills the memory. */
+    /** Rejects a file without line breaks before it fills the memory. */
     private static final class LineLimit extends FilterReader {
         private static final int LONGEST = 1 << 26;
         private final Path file;
@@ -36,7 +36,7 @@ final class Lines implements AutoCloseable {
             length = open < from ? length + Math.max(0, read) : from + read - 1 - open;
             if (length > LONGEST) {
                 throw new DataException(file + " has a line of more than " + LONGEST
-                        + " characters: expected rows with line breaks between them; is it text at all?");
+                        + " characters: expected rows separated by line breaks; check that this is a text file");
             }
             return read;
         }

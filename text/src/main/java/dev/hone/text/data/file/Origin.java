@@ -7,13 +7,13 @@ import dev.hone.text.TemplateException;
 import dev.hone.text.template.ConversationRenderer;
 
 /**
- * Where a row of a dataset stands, for messages.
+ * The place of a row, for messages.
  *
- * @param number counted from 1: the line on which the row starts, or the row itself where a file has no lines (Parquet)
+ * @param number from 1: the first line of the row, or the index of the row in files without lines (Parquet)
  * @param unit {@code line} or {@code row}
  */
 public record Origin(Path file, long number, String unit) {
-    /** Of what stands in no file. */
+    /** For samples without a file. */
     public static final Origin NOWHERE = new Origin(Path.of(""), 0, "row");
 
     public static Origin line(Path file, long number) { return new Origin(file, number, "line"); }
@@ -23,8 +23,8 @@ public record Origin(Path file, long number, String unit) {
     @Override public String toString() { return file + ", " + unit + " " + number; }
 
     /**
-     * What went wrong with the row, with its place. A template that cannot write even a question with its answer is
-     * itself what is wrong, and no row is named.
+     * An error in the row, with its place. If the template cannot render even a simple question and answer, the error
+     * is in the template and no row is named.
      */
     public DataException at(DataException problem, Optional<ConversationRenderer> renderer) {
         if (problem instanceof TemplateException && renderer.isPresent()) {
@@ -32,8 +32,8 @@ public record Origin(Path file, long number, String unit) {
                 renderer.get().render(List.of(Message.user("Question"), Message.assistant("Answer")), false);
             } catch (TemplateException broken) {
                 return new TemplateException(
-                        broken.getMessage() + ": it cannot write a question with its answer, so that"
-                                + " no row can be read; correct the template, or choose another one with chat_template",
+                        broken.getMessage() + ": it cannot render a question with its answer; correct the"
+                                + " template, or choose another one with chat_template",
                         broken);
             }
         }

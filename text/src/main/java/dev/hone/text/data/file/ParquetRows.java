@@ -8,7 +8,10 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 
-/** Parquet through DuckDB, offline: each row comes as JSON text, which is also the fastest way for nested columns. */
+/**
+ * Reads Parquet through DuckDB without network access. Each row is converted to JSON text, which is the fastest way for
+ * nested columns.
+ */
 final class ParquetRows extends RowReader {
     private final ResultSet rows;
     private long number;
@@ -40,7 +43,7 @@ final class ParquetRows extends RowReader {
         }
     }
 
-    /** DuckDB takes the name for a glob: every character with a meaning there becomes a class of one. */
+    /** DuckDB interprets the file name as a glob: special characters are escaped as character classes. */
     private static String literal(String name) { return name.replaceAll("[*?\\[]", "[$0]"); }
 
     @Override public Optional<Row> next() {
@@ -53,7 +56,7 @@ final class ParquetRows extends RowReader {
         }
     }
 
-    /** The library's first line says what it found; behind it stands the query, which nobody here wrote. */
+    /** DuckDB's first line has the error; the following lines repeat the internal query. */
     private DataException damaged(SQLException e) {
         String found = String.valueOf(e.getMessage()).lines().findFirst().orElse("no reason given")
                 .replaceFirst("^.*(Error|Exception): ", "");

@@ -12,7 +12,7 @@ import dev.hone.text.data.file.CellReader.Quotes;
  */
 record TableForm(char separator, int above, boolean spaced) {
     private static final String SEPARATORS = ",;\t|";
-    private static final Pattern TOLD = Pattern.compile("\"?sep=(.)\"?[,;\\s]*", Pattern.CASE_INSENSITIVE);
+    private static final Pattern DECLARED = Pattern.compile("\"?sep=(.)\"?[,;\\s]*", Pattern.CASE_INSENSITIVE);
     /** The number of lines used to tell a table from texts. */
     static final int LOOK = 100;
     /** The most lines that a title and notes have. */
@@ -20,8 +20,8 @@ record TableForm(char separator, int above, boolean spaced) {
 
     /** @param usual the separator that fits the ending of the file name */
     static TableForm of(List<String> lines, char usual) {
-        Matcher told = TOLD.matcher(lines.isEmpty() ? "" : lines.getFirst());
-        if (told.matches()) { return form(lines, 1, told.group(1).charAt(0)); }
+        Matcher declared = DECLARED.matcher(lines.isEmpty() ? "" : lines.getFirst());
+        if (declared.matches()) { return form(lines, 1, declared.group(1).charAt(0)); }
         List<Character> separators = Stream.concat(Stream.of(usual),
                 separators(lines).filter(separator -> separator != usual)).toList();
         int first = IntStream.range(0, lines.size()).filter(i -> !lines.get(i).isBlank()).findFirst().orElse(0);

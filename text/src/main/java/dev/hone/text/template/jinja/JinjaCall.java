@@ -6,7 +6,7 @@ import module java.base;
  * A call of one of the {@link JinjaFunctions}.
  *
  * @param it the value that is filtered or tested, or whose method is called
- * @param positional the arguments without a name; none where the function names its parameters
+ * @param positional arguments without a name; empty if the function has named parameters
  */
 record JinjaCall(JinjaRun run, String callee, Object it, List<Object> positional, Map<String, Object> named) {
     interface Body {
@@ -16,11 +16,14 @@ record JinjaCall(JinjaRun run, String callee, Object it, List<Object> positional
     /**
      * A filter, test, method or function.
      *
-     * @param parameters their names; {@code *} where it takes any arguments
-     * @param keywords whether arguments may be given by name
+     * @param parameters names of the parameters; {@code *} for any arguments
+     * @param keywords whether arguments can be passed by name
      */
     record Builtin(String name, List<String> parameters, boolean keywords, Body body) {
-        /** Calls it with its arguments bound after Python's rules: no unknown name, none given twice, not too many. */
+        /**
+         * Binds the arguments with Python's rules and calls the function. Unknown, duplicate and surplus arguments are
+         * errors.
+         */
         Object call(JinjaRun run, Object it, List<Object> positional, Map<String, Object> named) {
             run.read(it);
             if (parameters.contains("*")) { return body.result(new JinjaCall(run, name, it, positional, named)); }
@@ -50,7 +53,7 @@ record JinjaCall(JinjaRun run, String callee, Object it, List<Object> positional
         return value;
     }
 
-    /** Whether an argument is given and not None. */
+    /** Whether an argument is present and not None. */
     boolean given(String name) { return value(name, JinjaValue.None.NONE) != JinjaValue.None.NONE; }
 
     boolean isTrue(String name) { return JinjaValue.truth(value(name, false)); }
@@ -67,21 +70,21 @@ record JinjaCall(JinjaRun run, String callee, Object it, List<Object> positional
     /** An argument that must be a str. */
     String text(String name) { return string(name).toString(); }
 
-    /** As {@link #text(String)}, with the places of its characters. */
+    /** Like {@link #text(String)}, with the sources of its characters. */
     CharSequence string(String name) {
         if (value(name) instanceof CharSequence text) { return text; }
         throw new JinjaError(callee + "() argument '" + name + "' must be str, not " + JinjaValue.type(value(name)));
     }
 
-    /** What the value prints as. */
+    /** The text of the value. */
     String text() { return string().toString(); }
 
-    /** As {@link #text()}, with the places of its characters. */
+    /** Like {@link #text()}, with the sources of its characters. */
     CharSequence string() { return print(it); }
 
     CharSequence print(Object value) { return JinjaWriter.print(run, value); }
 
-    /** A result as Markup where the value is that. */
+    /** Converts a result to Markup if the value is Markup. */
     Object marked(Object result) { return JinjaOperators.marked(it, result); }
 
     /** The elements of the value. */

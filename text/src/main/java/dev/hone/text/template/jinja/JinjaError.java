@@ -2,7 +2,7 @@ package dev.hone.text.template.jinja;
 
 import dev.hone.text.TemplateException;
 
-/** What went wrong in an operation of a template, before the line is known. */
+/** An error in an operation of a template, without the line. */
 final class JinjaError extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

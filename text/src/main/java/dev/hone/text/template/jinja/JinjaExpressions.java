@@ -7,10 +7,13 @@ import dev.hone.text.template.jinja.JinjaLexer.Token;
 import dev.hone.text.template.jinja.JinjaNode.Constant;
 import dev.hone.text.template.jinja.JinjaNode.Scope;
 
-/** Parses expressions: each becomes the function that evaluates it. */
+/** Parses expressions and converts each to a function that evaluates it. */
 class JinjaExpressions {
     private static final int MAX_DEPTH = 150;
-    /** Binary operators, weakest binding first. Between {@code and} and the sums stand {@code not} and comparisons. */
+    /**
+     * Binary operators in order of increasing precedence. {@code not} and comparisons are between {@code and} and the
+     * sums.
+     */
     private static final List<Set<String>> LEVELS = List.of(Set.of("or"), Set.of("and"), Set.of("+", "-"), Set.of("~"),
             Set.of("*", "/", "//", "%"), Set.of("**"));
     private static final int SUM = 2;
@@ -22,7 +25,7 @@ class JinjaExpressions {
     private final List<Token> tokens;
     private int at;
     private int depth;
-    /** The names that were read since the innermost macro began. */
+    /** Names used since the beginning of the innermost macro. */
     Set<String> names = new HashSet<>();
 
     JinjaExpressions(List<Token> tokens) { this.tokens = tokens; }
@@ -73,10 +76,10 @@ class JinjaExpressions {
 
     final JinjaNode<Object> expression() { return nested(this::conditional); }
 
-    /** One expression, or several with commas: then a tuple. */
+    /** An expression, or a tuple of several expressions separated by commas. */
     final JinjaNode<Object> tuple() { return tuple(this::expression); }
 
-    /** As {@link #tuple()}, of expressions that are no choices, since an {@code if} may follow. */
+    /** Like {@link #tuple()}, without conditional expressions, because an {@code if} may follow. */
     final JinjaNode<Object> choiceless() { return tuple(() -> nested(() -> binary(0))); }
 
     private JinjaNode<Object> tuple(Supplier<JinjaNode<Object>> part) {
@@ -218,7 +221,7 @@ class JinjaExpressions {
         return new JinjaNode<>(line, scope -> scope.get(name));
     }
 
-    /** Parts with commas between them up to a closing bracket. */
+    /** Elements separated by commas, up to a closing bracket. */
     final <T> List<T> list(String end, Supplier<T> part) {
         List<T> items = new ArrayList<>();
         while (!skip(end)) {
@@ -245,7 +248,7 @@ class JinjaExpressions {
         });
     }
 
-    // what stands behind a value
+    // suffixes of a value
 
     /** {@code . [] ()}, and then {@code | is ()}. */
     private JinjaNode<Object> postfix(JinjaNode<Object> value, boolean withFilters) {
@@ -285,7 +288,7 @@ class JinjaExpressions {
                 scope -> JinjaOperators.lookup(scope.run(), target.run(scope), key.run(scope), false));
     }
 
-    /** An item or a slice; a bound that is left out is None. */
+    /** An item or a slice; a missing bound is None. */
     private JinjaNode<Object> subscript(int line, JinjaNode<Object> target) {
         JinjaNode<Object> none = constant(line, JinjaValue.None.NONE);
         JinjaNode<Object> start = current().is(":") ? none : expression();
@@ -301,8 +304,8 @@ class JinjaExpressions {
     /**
      * The arguments of a call.
      *
-     * @param more values behind {@code *}: their elements are arguments too
-     * @param moreNamed a dict behind {@code **}: its entries are arguments with names
+     * @param more values after {@code *}, whose elements are further arguments
+     * @param moreNamed a dict after {@code **}, whose entries are further named arguments
      */
     record Arguments(List<JinjaNode<Object>> positional, Map<String, JinjaNode<Object>> named,
             Optional<JinjaNode<Object>> more, Optional<JinjaNode<Object>> moreNamed) {
@@ -337,7 +340,7 @@ class JinjaExpressions {
     record Call(JinjaNode<Object> target, Arguments arguments) implements Function<Scope, Object> {
         @Override public Object apply(Scope scope) { return call(scope, Map.of()); }
 
-        /** Calls with keyword arguments beside those that are written. */
+        /** A call with additional named arguments. */
         Object call(Scope scope, Map<String, Object> more) {
             Object called = target.run(scope);
             JinjaOperators.requireDefined(called);
@@ -381,7 +384,7 @@ class JinjaExpressions {
                 more.stream().findFirst(), moreNamed.stream().findFirst());
     }
 
-    /** The name of a filter or test with its arguments; a test may have one without brackets. */
+    /** The name of a filter or test with its arguments. A test can have one argument without parentheses. */
     final JinjaNode<Object> apply(JinjaNode<Object> target, String kind) {
         int line = current().line();
         String name = name("the name of a " + kind);

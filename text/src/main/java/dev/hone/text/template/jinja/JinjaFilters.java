@@ -5,7 +5,7 @@ import static dev.hone.text.template.jinja.JinjaFunctions.FILTER;
 import module java.base;
 import dev.hone.text.template.jinja.JinjaValue.Undefined;
 
-/** The filters of one value: texts and numbers. */
+/** Filters for texts and numbers. */
 final class JinjaFilters {
     private static final Pattern WORD = Pattern.compile("\\w+", Pattern.UNICODE_CHARACTER_CLASS);
     private static final Pattern NO_ATTRIBUTE_NAME = Pattern.compile("[\\s/>=]");
@@ -150,7 +150,7 @@ final class JinjaFilters {
         });
     }
 
-    /** A text for an address: bytes in UTF-8 as {@code %XX}, but for letters, digits and a few signs. */
+    /** URL-encodes a text: UTF-8 bytes as {@code %XX}, except letters, digits and a few characters. */
     private static String quoted(String text, String safe) {
         StringBuilder out = new StringBuilder();
         for (byte b : text.getBytes(StandardCharsets.UTF_8)) {

@@ -8,7 +8,7 @@ final class JinjaFormat {
     /** A directive of {@code %}: key, flags, width, precision, type. */
     private static final Pattern DIRECTIVE = Pattern
             .compile("%(?:\\(([^)]*)\\))?([-+ #0]*)(\\*|\\d+)?(?:\\.(\\*|\\d*))?[hlL]?(.?)", Pattern.DOTALL);
-    /** A replacement field of {@code format}: what it shows, a conversion, its form. */
+    /** A replacement field of {@code format}: value, conversion and format. */
     private static final Pattern SPEC = Pattern
             .compile("(?:(.)?([<>=^]))?([-+ ]?)(z?)(#?)(0?)(\\d*)([,_]?)(?:\\.(\\d+))?([bcdeEfFgGnosxX%]?)",
                     Pattern.DOTALL);
@@ -16,11 +16,11 @@ final class JinjaFormat {
     private static final int MAX_WIDTH = 100_000;
 
     /**
-     * How a value is written.
+     * The format of a value.
      *
-     * @param align one of {@code < > = ^}, or a blank for the usual one
+     * @param align one of {@code < > = ^}, or a blank for the default
      * @param sign {@code -}, {@code +} or a blank
-     * @param precision negative if none is given
+     * @param precision negative if there is none
      * @param type its letter, or a blank
      */
     private record Form(String fill, char align, char sign, boolean alternate, int width, String grouping,
@@ -50,7 +50,7 @@ final class JinjaFormat {
                     : JinjaOperators.lookup(run, mapping(values), directive.group(1), false);
             out.append(directive(run, directive, width, precision, value));
         }
-        // Python lets those be left over that could be read by name
+        // Python accepts unused arguments that can be accessed by name
         boolean named = !tuple && (values instanceof Map || values instanceof JinjaValue.Undefined
                 || values instanceof List);
         if (arguments.hasNext() && !named) {

@@ -15,13 +15,16 @@ final class JinjaFunctions {
     static final String DICT = "method of dict";
     static final String LIST = "method of list";
 
-    /** What Jinja or Python has and this interpreter has not, with the reason: its use is refused before rendering. */
+    /**
+     * Unsupported features of Jinja and Python, with the reasons. Templates that use them are rejected before
+     * rendering.
+     */
     private static final Map<String, String> UNSUPPORTED = Map.of("random", "its result changes with each rendering",
             "lipsum", "its result changes with each rendering", "pprint", "use the filter tojson(indent=2)", "urlize",
             "it writes HTML", "striptags", "it reads HTML", "encode", "there are no bytes", "maketrans",
             "use the method replace", "translate", "use the method replace");
 
-    /** Methods that change their object: a sandboxed template may not even see them. */
+    /** Methods that modify their object, which sandboxed templates cannot access. */
     private static final Set<String> CHANGING = Set.of("append", "clear", "extend", "insert", "pop", "popitem",
             "remove", "reverse", "setdefault", "sort", "update");
     private static final JinjaFunctions ALL = new JinjaFunctions();
@@ -40,7 +43,10 @@ final class JinjaFunctions {
 
     private Map<String, Builtin> of(String kind) { return table.computeIfAbsent(kind, any -> new TreeMap<>()); }
 
-    /** Adds a function under one or more names; a {@code /} before its parameters: they cannot be given by name. */
+    /**
+     * Adds a function under one or more names. A {@code /} before the parameters means that they cannot be passed by
+     * name.
+     */
     void add(String kind, String names, String parameters, Body body) {
         List<String> all = parameters.isEmpty() ? List.of() : List.of(parameters.split(" "));
         boolean keywords = !all.contains("/");
@@ -49,12 +55,12 @@ final class JinjaFunctions {
         }
     }
 
-    /** The functions of {@link #GLOBAL}, as variables. */
+    /** The functions in {@link #GLOBAL} as variables. */
     static Map<String, Object> globals() { return ALL.globals; }
 
     static boolean isKnown(String kind, String name) { return ALL.of(kind).containsKey(name); }
 
-    /** A filter or test by a name that stands in the template. */
+    /** Finds a filter or test by its name. */
     static Builtin known(int line, String kind, String name) {
         if (!isKnown(kind, name)) { throw JinjaError.at(line, unsupported(kind, name)); }
         return find(kind, name);
@@ -73,12 +79,12 @@ final class JinjaFunctions {
                 + String.join(", ", ALL.of(kind).keySet());
     }
 
-    /** Refuses the call of a function or method that is not supported, whatever it is called on. */
+    /** Rejects calls of unsupported functions and methods. */
     static void refuse(int line, String kind, String name) {
         if (UNSUPPORTED.containsKey(name)) { throw JinjaError.at(line, unsupported(kind, name)); }
     }
 
-    /** The method of a value, bound to it; null when its type has none of that name. */
+    /** The method of a value, bound to it; null if its type has no such method. */
     static @Nullable Object method(Object receiver, String name) {
         boolean text = receiver instanceof CharSequence;
         if (!text && !(receiver instanceof Map) && !JinjaValue.isIndexed(receiver)) { return null; }

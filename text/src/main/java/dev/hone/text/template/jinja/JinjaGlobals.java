@@ -9,7 +9,7 @@ import dev.hone.text.template.jinja.JinjaValue.Function;
 final class JinjaGlobals {
     private static final Pattern DATE_PART = Pattern.compile("%([-_0^#]?)(.?)", Pattern.DOTALL);
 
-    /** What {@code cycler(…)} gives: values in turn, from call to call. */
+    /** The result of {@code cycler(…)}: returns its values in turn. */
     static final class Cycler {
         private final List<Object> items;
         private int place;
@@ -66,7 +66,7 @@ final class JinjaGlobals {
                 JinjaValue.None.NONE);
     }
 
-    /** Names that begin with an underscore are not for templates. */
+    /** Templates cannot use names that begin with an underscore. */
     static void requirePublic(String name) {
         if (name.startsWith("_")) {
             throw new JinjaError("a namespace cannot have the attribute '" + name + "': names that begin with _ are"

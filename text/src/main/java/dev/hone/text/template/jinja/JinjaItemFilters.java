@@ -7,7 +7,7 @@ import dev.hone.text.template.jinja.JinjaCall.Builtin;
 import dev.hone.text.template.jinja.JinjaValue.Generator;
 import dev.hone.text.template.jinja.JinjaValue.Undefined;
 
-/** The filters of lists and of anything else that has elements. */
+/** Filters for lists and other iterable values. */
 final class JinjaItemFilters {
     private JinjaItemFilters() {}
 
@@ -89,7 +89,7 @@ final class JinjaItemFilters {
                 .reduce(call.value("start", 0L), (sum, part) -> JinjaOperators.binary(call.run(), "+", sum, part)));
     }
 
-    /** Elements, and as many times the argument {@code fill_with} as are missing. */
+    /** The elements, filled up with the argument {@code fill_with}. */
     private static Object filled(JinjaCall call, List<Object> items, int size) {
         List<Object> filled = new ArrayList<>(items);
         while (call.given("fill_with") && filled.size() < size) {
@@ -135,7 +135,7 @@ final class JinjaItemFilters {
         return joined.build();
     }
 
-    /** What the argument {@code attribute} reads of an element; where it is not given, the element itself. */
+    /** A function for the argument {@code attribute} of an element; without it, the element itself. */
     private static Function<Object, Object> attribute(JinjaCall call) {
         return call.given("attribute") ? path(call.run(), call.value("attribute")) : item -> item;
     }
@@ -151,7 +151,7 @@ final class JinjaItemFilters {
         };
     }
 
-    /** The filter or test that the arguments name from a place on, with its own arguments. */
+    /** The filter or test that the arguments name from an index on, with its own arguments. */
     private static Function<Object, Object> inner(JinjaCall call, String kind, int place) {
         if (call.positional().size() <= place || !(call.positional().get(place) instanceof CharSequence name)) {
             throw new JinjaError(call.callee() + "() needs the name of a " + kind);

@@ -4,8 +4,8 @@ import module java.base;
 import dev.hone.text.TemplateException;
 
 /**
- * Cuts a template into tokens, with the whitespace rules that the transformers library sets: {@code trim_blocks} and
- * {@code lstrip_blocks} on, one line break at the end dropped, {@code -} and {@code +} at the tags.
+ * Splits a template into tokens with the whitespace rules of transformers: {@code trim_blocks} and {@code
+ * lstrip_blocks} are on, a final line break is removed, and tags can have {@code -} and {@code +}.
  */
 final class JinjaLexer {
     private static final int MAX_SOURCE = 1 << 20;
@@ -26,10 +26,11 @@ final class JinjaLexer {
     }
 
     /**
-     * One token.
+     * A token.
      *
-     * @param text its characters; of a string the value, of TEXT the text to print. The borders of tags are operators
-     * @param line where it stands, from 1
+     * @param text its characters; the value of a string, or the text to print for TEXT. The borders of tags are
+     *         operators
+     * @param line line number, from 1
      */
     record Token(Kind kind, String text, int line) {
         /** Whether it is this operator or word. */
@@ -95,7 +96,7 @@ final class JinjaLexer {
         return source.startsWith("-", place) ? "-" : source.startsWith("+", place) ? "+" : "";
     }
 
-    /** Prints the text up to a tag, without the white space that the tag's sign or its being a block takes away. */
+    /** Adds the text before a tag, without the whitespace that the tag removes. */
     private void text(int end, String sign, boolean block) {
         String text = source.substring(at, end);
         int start = text.lastIndexOf('\n') + 1;
@@ -109,14 +110,14 @@ final class JinjaLexer {
         advance(end);
     }
 
-    /** Moves on, counting lines. */
+    /** Advances and counts lines. */
     private void advance(int to) {
         for (int i = at; i < to; i++) { line += source.charAt(i) == '\n' ? 1 : 0; }
         lineStarts = to > 0 && source.charAt(to - 1) == '\n';
         at = to;
     }
 
-    /** Steps over the end of a tag and the white space that goes with it. */
+    /** Skips the end of a tag and the whitespace that it removes. */
     private void close(int end, String sign, boolean trimLine) {
         int to = sign.equals("-") ? JinjaText.space(source, end) : end;
         advance(trimLine && sign.isEmpty() && source.startsWith("\n", to) ? to + 1 : to);
@@ -191,7 +192,7 @@ final class JinjaLexer {
         advance(end + 1);
     }
 
-    /** What an escape stands for, as Python has it. */
+    /** The value of an escape sequence, as in Python. */
     private String unescaped(MatchResult escape) {
         String c = escape.group(1);
         if (c == null) { return Character.toString(Integer.parseInt(escape.group().substring(2), 16)); }

@@ -5,8 +5,8 @@ import dev.hone.text.template.jinja.JinjaValue.Undefined;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The variable {@code loop}; elements are fetched one by one, so that a filter sees the effects of the body. In a
- * recursive loop it can be called with further elements.
+ * The variable {@code loop}. Elements are read one at a time, so that a filter sees the effects of the body. A
+ * recursive loop can be called with other elements.
  */
 final class JinjaLoop implements Iterator<Object>, JinjaValue.Function {
     private static final Undefined NO_ITEM = new Undefined("there is no such item of the loop");
@@ -22,8 +22,8 @@ final class JinjaLoop implements Iterator<Object>, JinjaValue.Function {
     private final Optional<Function<Object, Object>> again;
 
     /**
-     * @param depth how many loops of the same recursion are around this one
-     * @param again runs the loop's body for other elements and gives what it prints; empty if it is not recursive
+     * @param depth nesting depth of the recursion
+     * @param again runs the body for other elements and returns its text; empty if the loop is not recursive
      */
     JinjaLoop(Iterator<Object> source, int depth, Optional<Function<Object, Object>> again) {
         this.source = source;

@@ -6,14 +6,14 @@ import dev.hone.text.template.jinja.JinjaNode.Scope;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A macro, or the body of a call block, with the variables of the place where it stands.
+ * A macro, or the body of a call block, with the variables of its scope.
  *
- * @param parameters with their defaults; those without come first, each with an Undefined that says so
+ * @param parameters with their defaults; those without a default come first and have an Undefined
  * @param extras which of the names varargs, kwargs and caller the body uses
  */
 record JinjaMacro(String name, Map<String, JinjaNode<Object>> parameters, Set<String> extras,
         List<JinjaNode<Flow>> body, Scope home) implements JinjaValue.Function {
-    /** What a template can ask of a macro. */
+    /** The attributes of a macro. */
     @Nullable
     Object attribute(String asked) {
         return switch (asked) {

@@ -7,7 +7,7 @@ import static dev.hone.text.template.jinja.JinjaFunctions.TEXT;
 import module java.base;
 import dev.hone.text.template.jinja.JinjaCall.Body;
 
-/** The methods of str, dict, list and tuple that change nothing. */
+/** Methods of str, dict, list and tuple that do not modify their object. */
 final class JinjaMethods {
     private static final Pattern IDENTIFIER = Pattern.compile("[\\p{L}\\p{Nl}_][\\p{L}\\p{Nl}\\p{N}\\p{M}_]*");
 
@@ -25,7 +25,7 @@ final class JinjaMethods {
         methods.collections();
     }
 
-    /** A method of str; that of Markup gives Markup where it gives str. */
+    /** A method of str; for Markup it returns Markup instead of str. */
     private void method(String name, String parameters, Body body) {
         table.add(TEXT, name, parameters, call -> call.marked(body.result(call)));
     }
@@ -149,12 +149,12 @@ final class JinjaMethods {
     }
 
     /**
-     * The part of a text in which a method looks, between its arguments start and end.
+     * The part of a text between a method's arguments start and end.
      *
-     * @param first where it begins, in characters
+     * @param first index of its first character
      */
     private record Window(String text, long first) {
-        /** Empty if the start is behind the end of the text: then nothing is found, not even an empty text. */
+        /** Empty if the start is after the end of the text, in which case even an empty text is not found. */
         static Optional<Window> of(JinjaCall call) {
             String text = call.text();
             long length = JinjaText.length(text);

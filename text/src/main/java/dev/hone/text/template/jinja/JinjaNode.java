@@ -4,10 +4,9 @@ import module java.base;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A part of a template as the parser made it: an expression, which gives its value, or a statement, which tells how it
- * ended. It keeps nothing of a rendering, so threads share it.
+ * A part of a parsed template: an expression with a value, or a statement. It has no state and is thread-safe.
  *
- * @param line where it stands, from 1
+ * @param line line number, from 1
  */
 record JinjaNode<T>(int line, Function<JinjaNode.Scope, T> work) {
     /** How a statement ended. */
@@ -15,20 +14,20 @@ record JinjaNode<T>(int line, Function<JinjaNode.Scope, T> work) {
         ON, BREAK, CONTINUE
     }
 
-    /** An expression that always has the same value. */
+    /** A constant expression. */
     record Constant(Object value) implements Function<Scope, Object> {
         @Override public Object apply(Scope scope) { return value; }
     }
 
-    /** Variables of a block, and the block around it. */
+    /** The variables of a block and its enclosing scope. */
     record Scope(JinjaRun run, @Nullable Scope outer, Map<String, Object> variables) {
-        /** No name of a template: it has brackets. */
+        /** Not a valid name in a template, because of its brackets. */
         private static final String SCOPED = "(scoped)";
 
         /** The scope that blocks see: that of the nearest scoped block, or of the whole template. */
         Scope ofBlocks() {
             Scope found = this;
-            // outside of the template's are the variables that were given, and the functions
+            // the outermost scope has the given variables and the functions
             while (!found.variables.containsKey(SCOPED) && found.outer != null && found.outer.outer != null
                     && found.outer.outer.outer != null) {
                 found = found.outer;
@@ -36,7 +35,7 @@ record JinjaNode<T>(int line, Function<JinjaNode.Scope, T> work) {
             return found;
         }
 
-        /** A scope whose variables the blocks inside see. */
+        /** A scope that inner blocks can see. */
         Scope scoped() {
             Scope inner = inner();
             inner.variables.put(SCOPED, true);
@@ -47,7 +46,7 @@ record JinjaNode<T>(int line, Function<JinjaNode.Scope, T> work) {
 
         void set(String name, Object value) { variables.put(name, value); }
 
-        /** The value of a name, of the innermost block that has it. */
+        /** The value of a name in the innermost scope that has it. */
         Object get(String name) {
             for (Scope scope = this; scope != null; scope = scope.outer) {
                 Object value = scope.variables.get(name);

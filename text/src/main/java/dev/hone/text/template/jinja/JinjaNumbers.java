@@ -2,7 +2,7 @@ package dev.hone.text.template.jinja;
 
 import module java.base;
 
-/** Python's numbers: ints of 64 bits, floats, and bools that count as 0 and 1. What does not fit is an error. */
+/** Python's numbers: integers of 64 bits, floats, and bools that count as 0 and 1. An overflow is an error. */
 final class JinjaNumbers {
     private static final Pattern NUMERAL = Pattern.compile("[+-]?(\\d+\\.?\\d*|\\.\\d+)([eE][+-]?\\d{1,4})?");
     private static final int MAX_DIGITS = 4300;
@@ -113,7 +113,7 @@ final class JinjaNumbers {
                 : (Object) (precision >= 0 ? integer(value) : rounded.longValue());
     }
 
-    /** The whole number that a text is in another base, as Python's {@code int(text, base)} reads it. */
+    /** Parses an integer in another base, like Python's {@code int(text, base)}. */
     static Optional<Long> parse(String given, long base) {
         if (base != 0 && (base < 2 || base > Character.MAX_RADIX)) {
             throw new JinjaError("int() base must be >= 2 and <= 36, or 0");
@@ -130,7 +130,7 @@ final class JinjaNumbers {
         }
     }
 
-    /** The number that a text is, as Python's {@code int} and {@code float} read it, else the other value. */
+    /** Parses a number like Python's {@code int} and {@code float}; returns the other value if the text is invalid. */
     static Object parse(String given, boolean whole, Object otherwise) {
         String text = JinjaText.strip(given);
         if (text.length() > MAX_DIGITS || !NUMERAL.matcher(text).matches()) { return otherwise; }

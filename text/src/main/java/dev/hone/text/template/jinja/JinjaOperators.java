@@ -4,7 +4,7 @@ import module java.base;
 import dev.hone.text.template.jinja.JinjaValue.Undefined;
 import org.jspecify.annotations.Nullable;
 
-/** Python's operators on the values of a template; an operation that Python refuses fails here too. */
+/** Python's operators for the values of a template, with the same type errors as in Python. */
 final class JinjaOperators {
     private static final List<String> ESCAPES = List.of("&amp;", "&lt;", "&gt;", "&#39;", "&#34;");
 
@@ -46,7 +46,7 @@ final class JinjaOperators {
         return new JinjaString.Builder(run).append(left).append(right).build();
     }
 
-    /** Text with the characters escaped that mean something in HTML; Markup as it is. */
+    /** Escapes special characters of HTML; Markup does not change. */
     static CharSequence escaped(JinjaRun run, CharSequence text) {
         return JinjaString.isMarkup(text) ? text : escapedAgain(run, text);
     }
@@ -64,7 +64,7 @@ final class JinjaOperators {
         return JinjaValue.type(left).equals(JinjaValue.type(right));
     }
 
-    /** Items as a tuple where the original is one, else as a list. */
+    /** A tuple if the original value is a tuple, otherwise a list. */
     private static Object like(List<?> original, List<?> items) {
         return JinjaValue.isTuple(original) ? new JinjaValue.Sequence("tuple", items) : items;
     }
@@ -82,7 +82,7 @@ final class JinjaOperators {
         return like(list, items);
     }
 
-    /** A text as Markup where the original is that; likewise the texts in a list. */
+    /** Converts a text, or the texts in a list, to Markup if the original is Markup. */
     static Object marked(Object original, Object result) {
         if (!JinjaString.isMarkup(original)) { return result; }
         return switch (result) {
@@ -101,7 +101,7 @@ final class JinjaOperators {
         return JinjaNumbers.arithmetic("*", value, sign.equals("-") ? -1L : 1L);
     }
 
-    /** Fails on a value that is not there. */
+    /** Throws an error for an undefined value. */
     static void requireDefined(Object value) {
         if (value instanceof Undefined undefined) { throw new JinjaError(undefined.why()); }
     }
@@ -145,7 +145,7 @@ final class JinjaOperators {
         return same;
     }
 
-    /** Negative, zero or positive as {@code left} stands before, with or after {@code right}. */
+    /** Compares two values; negative, zero or positive. */
     static int order(JinjaRun run, Object left, Object right, String operator) {
         run.read(left);
         if (JinjaNumbers.isNumber(left) && JinjaNumbers.isNumber(right)) { return JinjaNumbers.compare(left, right); }
@@ -180,14 +180,14 @@ final class JinjaOperators {
         return false;
     }
 
-    /** Whether {@code for} can go through a value. */
+    /** Whether {@code for} can iterate over a value. */
     static boolean isIterable(Object value) {
         return value instanceof CharSequence || value instanceof List || value instanceof Map
                 || value instanceof JinjaValue.Generator || value instanceof JinjaLoop
                 || value instanceof JinjaValue.Undefined;
     }
 
-    /** The elements that {@code for} goes through. */
+    /** The elements for {@code for}. */
     static Iterator<Object> iterate(JinjaRun run, Object value) {
         return iterate(run, value, "'%s' object is not iterable");
     }
@@ -229,7 +229,7 @@ final class JinjaOperators {
         };
     }
 
-    /** The value under a key, or null; {@code 1}, {@code 1.0} and {@code true} are one key. */
+    /** The value of a key, or null; {@code 1}, {@code 1.0} and {@code true} are the same key. */
     static @Nullable Object get(JinjaRun run, Map<?, ?> dict, Object key) {
         Object found = dict.get(key instanceof CharSequence ? key.toString() : key);
         if (found == null && JinjaNumbers.isNumber(key)) {
@@ -255,8 +255,8 @@ final class JinjaOperators {
     }
 
     /**
-     * {@code target.name}: a method or attribute of the value, else the item under that name; or {@code target[key]}:
-     * the other way round.
+     * {@code target.name}: a method or attribute of the value, otherwise its item with that name; {@code target[key]}
+     * in the opposite order.
      */
     static Object lookup(JinjaRun run, Object target, Object key, boolean dotted) {
         requireDefined(target);
@@ -280,7 +280,7 @@ final class JinjaOperators {
         return JinjaString.part(text, start, JinjaText.after(text, start));
     }
 
-    /** The attribute or method that a value has itself; null if there is none of that name. */
+    /** A method or attribute of a value; null if there is none. */
     static @Nullable Object own(Object target, String name) {
         return switch (target) {
             case JinjaValue.Group group when group.attribute(name) != null -> group.attribute(name);

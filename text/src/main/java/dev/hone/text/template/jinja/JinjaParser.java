@@ -7,15 +7,15 @@ import dev.hone.text.template.jinja.JinjaNode.Flow;
 import dev.hone.text.template.jinja.JinjaNode.Scope;
 
 /**
- * Parses a template: each statement becomes the function that carries it out. What this interpreter does not have is
- * refused here, before any rendering.
+ * Parses a template and converts each statement to a function that executes it. Unsupported features are rejected
+ * before rendering.
  */
 final class JinjaParser extends JinjaExpressions {
     private static final Set<String> MACRO_EXTRAS = Set.of("varargs", "kwargs", "caller");
-    /** The name to which the filters of a set block apply. */
+    /** The value to which the filters of a set block apply. */
     private static final String BLOCK = "(block)";
 
-    /** What can be assigned to. */
+    /** Assignment targets. */
     private interface Target {
         void assign(Scope scope, Object value);
     }
@@ -32,7 +32,10 @@ final class JinjaParser extends JinjaExpressions {
         return new JinjaTemplate(body, parser.generates);
     }
 
-    /** Statements up to a tag of one of the names, which is then the current token; no names: up to the end. */
+    /**
+     * Parses statements up to a tag with one of the names, which becomes the current token; without names, up to the
+     * end.
+     */
     private List<JinjaNode<Flow>> statements(Set<String> ends) {
         return nested(() -> {
             List<JinjaNode<Flow>> body = new ArrayList<>();
@@ -69,17 +72,17 @@ final class JinjaParser extends JinjaExpressions {
 
     private static void print(Scope scope, Object value) { scope.run().print(JinjaWriter.print(scope.run(), value)); }
 
-    /** The end of an opening tag, the statements inside, and the name of the closing tag. */
+    /** Parses the end of an opening tag, the statements inside, and the name of the closing tag. */
     private List<JinjaNode<Flow>> body(String... ends) {
         skip(":");
         expect("%}");
         return statements(Set.of(ends));
     }
 
-    /** As {@link #body} with its closing tag, where {@code break} can leave that many loops. */
+    /** Like {@link #body} with its closing tag; {@code break} can leave this number of loops. */
     private List<JinjaNode<Flow>> closed(String end, int leavable) { return closed(end, leavable, ""); }
 
-    /** @param name that may follow the closing tag's */
+    /** @param name optional name after the closing tag's */
     private List<JinjaNode<Flow>> closed(String end, int leavable, String name) {
         int outer = loops;
         loops = leavable;
@@ -156,7 +159,7 @@ final class JinjaParser extends JinjaExpressions {
         Target target = target();
         expect("in");
         JinjaNode<Object> items = choiceless();
-        // "recursive" would else be the name of a variable
+        // otherwise "recursive" would be a variable
         JinjaNode<Object> filter = skip("if") ? expression() : constant(line, true);
         boolean recursive = skip("recursive");
         int outer = loops;
@@ -169,12 +172,12 @@ final class JinjaParser extends JinjaExpressions {
         return new JinjaNode<>(line, scope -> loop.run(scope, items.run(scope), 0));
     }
 
-    /** A {@code for} with its parts. */
+    /** A {@code for} loop. */
     private record Loop(Target target, JinjaNode<Object> filter, List<JinjaNode<Flow>> body,
             List<JinjaNode<Flow>> otherwise, boolean recursive) {
         Flow run(Scope scope, Object items, int depth) {
             Iterator<Object> all = JinjaOperators.iterate(scope.run(), items);
-            // one at a time, since the body may change what the test reads
+            // one at a time, because the body can change the values in the condition
             Iterator<Object> chosen = StreamSupport.stream(Spliterators.spliteratorUnknownSize(all, 0), false)
                     .filter(item -> {
                         Scope inner = scope.inner();
@@ -184,7 +187,7 @@ final class JinjaParser extends JinjaExpressions {
             JinjaLoop loop = new JinjaLoop(chosen, depth, recursive
                     ? Optional.of(more -> scope.run().capture(() -> run(scope, more, depth + 1)))
                     : Optional.empty());
-            // as in Jinja, "else" also follows a loop whose body never ran to its end
+            // as in Jinja, "else" also runs if no iteration of the body has finished
             boolean ranThrough = false;
             Flow flow = Flow.ON;
             while (flow != Flow.BREAK && loop.hasNext()) {
@@ -199,7 +202,7 @@ final class JinjaParser extends JinjaExpressions {
         }
     }
 
-    /** Variables for the statements inside alone; a value does not see the names before it. */
+    /** Variables for the inner statements. Their values cannot refer to earlier ones of the same tag. */
     private JinjaNode<Flow> with(int line) {
         List<Target> targets = new ArrayList<>();
         List<JinjaNode<Object>> values = new ArrayList<>();
@@ -217,7 +220,7 @@ final class JinjaParser extends JinjaExpressions {
         });
     }
 
-    /** Filters applied to what the statements inside print. */
+    /** Applies filters to the text of the inner statements. */
     private JinjaNode<Flow> filter(int line) {
         JinjaNode<Object> value = apply(new JinjaNode<>(line, scope -> scope.get(BLOCK)), JinjaFunctions.FILTER);
         while (skip("|")) { value = apply(value, JinjaFunctions.FILTER); }
@@ -230,7 +233,10 @@ final class JinjaParser extends JinjaExpressions {
         });
     }
 
-    /** A block is for other templates to replace; here it is printed. It sees the variables of loops only if scoped. */
+    /**
+     * A block, which other templates can override; here it is only printed. It sees loop variables only if it is
+     * scoped.
+     */
     private JinjaNode<Flow> block(int line) {
         String name = name("the name of the block");
         if (!blocks.add(name)) { throw JinjaError.at(line, "the block '" + name + "' is defined twice"); }
@@ -257,7 +263,7 @@ final class JinjaParser extends JinjaExpressions {
         });
     }
 
-    /** One target, or several with commas, which take a value apart. */
+    /** One target, or several with commas, which unpack a value. */
     private Target target() {
         List<Target> parts = new ArrayList<>(List.of(singleTarget()));
         if (!current().is(",")) { return parts.getFirst(); }
@@ -273,7 +279,7 @@ final class JinjaParser extends JinjaExpressions {
         };
     }
 
-    /** A name, {@code namespace.attribute}, or targets in brackets. */
+    /** A name, {@code namespace.attribute}, or targets in parentheses. */
     private Target singleTarget() {
         if (skip("(")) {
             Target inner = nested(this::target);
@@ -297,7 +303,7 @@ final class JinjaParser extends JinjaExpressions {
         return (scope, value) -> scope.set(name, value);
     }
 
-    /** A macro, or the body of a call block, to be bound to the variables of its place. */
+    /** A macro, or the body of a call block, before it is bound to its scope. */
     private Function<Scope, JinjaMacro> macro(String name, Supplier<Map<String, JinjaNode<Object>>> head, String end) {
         Set<String> outer = names;
         names = new HashSet<>();

@@ -4,9 +4,8 @@ import module java.base;
 import dev.hone.text.RenderedText;
 
 /**
- * One rendering: its clock, what it has printed, and how much it may still do. A template comes with a downloaded model
- * and is not trusted: whatever it does, it must end, in bounded memory. Real templates stay below a thousandth of these
- * limits. Belongs to one thread.
+ * The state of a rendering: clock, output and remaining resources. Templates come with downloaded models and are not
+ * trusted, so time and memory are limited. Real templates need less than a thousandth of these limits. Not thread-safe.
  */
 final class JinjaRun {
     private static final int MAX_DEPTH = 600;
@@ -26,7 +25,7 @@ final class JinjaRun {
 
     Clock clock() { return clock; }
 
-    /** As many operations as elements are read or made. */
+    /** Counts one operation for each element. */
     void steps(long count) {
         steps -= count;
         if (steps < 0) {
@@ -35,16 +34,16 @@ final class JinjaRun {
         }
     }
 
-    /** A value is worked on: one operation, and more for a long text. */
+    /** Counts an operation on a value, and more for a long text. */
     void read(Object value) { steps(value instanceof CharSequence text ? 1 + (text.length() >> 6) : 1); }
 
-    /** So many characters are about to be made. */
+    /** Reserves space for characters. */
     void text(long count) {
         characters -= count;
         if (characters < 0) { length(1L + MAX_TEXT); }
     }
 
-    /** A text is about to have this length. */
+    /** Checks the length of a new text. */
     void length(long length) {
         if (length > MAX_TEXT) {
             throw new JinjaError("the template makes too much text: at most " + MAX_TEXT
@@ -65,7 +64,7 @@ final class JinjaRun {
         return repeated.build();
     }
 
-    /** One level deeper; pair with {@link #leave}. */
+    /** Enters a nesting level; pair with {@link #leave}. */
     void enter() {
         if (++depth > MAX_DEPTH) {
             throw new JinjaError("nested too deeply: more than " + MAX_DEPTH
@@ -77,7 +76,7 @@ final class JinjaRun {
 
     void print(CharSequence text) { output.append(text); }
 
-    /** What a generation block prints; of nested blocks the outermost counts. */
+    /** Marks the output of a generation block; of nested blocks, only the outermost counts. */
     void generation(Runnable body) {
         int start = output.length();
         openGenerations++;
@@ -85,7 +84,7 @@ final class JinjaRun {
         if (--openGenerations == 0) { output.generated(start, generations++); }
     }
 
-    /** What a piece of work prints, as a text of its own. */
+    /** Returns the output of an action as a separate text. */
     CharSequence capture(Runnable work) {
         JinjaString.Builder outer = output;
         int outerGenerations = openGenerations;

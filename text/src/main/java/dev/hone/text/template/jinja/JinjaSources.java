@@ -6,11 +6,11 @@ import dev.hone.text.Span;
 import dev.hone.text.TextSources;
 
 /**
- * Gives an address to every character of the messages' texts, and finds these characters in the rendered text again.
- * Belongs to one rendering.
+ * Assigns an address to every character in the messages' texts, and finds these characters in the rendered text. Used
+ * for a single rendering.
  */
 final class JinjaSources {
-    /** Keys whose texts are part of a turn's head or identify something, and are not the words of the turn. */
+    /** Keys with identifiers or header texts, which are not the content of a message. */
     private static final Set<String> NAMES = Set.of("role", "name", "type", "id", "tool_call_id");
     private static final Set<String> REASONING = Set.of("reasoning_content", "thinking", "reasoning");
 
@@ -30,7 +30,7 @@ final class JinjaSources {
         Map<Object, Object> reasoning = new HashMap<>();
         values.forEach((key, value) -> {
             String name = key.toString();
-            traced.put(key, REASONING.contains(name) // one text under several names is one source
+            traced.put(key, REASONING.contains(name) // the same text under several names has one source
                     ? reasoning.computeIfAbsent(value, text -> traced(message, name, text))
                     : NAMES.contains(name) ? value : traced(message, name, value));
         });
@@ -43,12 +43,12 @@ final class JinjaSources {
                 int start = next;
                 fields.add(new TextSources.Field(message, name, text));
                 starts.add(start);
-                next += text.length() + 1; // a gap, so that the end of a text and the next one are apart
+                next += text.length() + 1; // a gap, so that the end of a text is not adjacent to the next one
                 yield JinjaString.at(text, start);
             }
             case Map<?, ?> dict -> {
                 Map<Object, Object> traced = new LinkedHashMap<>();
-                boolean call = dict.containsKey("arguments"); // its name is what the model writes
+                boolean call = dict.containsKey("arguments"); // the model writes the name of the function
                 dict.forEach((key, item) -> traced.put(key, NAMES.contains(key) && !(call && key.equals("name"))
                         ? item
                         : traced(message, name, item)));
@@ -59,7 +59,7 @@ final class JinjaSources {
         };
     }
 
-    /** The whole text, with the spans of generation blocks and the sources of its words. */
+    /** The complete text with the ranges of generation blocks and the sources of its characters. */
     RenderedText rendered(JinjaString.Builder output) {
         int[] places = output.places();
         List<Span> generated = new ArrayList<>();

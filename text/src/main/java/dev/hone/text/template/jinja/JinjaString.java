@@ -4,11 +4,10 @@ import module java.base;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Python str that knows more than its characters: where they came from, or that it is Markup. Other texts are plain
- * Strings.
+ * A Python str with the sources of its characters, or Markup. Other texts are plain Strings.
  *
- * <p>Each character has a place. 0 means that the template wrote it; another number is the character's address among the
- * texts of the messages ({@link JinjaSources}). The two highest bits number the generation block that printed it.
+ * <p>Each character has a source: 0 for the template, or its address among the texts of the messages ({@link
+ * JinjaSources}). The two highest bits number the generation block that has printed it.
  */
 final class JinjaString implements CharSequence {
     static final int ADDRESS = (1 << 30) - 1;
@@ -23,7 +22,7 @@ final class JinjaString implements CharSequence {
         this.markup = markup;
     }
 
-    /** A text whose characters have consecutive addresses. */
+    /** A text with consecutive addresses. */
     static CharSequence at(String text, int address) {
         int[] places = new int[text.length()];
         for (int i = 0; i < places.length; i++) { places[i] = address + i; }
@@ -42,7 +41,7 @@ final class JinjaString implements CharSequence {
         return text instanceof JinjaString known ? known.places : null;
     }
 
-    /** A part of a text, with its places. */
+    /** A part of a text with its sources. */
     static CharSequence part(CharSequence text, int start, int end) {
         if (start == 0 && end == text.length()) { return text; }
         if (!(text instanceof JinjaString whole)) { return text.toString().substring(start, end); }
@@ -51,12 +50,12 @@ final class JinjaString implements CharSequence {
                 places == null ? null : Arrays.copyOfRange(places, start, end), whole.markup);
     }
 
-    /** A text that was made of another one character by character, such as its upper case. */
+    /** A text that was converted character by character, such as to upper case. */
     static CharSequence changed(CharSequence original, String text) {
         int[] places = placesOf(original);
         if (places == null || places.length == 0) { return text; }
         int[] changed = new int[text.length()];
-        // a few characters have cases of another length: the places beside them shift by one
+        // a few characters change their length, which shifts the sources next to them by one
         for (int i = 0; i < changed.length; i++) {
             changed[i] = places[(int) ((long) i * places.length / changed.length)];
         }
@@ -68,12 +67,12 @@ final class JinjaString implements CharSequence {
 
     static CharSequence markup(CharSequence text) { return new JinjaString(text.toString(), placesOf(text), true); }
 
-    /** Markup as a common text. */
+    /** Converts Markup to an ordinary text. */
     static CharSequence unmarked(CharSequence text) {
         return isMarkup(text) ? new JinjaString(text.toString(), placesOf(text), false) : text;
     }
 
-    /** A text that is made piece by piece, within the limits of a rendering. */
+    /** Builds a text within the limits of a rendering. */
     static final class Builder {
         private final JinjaRun run;
         private final StringBuilder text = new StringBuilder();
@@ -95,15 +94,15 @@ final class JinjaString implements CharSequence {
 
         Builder append(CharSequence more, int from, int to) { return append(part(more, from, to)); }
 
-        /** Appends characters that stand for the one at an index of another text, such as its escape sequence. */
+        /** Appends the replacement of a character, such as its escape sequence. */
         void appendFor(CharSequence original, int at, String more) {
             append(more);
             int[] known = placesOf(original);
-            // the last one has the place, so that each place is there once
+            // only the last one has the source, so that each source occurs once
             if (known != null) { reserved()[text.length() - 1] = known[at]; }
         }
 
-        /** Appends characters in place of those at an index of another text: the same generation block printed them. */
+        /** Appends characters that belong to the same generation block as those at an index of another text. */
         Builder appendInstead(CharSequence original, int at, CharSequence more) {
             int start = text.length();
             append(more);
@@ -116,13 +115,13 @@ final class JinjaString implements CharSequence {
             return this;
         }
 
-        /** Notes the number of the generation block that printed the characters from a place on. */
+        /** Sets the generation block of all characters from an index on. */
         void generated(int from, int block) {
             int[] all = reserved();
             for (int i = from; i < text.length(); i++) { all[i] = all[i] & ADDRESS | (1 + (block & 1)) << 30; }
         }
 
-        /** Places for all characters so far, 0 for new ones. */
+        /** Sources for all characters so far, 0 for new ones. */
         private int[] reserved() {
             int[] known = places;
             if (known == null || known.length < text.length()) {
@@ -139,7 +138,7 @@ final class JinjaString implements CharSequence {
                     : new JinjaString(text.toString(), Arrays.copyOf(known, text.length()), false);
         }
 
-        /** The places of all characters; none if the template wrote them all. */
+        /** The sources of all characters; empty if the template wrote all of them. */
         int[] places() { return places == null ? new int[0] : Arrays.copyOf(places, text.length()); }
 
         @Override public String toString() { return text.toString(); }

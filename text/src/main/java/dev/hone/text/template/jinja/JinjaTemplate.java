@@ -8,20 +8,20 @@ import dev.hone.text.template.jinja.JinjaNode.Scope;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A parsed template. Immutable: threads may share one.
+ * A parsed template. Immutable and thread-safe.
  *
  * @param generates whether it has a {@code {% generation %}} block
  */
 public record JinjaTemplate(List<JinjaNode<Flow>> body, boolean generates) {
     private static final int MAX_DEPTH = 200;
-    /** The variable whose texts are found again in the rendered text. */
+    /** The variable whose texts are located in the rendered text. */
     private static final String MESSAGES = "messages";
 
-    /** @throws TemplateException with the line, when the template is wrong or uses what is not supported */
+    /** @throws TemplateException with the line, if the template is invalid or uses unsupported features */
     public static JinjaTemplate parse(String source) { return JinjaParser.parse(source); }
 
     /**
-     * Renders with JSON-like variables; null is None.
+     * Renders with JSON values as variables; null is None.
      *
      * @param clock for {@code strftime_now}
      * @throws TemplateException with the line

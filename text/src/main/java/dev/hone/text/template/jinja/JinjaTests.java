@@ -5,7 +5,7 @@ import static dev.hone.text.template.jinja.JinjaFunctions.TEST;
 import module java.base;
 import dev.hone.text.template.jinja.JinjaValue.Undefined;
 
-/** The tests, which follow the word {@code is}. */
+/** Tests, which follow the word {@code is}. */
 final class JinjaTests {
     private JinjaTests() {}
 
@@ -54,8 +54,8 @@ final class JinjaTests {
     }
 
     /**
-     * Whether two values are one object. Python keeps a single object of true, false, none, small ints and equal texts of
-     * a template; here equal numbers and texts of one type count as the same.
+     * Whether two values are the same object. Python has a single object for true, false, none, small integers and
+     * equal texts of a template; here, equal numbers and texts of the same type count as identical.
      */
     @SuppressWarnings("ReferenceEquality")
     private static boolean isSame(Object one, Object other) {

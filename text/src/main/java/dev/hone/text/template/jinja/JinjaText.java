@@ -5,8 +5,8 @@ import dev.hone.text.template.jinja.JinjaString.Builder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Python's string functions: positions count code points, white space is that of {@code str.isspace}. Results keep the
- * places of their characters ({@link JinjaString}).
+ * Python's string functions: indices count code points, and whitespace is that of {@code str.isspace}. Results keep the
+ * sources of their characters ({@link JinjaString}).
  */
 public final class JinjaText {
     private static final Pattern LINE = Pattern.compile("([^\n-\r\u001c-\u001e\u0085\u2028\u2029]*)"
@@ -37,17 +37,17 @@ public final class JinjaText {
 
     static int length(CharSequence text) { return Character.codePointCount(text, 0, text.length()); }
 
-    /** The index behind the character at an index. */
+    /** The index after a character. */
     static int after(CharSequence text, int index) {
         return index + Character.charCount(Character.codePointAt(text, index));
     }
 
-    /** Order by code points, as Python has it (UTF-16 order differs above U+FFFF). */
+    /** Compares by code points, as in Python (UTF-16 differs above U+FFFF). */
     static int compare(CharSequence left, CharSequence right) {
         return Arrays.compare(left.codePoints().toArray(), right.codePoints().toArray());
     }
 
-    /** {@code split(separator, limit)}; without a separator at runs of white space, without a limit if negative. */
+    /** {@code split(separator, limit)}; at whitespace without a separator, unlimited if negative. */
     static List<Object> split(JinjaRun run, CharSequence text, @Nullable String separator, long limit) {
         List<Object> parts = new ArrayList<>();
         if (separator == null) {
@@ -73,7 +73,7 @@ public final class JinjaText {
         return parts;
     }
 
-    /** The place behind white space. */
+    /** The index after whitespace. */
     static int space(CharSequence text, int at) {
         int end = at;
         while (end < text.length() && isSpace(text.charAt(end))) { end++; }
@@ -172,7 +172,7 @@ public final class JinjaText {
     static CharSequence fill(JinjaRun run, CharSequence text, long width, String by, boolean left, boolean right) {
         if (length(by) != 1) { throw new JinjaError("The fill character must be exactly one character long"); }
         long missing = Math.max(0, width - length(text));
-        // an odd rest goes to the left if the width is odd too, as in Python
+        // for an odd width, the additional character is on the left, as in Python
         long before = left && right ? missing / 2 + (missing & width & 1) : left ? missing : 0;
         return missing == 0
                 ? text
@@ -180,7 +180,7 @@ public final class JinjaText {
                         .build();
     }
 
-    /** {@code zfill}: zeros behind the sign. */
+    /** {@code zfill}: adds zeros after the sign. */
     static CharSequence zeros(JinjaRun run, CharSequence text, long width) {
         int sign = !text.isEmpty() && "+-".indexOf(text.charAt(0)) >= 0 ? 1 : 0;
         return new Builder(run).append(text, 0, sign).append(run.repeat("0", width - length(text)))
@@ -209,10 +209,10 @@ public final class JinjaText {
 
     static String upper(String text) { return text.toUpperCase(Locale.ROOT); }
 
-    /** Texts that are equal but for their cases give the same one. */
+    /** Removes differences of case. */
     static String casefold(String text) { return lower(upper(text)); }
 
-    /** Large letters small and small ones large. */
+    /** Exchanges upper and lower case. */
     static String swapcase(String text) {
         StringBuilder result = new StringBuilder(text.length());
         text.codePoints().forEach(c -> {
@@ -222,7 +222,7 @@ public final class JinjaText {
         return result.toString();
     }
 
-    /** The first letter large, as at the head of a word ("ß" gives "Ss"), the others small. */
+    /** Title case for the first letter ("ß" becomes "Ss"), lower case for the others. */
     static String capitalize(String text) {
         if (text.isEmpty()) { return text; }
         int head = text.offsetByCodePoints(0, 1);
@@ -231,7 +231,10 @@ public final class JinjaText {
         return upper.substring(0, large) + lower(upper.substring(large) + text.substring(head));
     }
 
-    /** The first letter of each word large, the others small; words begin after the characters that satisfy a test. */
+    /**
+     * Title case for the first letter of each word, lower case for the others; words begin after characters that
+     * satisfy a test.
+     */
     static String title(String text, IntPredicate border) {
         StringBuilder result = new StringBuilder(text.length());
         int start = 0;
@@ -250,7 +253,7 @@ public final class JinjaText {
         return Character.isUpperCase(c) || Character.isLowerCase(c) || Character.isTitleCase(c);
     }
 
-    /** {@code istitle}: capitals only after characters without case, small letters only after others. */
+    /** {@code istitle}: upper case only after characters without case, lower case only after letters. */
     static boolean isTitle(String text) {
         boolean cased = false;
         boolean any = false;

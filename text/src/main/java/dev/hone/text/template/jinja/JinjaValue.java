@@ -4,9 +4,9 @@ import module java.base;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Python values that Java has no type for. The others are Java's own: CharSequence (String or {@link JinjaString}),
- * Boolean, Long, Double, List (a Python list, never changed) and Map (a dict, in insertion order, never changed). A
- * BigInteger comes from outside only: it can be printed, but not be calculated with.
+ * Python values without a corresponding Java type. The other types are CharSequence (String or {@link JinjaString}),
+ * Boolean, Long, Double, List (immutable) and Map (a dict in insertion order, immutable). BigIntegers occur only in the
+ * given variables; they can be printed but not used in calculations.
  */
 public final class JinjaValue {
     private JinjaValue() {}
@@ -17,13 +17,14 @@ public final class JinjaValue {
     }
 
     /**
-     * A name or attribute that is not there: prints as nothing, is false and empty, and fails on any other use.
+     * An undefined name or attribute. It prints as an empty text, is false and empty, and throws an error for any other
+     * use.
      *
-     * @param why the message of that failure
+     * @param why message of this error
      */
     record Undefined(String why) {}
 
-    /** What is read like a list but is none: a tuple, or dict_keys, dict_values and dict_items. */
+    /** A sequence that is not a list: a tuple, or dict_keys, dict_values and dict_items. */
     static class Sequence extends AbstractList<Object> {
         private final String type;
         private final List<?> items;
@@ -40,7 +41,7 @@ public final class JinjaValue {
         @Override public int size() { return items.size(); }
     }
 
-    /** A tuple of the filter {@code groupby}, whose parts have names. */
+    /** A tuple of the filter {@code groupby}, with named elements. */
     static final class Group extends Sequence {
         Group(Object grouper, List<Object> members) { super("tuple", List.of(grouper, members)); }
 
@@ -54,7 +55,7 @@ public final class JinjaValue {
         }
     }
 
-    /** Numbers of {@code range}, not stored. */
+    /** The numbers of {@code range}, which are not stored. */
     static final class Range extends AbstractList<Object> {
         private static final long MAX_SIZE = 100_000;
 
@@ -83,13 +84,13 @@ public final class JinjaValue {
         public String toString() { return "range(" + start + ", " + stop + (step == 1 ? "" : ", " + step) + ")"; }
     }
 
-    /** What map, select and their like give: can be read once, has no length. */
+    /** The result of map, select and similar filters: can be read once and has no length. */
     record Generator(Iterator<Object> items) {}
 
-    /** {@code namespace(…)}: the one thing whose attributes a template may set. */
+    /** {@code namespace(…)}: the only value whose attributes a template can set. */
     record Namespace(Map<Object, Object> attributes) {}
 
-    /** Anything that can be called. */
+    /** A callable value. */
     interface Function {
         String name();
 
@@ -105,7 +106,7 @@ public final class JinjaValue {
         }
     }
 
-    /** The name that Python gives the type of a value in its error messages. */
+    /** Python's name for the type of a value, for error messages. */
     static String type(Object value) {
         return switch (value) {
             case None none -> "NoneType";
@@ -127,12 +128,12 @@ public final class JinjaValue {
 
     static boolean isTuple(Object value) { return value instanceof Sequence sequence && sequence.type.equals("tuple"); }
 
-    /** Whether it can be read by index: a list, tuple or range. */
+    /** Whether it has indexed elements: a list, tuple or range. */
     static boolean isIndexed(Object value) {
         return value instanceof List && (!(value instanceof Sequence) || isTuple(value));
     }
 
-    /** Whether {@code if} takes a value for true. */
+    /** Whether a value counts as true. */
     static boolean truth(Object value) {
         return switch (value) {
             case None none -> false;

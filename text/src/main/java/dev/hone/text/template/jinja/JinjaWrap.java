@@ -2,9 +2,9 @@ package dev.hone.text.template.jinja;
 
 import module java.base;
 
-/** Breaks a line into shorter ones, as Python's {@code textwrap.wrap} does. */
+/** Splits a line into shorter ones, like Python's {@code textwrap.wrap}. */
 final class JinjaWrap {
-    /** White space, or a word up to the hyphen behind which it may be broken. */
+    /** Whitespace, or a word up to a hyphen after which it can be split. */
     private static final Pattern CHUNK = Pattern.compile("""
             \\s+|(?<=[\\w!"'&.,?])-{2,}(?=\\w)|[^\\s]+?(?:-(?:(?<=[^\\d\\W]{2}-)|(?<=[^\\d\\W]-[^\\d\\W]-))\
             (?=[^\\d\\W]-?[^\\d\\W])|(?=\\s|\\z)|(?<=[\\w!"'&.,?])(?=-{2,}\\w))""", Pattern.UNICODE_CHARACTER_CLASS);
@@ -41,7 +41,7 @@ final class JinjaWrap {
         return lines;
     }
 
-    /** Puts as much of a word that is longer than a line as there is space for, or all if it may not be broken. */
+    /** Adds the part of a long word that fits the line, or the whole word if it must not be split. */
     private static long breakLong(Deque<CharSequence> chunks, List<CharSequence> current, long space,
             boolean breakWords,
             boolean hyphens) {

@@ -2,7 +2,7 @@ package dev.hone.text.template.jinja;
 
 import module java.base;
 
-/** Values as text: Python's {@code str}, {@code repr} and {@code json.dumps}, which walk through values alike. */
+/** Converts values to text: Python's {@code str}, {@code repr} and {@code json.dumps}. */
 final class JinjaWriter {
     private final JinjaRun run;
     private final boolean json;
@@ -24,7 +24,7 @@ final class JinjaWriter {
         }
     }
 
-    /** {@code str(value)}: what {@code {{ … }}} prints. */
+    /** {@code str(value)}: the output of {@code {{ … }}}. */
     static CharSequence print(JinjaRun run, Object value) {
         return switch (value) {
             case CharSequence text -> text;
@@ -41,7 +41,7 @@ final class JinjaWriter {
         return writer.out.build();
     }
 
-    /** The filter {@code tojson} as the transformers library has it: not HTML-escaped, {@code ensure_ascii} off. */
+    /** The filter {@code tojson} of transformers: no HTML escapes, {@code ensure_ascii} off. */
     static CharSequence json(JinjaCall call) {
         JinjaWriter writer = new JinjaWriter(call, true);
         writer.value(call.it(), 0);
@@ -123,7 +123,7 @@ final class JinjaWriter {
         append("}");
     }
 
-    /** Elements with separators between them, each on a line of its own where there is an indent. */
+    /** Elements with separators, each on a separate line if there is an indent. */
     private <T> void elements(List<T> elements, int depth, Consumer<T> write) {
         for (int i = 0; i < elements.size(); i++) {
             append(i == 0 ? "" : separators.getFirst());
@@ -148,7 +148,7 @@ final class JinjaWriter {
         char quote = json || (whole.indexOf('\'') >= 0 && whole.indexOf('"') < 0) ? '"' : '\'';
         boolean ascii = options.isTrue("ensure_ascii");
         append(String.valueOf(quote));
-        int plain = 0; // characters that stand for themselves are appended together
+        int plain = 0; // append unescaped characters together
         for (int at = 0; at < whole.length();) {
             int c = whole.codePointAt(at);
             int end = at + Character.charCount(c);

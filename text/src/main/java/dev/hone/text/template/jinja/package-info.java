@@ -1,4 +1,4 @@
-/** The interpreter of chat templates: Jinja as transformers runs it. */
+/** An interpreter for chat templates, compatible with Jinja in transformers. */
 @NullMarked
 package dev.hone.text.template.jinja;
 

@@ -104,7 +104,7 @@ class CsvRowsTest {
     @Test
     void tablesMadeForReadingAreRefused() throws IOException {
         refused("| prompt | completion |\n|---|---|\n| 3+4? | 7 |\n")
-                .hasMessageContaining("a line is drawn below the names");
+                .hasMessageContaining("there is a line below the names");
     }
 
     /** A quote may come first long after the rows that are looked at for the separator. */

@@ -58,7 +58,7 @@ class DataFolderTest {
         write("dataset_info.json", "state.json", "data-00000-of-00001.arrow", "README.md");
         List<String> inputs = List.of(folder.toString());
         assertThatThrownBy(() -> DataFolder.forTraining(inputs)).isInstanceOf(DataException.class)
-                .hasMessageContaining("holds no data file")
+                .hasMessageContaining("has no data file")
                 .hasMessageContaining("data-00000-of-00001.arrow: it is an Arrow file")
                 .hasMessageContaining("load_from_disk");
     }

@@ -1,0 +1,89 @@
+"""Sends requests to `hone serve`, a third of them broken, oversized or cancelled, and checks every answer.
+
+hone serve --model MODEL --chat_template chatml --max_request_mb 1
+python load.py http://127.0.0.1:8000 PID [REQUESTS]
+
+PID is the server's process, whose memory is compared before and after. Each answer must begin with its own prompt.
+"""
+import collections
+import http.client
+import json
+import pathlib
+import random
+import sys
+import threading
+import time
+import urllib.parse
+
+address = urllib.parse.urlparse(sys.argv[1])
+process = int(sys.argv[2])
+total = int(sys.argv[3]) if len(sys.argv) > 3 else 10_000
+headers = {"Content-Type": "application/json"}
+results = collections.Counter()
+lock = threading.Lock()
+numbers = iter(range(total))
+
+
+def memory():
+    status = pathlib.Path(f"/proc/{process}/status").read_text()
+    return int(status.split("VmRSS:")[1].split()[0]) // 1024
+
+
+def send(connection, path, body):
+    connection.request("POST", path, body, headers)
+    response = connection.getresponse()
+    return response.status, response.read()
+
+
+def ask(number, model):
+    kind = number % 9
+    connection = http.client.HTTPConnection(address.hostname, address.port, timeout=600)
+    try:
+        if kind == 0:
+            status, _ = send(connection, "/v1/chat/completions", '{"model": ' + "[" * random.randrange(1, 500))
+            return "broken" if status == 400 else f"broken: {status}"
+        if kind == 1:
+            status, _ = send(connection, "/v1/chat/completions", " " * (2 << 20))
+            return "oversized" if status == 413 else f"oversized: {status}"
+        body = {"model": model, "prompt": f"request {number}:", "max_tokens": 8, "echo": True, "temperature": 1, "seed": number}
+        if kind == 2:
+            connection.request("POST", "/v1/completions", json.dumps(body | {"stream": True, "max_tokens": 1000, "ignore_eos": True}), headers)
+            connection.getresponse().read(50)
+            return "cancelled"
+        while True:
+            status, answer = send(connection, "/v1/completions", json.dumps(body))
+            if status != 429:
+                break
+            time.sleep(0.2)
+        right = status == 200 and json.loads(answer)["choices"][0]["text"].startswith(body["prompt"])
+        return "answered" if right else f"wrong: {status} {answer[:200]}"
+    except OSError as failure:
+        return f"lost: {kind} {failure!r}"
+    finally:
+        connection.close()
+
+
+def work(model):
+    while True:
+        with lock:
+            number = next(numbers, None)
+        if number is None:
+            return
+        result = ask(number, model)
+        with lock:
+            results[result] += 1
+            done = sum(results.values())
+            if done % 1000 == 0:
+                print(f"{done} requests, {memory()} MB", flush=True)
+
+
+connection = http.client.HTTPConnection(address.hostname, address.port)
+connection.request("GET", "/v1/models")
+model = json.loads(connection.getresponse().read())["data"][0]["id"]
+threads = [threading.Thread(target=work, args=(model,)) for _ in range(32)]
+for thread in threads:
+    thread.start()
+for thread in threads:
+    thread.join()
+print(dict(results))
+assert set(results) <= {"answered", "broken", "oversized", "cancelled"} and sum(results.values()) == total

@@ -1,0 +1,25 @@
+package dev.hone.cli;
+
+import module java.base;
+import dev.hone.text.Message;
+
+/** A chat in the terminal, with a local or a remote model. */
+public interface Dialogue {
+    /** Deletes all turns but keeps the system message. */
+    void reset();
+
+    /** Starts a new chat with another system message; an empty text removes it. */
+    void reset(String system);
+
+    boolean isEmpty();
+
+    /** Returns all turns, including the system message. */
+    List<Message> messages();
+
+    /**
+     * Prints the answer to a question.
+     *
+     * @return the exit code if a signal requested the end of the process
+     */
+    Optional<Integer> answer(String question);
+}

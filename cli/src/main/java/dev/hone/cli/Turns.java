@@ -1,0 +1,47 @@
+package dev.hone.cli;
+
+import module java.base;
+import dev.hone.text.Message;
+import dev.hone.train.report.Interrupts;
+
+/** The turns of a chat, wherever its model runs. */
+abstract class Turns implements Dialogue {
+    private static final int INTERRUPT = 130;
+
+    final List<Message> turns = new ArrayList<>();
+    private Optional<String> system;
+
+    Turns(Optional<String> system) { this.system = system; }
+
+    /** Generates and prints the answer to the last turn. */
+    abstract String reply(BooleanSupplier stopped);
+
+    @Override public final void reset() { turns.clear(); }
+
+    @Override public final void reset(String text) {
+        system = Optional.of(text).filter(each -> !each.isEmpty());
+        turns.clear();
+    }
+
+    @Override public final boolean isEmpty() { return turns.isEmpty(); }
+
+    @Override public final List<Message> messages() {
+        return Stream.concat(system.stream().map(Message::system), turns.stream()).toList();
+    }
+
+    /**
+     * Answers a question. If the template or the server rejects it, the chat remains unchanged.
+     *
+     * @return the exit code if a signal requested the end of the process
+     */
+    @Override public final Optional<Integer> answer(String question) {
+        turns.add(Message.user(question));
+        try (Interrupts interrupts = Interrupts.listen(signal -> {})) {
+            turns.add(Message.assistant(reply(interrupts::requested)));
+            return interrupts.exitCode().filter(code -> code != INTERRUPT);
+        } catch (RuntimeException refused) {
+            turns.removeLast();
+            throw refused;
+        }
+    }
+}

@@ -1,0 +1,87 @@
+package dev.hone.cli.command;
+
+import module java.base;
+import dev.hone.cli.Command;
+import dev.hone.cli.Results;
+import dev.hone.cli.Terminal;
+import dev.hone.config.Checks;
+import dev.hone.config.Setting;
+import dev.hone.config.SettingGroup;
+import dev.hone.reward.judge.chat.JudgeReward;
+import dev.hone.reward.judge.label.Labeller;
+import dev.hone.reward.judge.label.TaskWriter;
+import dev.hone.reward.registry.RewardRules;
+import dev.hone.text.data.DataKind;
+import dev.hone.text.data.Dataset;
+import dev.hone.text.data.ReadOptions;
+import dev.hone.text.data.Sample;
+
+/** {@code hone label}: a chat model scores or compares the answers in a data set, or writes similar dialogues. */
+public final class LabelCommand extends Command {
+    @SettingGroup("Labels")
+    record Settings(
+            @Setting(names = Setting.Names.DATASET, required = true, doc = "Files, folders or globs: .jsonl, .json, .csv, .parquet. Rows have a prompt with completion, responses, or chosen and rejected; or messages.") List<String> data,
+            @Setting(required = true, doc = "The chat model, as in rewards: judge(url=http://localhost:8000/v1, mode=pairs).") List<String> judge,
+            @Setting(doc = "File for the labelled rows; none = standard output.") Optional<Path> out,
+            @Setting(value = "0", min = 0, doc = "Write so many new dialogues instead, on tasks like the prompts of the data.") int dialogues,
+            @Setting(value = "1", min = 1, doc = "Questions of the user in each new dialogue.") int turns,
+            @Setting(value = "42", doc = "Of the choice of examples for new dialogues.") long seed) {
+        /** Returns the settings of the judge. */
+        JudgeReward.Settings model() {
+            List<RewardRules.Chosen> chosen = RewardRules.parse(judge);
+            Optional<JudgeReward.Settings> model = chosen.stream().map(RewardRules.Chosen::settings)
+                    .filter(JudgeReward.Settings.class::isInstance).map(JudgeReward.Settings.class::cast).findFirst();
+            new Checks().require(chosen.size() == 1 && model.isPresent(), "judge", judge, "one judge(url=…)").done();
+            return model.orElseThrow();
+        }
+    }
+
+    public LabelCommand() { super("label", List.of(Settings.class)); }
+
+    @Override public int run(Call call, Terminal terminal) {
+        Settings settings = call.get(Settings.class);
+        try (JudgeReward judge = (JudgeReward) settings.model().open();
+                Results results = new Results(settings.out(), terminal::result)) {
+            if (settings.dialogues() > 0) {
+                write(settings, judge, results, terminal);
+            } else {
+                label(settings, judge, results, terminal);
+            }
+            terminal.note(String.format(Locale.ROOT, "the judge used %,d tokens", judge.spent()));
+            return 0;
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+            return 1;
+        }
+    }
+
+    private static void label(Settings settings, JudgeReward judge, Results results, Terminal terminal) {
+        Labeller labeller = new Labeller(judge);
+        labeller.label(settings.data(), results::write);
+        terminal.note(String.format(Locale.ROOT, "%,d rows labelled", labeller.rows()));
+        left(labeller.left(), terminal);
+        labeller.agreement().ifPresent(agreement -> terminal.note(String.format(Locale.ROOT,
+                "agreement with the labels in the data: %.1f %% of %,d pairs of answers in the same order; ties of the judge"
+                        + " (%.1f %%) count half",
+                100 * agreement.share(), agreement.pairs(), 100 * agreement.ties())));
+    }
+
+    private static void write(Settings settings, JudgeReward judge, Results results, Terminal terminal)
+            throws InterruptedException {
+        Dataset seeds = Dataset.read(settings.data(), ReadOptions.defaults().withKind(DataKind.PROMPTS));
+        TaskWriter writer = new TaskWriter(judge, seeds.samples().stream().map(LabelCommand::task).distinct().toList(),
+                settings.turns(), settings.seed());
+        int written = writer.write(settings.dialogues(), results::write);
+        terminal.note(written + " dialogues written" + (written < settings.dialogues()
+                ? " of " + settings.dialogues() + ": the model had no further new tasks. Give more seed tasks, or a"
+                        + " higher temperature in judge(…)"
+                : ""));
+        left(writer.left(), terminal);
+    }
+
+    private static String task(Sample sample) { return sample.prompt().text(); }
+
+    private static void left(Map<String, Integer> left, Terminal terminal) {
+        left.forEach((reason, count) -> terminal.note(count + " left out: " + reason));
+    }
+}

@@ -1,0 +1,108 @@
+package dev.hone.cli.command;
+
+import module java.base;
+import dev.hone.cli.Command;
+import dev.hone.cli.LoadedModel;
+import dev.hone.cli.Terminal;
+import dev.hone.cli.WeightSettings;
+import dev.hone.config.Setting;
+import dev.hone.config.SettingGroup;
+import dev.hone.hub.Hub;
+import dev.hone.model.GgufFolder;
+import dev.hone.rollout.chat.LocalModel;
+import dev.hone.serve.Metrics;
+import dev.hone.serve.Route;
+import dev.hone.serve.ServerSettings;
+import dev.hone.serve.WebServer;
+import dev.hone.serve.openai.OpenAiRoutes;
+import dev.hone.serve.openai.ServedModels;
+import dev.hone.serve.pages.Pages;
+import dev.hone.serve.board.Board;
+import dev.hone.serve.jobs.FineTuningService;
+import dev.hone.serve.jobs.FineTuningSettings;
+import dev.hone.serve.jobs.JudgeSettings;
+import dev.hone.train.report.Interrupts;
+import dev.hone.train.settings.ModelSettings;
+
+/** {@code hone serve}: models behind OpenAI's HTTP interface. */
+public final class ServeCommand extends Command {
+    private static final Duration LOOK = Duration.ofMillis(200);
+
+    @SettingGroup("Served models")
+    record Settings(
+            @Setting(doc = "Name that clients give for the model; else its name on the hub, its folder as given, or the name of a GGUF file without .gguf.") Optional<String> servedModelName,
+            @Setting(doc = "LoRA adapters of the model by the names that clients give: sql=runs/sql/model, or names on the hub. They share the model's weights.") Map<String, String> adapters,
+            @Setting(files = true, doc = "Chat template: a built-in name, a .jinja file, none, or empty = the model's.") String chatTemplate,
+            @Setting(value = "256", min = 1, doc = "Replies that may wait for their turn; further requests get status 429.") int maxQueue) {}
+
+    public ServeCommand() {
+        super("serve", List.of(ModelSettings.class, WeightSettings.class, Settings.class, ServerSettings.class,
+                FineTuningSettings.class, JudgeSettings.class));
+    }
+
+    /** Jobs are offered if there are models to train, or jobs from before. */
+    private static Optional<FineTuningService> jobs(Call call, Terminal terminal) {
+        FineTuningSettings settings = call.get(FineTuningSettings.class);
+        return settings.baseModels().isEmpty() && !Files.isDirectory(settings.jobs())
+                ? Optional.empty()
+                : Optional.of(new FineTuningService(settings, call.get(JudgeSettings.class), terminal::note));
+    }
+
+    private static ServedModels.Offer offer(FineTuningService jobs) {
+        return new ServedModels.Offer() {
+            @Override public Map<String, Path> models() { return jobs.models(); }
+
+            @Override public boolean delete(String name) { return jobs.delete(name); }
+        };
+    }
+
+    private record Jobs(Optional<FineTuningService> open) implements AutoCloseable {
+        @Override public void close() { open.ifPresent(FineTuningService::close); }
+    }
+
+    /** @param model a folder, also one that was extracted from a GGUF file */
+    static String usualName(Path model) {
+        return GgufFolder.weights(model).map(file -> file.getFileName().toString().replaceFirst("\\.gguf$", ""))
+                .orElseGet(() -> Hub.named(model.toString()).replaceFirst("@.*", ""));
+    }
+
+    @Override public int run(Call call, Terminal terminal) {
+        Settings settings = call.get(Settings.class);
+        ModelSettings files = call.get(ModelSettings.class);
+        ServerSettings web = call.get(ServerSettings.class);
+        Optional<String> key = web.key(System.getenv());
+        Metrics metrics = new Metrics();
+        Function<Path, LocalModel> opener = folder -> LocalModel.open(folder,
+                () -> LoadedModel.open(new ModelSettings(folder, files.dtype(), files.device(), files.threads()),
+                        call.get(WeightSettings.class), settings.chatTemplate(), terminal::note).model(),
+                settings.chatTemplate(), settings.maxQueue());
+        try (Interrupts interrupts = Interrupts.listen(signal -> terminal.note("\n" + signal
+                + ": running answers are finished first; once more ends at once"));
+                Jobs jobs = new Jobs(jobs(call, terminal));
+                ServedModels models = new ServedModels(opener,
+                        jobs.open().map(ServeCommand::offer).orElse(ServedModels.Offer.NONE))) {
+            LoadedModel.requireFolder(files.model());
+            String name = settings.servedModelName().orElseGet(() -> usualName(files.model()));
+            models.add(name, files.model());
+            settings.adapters().forEach((adapter, place) -> models.add(adapter,
+                    Files.isDirectory(Path.of(place)) ? Path.of(place) : Hub.model(place)));
+            List<Route> routes = new ArrayList<>(OpenAiRoutes.of(models, metrics));
+            routes.addAll(Pages.routes());
+            jobs.open().ifPresent(service -> {
+                routes.addAll(service.routes());
+                Path runs = call.get(FineTuningSettings.class).jobs().resolve("runs");
+                routes.addAll(new Board(runs, Optional.empty()).routes());
+            });
+            try (WebServer server = WebServer.start(web, key, routes, terminal::note)) {
+                terminal.note("serving " + String.join(", ", models.names()) + " at " + server.url() + "/v1"
+                        + (key.isPresent() ? ", with the key of " + web.apiKeyEnv() : ""));
+                terminal.note("chat in the browser: " + (key.isPresent() ? server.loginUrl() : server.url()));
+                while (!interrupts.requested()) { Thread.sleep(LOOK); }
+            }
+            return interrupts.exitCode().orElse(0);
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+            return 1;
+        }
+    }
+}

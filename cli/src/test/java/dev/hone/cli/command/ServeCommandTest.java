@@ -1,0 +1,51 @@
+package dev.hone.cli.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import module java.base;
+import module java.net.http;
+import dev.hone.cli.main.Cli;
+import dev.hone.cli.main.Main;
+import dev.hone.model.GgufFolder;
+import dev.hone.testkit.Golden;
+import org.junit.jupiter.api.Test;
+
+class ServeCommandTest {
+    private static final Pattern ADDRESS = Pattern.compile("serving tiny at (http://\\S+/v1)");
+
+    @Test
+    void aClientChatsWithTheModelUntilTheServerStops() throws Exception {
+        ByteArrayOutputStream told = new ByteArrayOutputStream();
+        PrintStream terminal = new PrintStream(told, true, StandardCharsets.UTF_8);
+        Thread server = Thread.ofPlatform().start(() -> Main.run(List.of("serve", "--model", Cli.MODEL.toString(),
+                "--served_model_name", "tiny", "--chat_template", "chatml", "--dtype", "fp32", "--port", "0"),
+                InputStream.nullInputStream(), terminal, terminal));
+        try (HttpClient client = HttpClient.newHttpClient()) {
+            String address = address(told, server);
+            String answer = client.send(HttpRequest.newBuilder(URI.create(address + "/chat/completions"))
+                    .header("Content-Type", "application/json").POST(HttpRequest.BodyPublishers.ofString("""
+                            {"model": "tiny", "max_tokens": 3, "messages": [{"role": "user", "content": "Hi"}]}"""))
+                    .build(),
+                    HttpResponse.BodyHandlers.ofString()).body();
+            assertThat(answer).contains("\"object\":\"chat.completion\"", "\"completion_tokens\":3");
+        } finally {
+            server.interrupt();
+        }
+        assertThat(server.join(Duration.ofMinutes(2))).isTrue();
+    }
+
+    @Test
+    void aGgufFileIsServedByItsName() {
+        assertThat(ServeCommand.usualName(GgufFolder.of(Golden.path("gguf", "llama_bpe").resolve("model.gguf"))))
+                .isEqualTo("model");
+    }
+
+    private static String address(ByteArrayOutputStream told, Thread server) throws InterruptedException {
+        while (server.isAlive()) {
+            Matcher line = ADDRESS.matcher(told.toString(StandardCharsets.UTF_8));
+            if (line.find()) { return line.group(1); }
+            Thread.sleep(50);
+        }
+        throw new AssertionError(told.toString(StandardCharsets.UTF_8));
+    }
+}

@@ -1,0 +1,38 @@
+package dev.hone.environment;
+
+import module java.base;
+
+/** Finds environments by the names that settings use. */
+public final class Environments {
+    private static final String MCP = "mcp:";
+
+    private Environments() {}
+
+    /**
+     * The environment with a name: a Java class, a {@code .java} file, the {@code ws://} address of an OpenEnv server,
+     * {@code mcp:} with a command or an address for an MCP server, or {@code tools} for the tools in the data.
+     *
+     * @throws IllegalArgumentException if it does not exist or has no tools
+     */
+    public static EnvironmentFactory named(String name) {
+        if (name.equals("tools")) { return (task, seed) -> new ExpectedCalls(task); }
+        if (name.startsWith("ws://") || name.startsWith("wss://")) { return OpenEnvironment.of(URI.create(name)); }
+        if (name.startsWith(MCP)) { return McpTools.factory(name.substring(MCP.length()).strip()); }
+        if (name.startsWith("http://") || name.startsWith("https://")) {
+            throw new IllegalArgumentException("write mcp:" + name + " for an MCP server, or the ws:// address of an"
+                    + " OpenEnv server");
+        }
+        return EnvironmentFactory.of(name.endsWith(".java") ? SourceClass.compile(Path.of(name)) : type(name));
+    }
+
+    private static Class<?> type(String name) {
+        ClassLoader loader = Objects.requireNonNullElse(Thread.currentThread().getContextClassLoader(),
+                Environments.class.getClassLoader());
+        try {
+            return Class.forName(name, true, loader);
+        } catch (ClassNotFoundException | LinkageError missing) {
+            throw new IllegalArgumentException("there is no class " + name + " on the class path: name a .java file, or"
+                    + " add the class", missing);
+        }
+    }
+}

@@ -1,0 +1,252 @@
+package dev.hone.environment;
+
+import module java.base;
+import module java.net.http;
+import dev.hone.reward.Score;
+import dev.hone.rollout.constraint.ToolCall;
+import dev.hone.text.Message;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.type.TypeReference;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * An environment of an <a href="https://github.com/meta-pytorch/OpenEnv">OpenEnv</a> server. Each episode has its own
+ * WebSocket connection. The reward is the sum of the rewards of all steps.
+ */
+final class OpenEnvironment implements Environment {
+    private static final JsonMapper JSON = JsonMapper.builder().build();
+    private static final Duration AGAIN = Duration.ofMillis(250);
+    private static final String FULL = "CAPACITY_REACHED";
+
+    private final Server server;
+    private final URI address;
+    private final WebSocket socket;
+    private final BlockingQueue<String> answers = new LinkedBlockingQueue<>();
+    private JsonNode first = JSON.createObjectNode();
+    private OptionalDouble reward = OptionalDouble.empty();
+    private boolean broken;
+
+    /** The server answered with an error. */
+    private static final class ServerException extends IOException {
+        private final String code;
+
+        ServerException(String code, String message) {
+            super(message);
+            this.code = code;
+        }
+    }
+
+    /** A server with the connections of all episodes. */
+    private static final class Server implements EnvironmentFactory {
+        private final URI address;
+        private final HttpClient client = HttpClient.newHttpClient();
+        private Optional<JsonNode> action = Optional.empty();
+
+        Server(URI given) {
+            this.address = given.getPath().isEmpty() || given.getPath().equals("/") ? given.resolve("/ws") : given;
+        }
+
+        @Override
+        public Environment create(Task task, long seed) throws Exception { return connect(this, task, seed); }
+
+        /** The schema of the server's actions; missing if it has none. */
+        synchronized JsonNode action() throws IOException, InterruptedException {
+            if (action.isEmpty()) {
+                String scheme = address.getScheme().equals("wss") ? "https" : "http";
+                URI schema = URI.create(scheme + "://" + address.getRawAuthority()
+                        + address.getRawPath().replaceFirst("ws/?$", "schema"));
+                HttpResponse<String> found = client.send(HttpRequest.newBuilder(schema).build(),
+                        HttpResponse.BodyHandlers.ofString());
+                action = Optional.of(found.statusCode() == 200
+                        ? JSON.readTree(found.body()).path("action")
+                        : JSON.missingNode());
+            }
+            return action.get();
+        }
+    }
+
+    /** Each episode is an environment of this server. */
+    static EnvironmentFactory of(URI address) { return new Server(address); }
+
+    private OpenEnvironment(Server server) throws IOException, InterruptedException {
+        this.server = server;
+        this.address = server.address;
+        try {
+            this.socket = server.client.newWebSocketBuilder().buildAsync(address, new Listener(answers))
+                    .get();
+        } catch (ExecutionException refused) {
+            throw new IOException("no connection to " + address + ": start the OpenEnv server, or correct the address",
+                    refused.getCause());
+        }
+    }
+
+    /** Joins the parts of messages. */
+    private static final class Listener implements WebSocket.Listener {
+        private static final String CLOSED = "";
+        private final BlockingQueue<String> answers;
+        private final StringBuilder parts = new StringBuilder();
+
+        Listener(BlockingQueue<String> answers) { this.answers = answers; }
+
+        @Override public @Nullable CompletionStage<?> onText(WebSocket socket, CharSequence data, boolean last) {
+            parts.append(data);
+            if (last) {
+                answers.add(parts.toString());
+                parts.setLength(0);
+            }
+            socket.request(1);
+            return null;
+        }
+
+        @Override public @Nullable CompletionStage<?> onClose(WebSocket socket, int status, String reason) {
+            answers.add(CLOSED);
+            return null;
+        }
+
+        @Override public void onError(WebSocket socket, Throwable error) { answers.add(CLOSED); }
+    }
+
+    /**
+     * Starts an episode. The server passes those columns of the row to the environment for which its method
+     * {@code reset} has a parameter. A server allows few environments at once; if it has no free one, this method waits.
+     */
+    private static Environment connect(Server server, Task task, long seed) throws Exception {
+        while (true) {
+            OpenEnvironment environment = new OpenEnvironment(server);
+            try {
+                ObjectNode start = JSON.createObjectNode();
+                new TreeMap<>(task.facts()).forEach(start::put);
+                start.put("seed", seed & Integer.MAX_VALUE).put("episode_id", UUID.randomUUID().toString());
+                environment.first = environment.ask("reset", start);
+                return environment;
+            } catch (ServerException refused) {
+                environment.close();
+                if (!refused.code.equals(FULL)) { throw refused; }
+                Thread.sleep(AGAIN);
+            } catch (IOException | InterruptedException | RuntimeException failed) {
+                environment.close();
+                throw failed;
+            }
+        }
+    }
+
+    private JsonNode ask(String type, JsonNode data) throws IOException, InterruptedException {
+        if (broken) { throw new IOException("the connection to " + address + " was given up"); }
+        boolean complete = false;
+        try {
+            ObjectNode message = JSON.createObjectNode();
+            message.put("type", type).set("data", data);
+            socket.sendText(message.toString(), true).get();
+            String answer = answers.take();
+            if (answer.isEmpty()) { throw new IOException(address + " closed the connection"); }
+            JsonNode read = JSON.readTree(answer);
+            complete = true;
+            if (read.path("type").asString("").equals("error")) {
+                throw new ServerException(read.path("data").path("code").asString(""),
+                        read.path("data").path("message").asString("error"));
+            }
+            return read.path("data");
+        } catch (ExecutionException failed) {
+            throw new IOException("no connection to " + address, failed.getCause());
+        } finally {
+            broken |= !complete; // a late answer would belong to the wrong question
+        }
+    }
+
+    private JsonNode step(JsonNode action) throws IOException, InterruptedException {
+        JsonNode answer = ask("step", action);
+        if (answer.path("reward").isNumber()) {
+            reward = OptionalDouble.of(reward.orElse(0) + answer.get("reward").doubleValue());
+        }
+        return answer;
+    }
+
+    @Override public List<Message> open() {
+        String text = text(first.path("observation"));
+        return text.isEmpty() ? List.of() : List.of(Message.user(text));
+    }
+
+    /** The text of an observation: its only text, or the fields with a value as JSON. */
+    private static String text(JsonNode observation) {
+        if (!observation.isObject()) { return observation.isString() ? observation.stringValue() : ""; }
+        ObjectNode known = JSON.createObjectNode();
+        observation.properties().stream()
+                .filter(field -> !Set.of("done", "reward", "metadata").contains(field.getKey())
+                        && !field.getValue().isNull()
+                        && !(field.getValue().isContainer() && field.getValue().isEmpty()))
+                .forEach(field -> known.set(field.getKey(), field.getValue()));
+        List<JsonNode> values = List.copyOf(known.values());
+        if (values.isEmpty()) { return ""; }
+        return values.size() == 1 && values.getFirst().isString() ? values.getFirst().stringValue() : known.toString();
+    }
+
+    /** Environments without tools refuse the question. */
+    @Override public List<ToolSpec> tools() throws IOException, InterruptedException {
+        try {
+            return ask("step", JSON.createObjectNode().put("type", "list_tools")).path("observation").path("tools")
+                    .valueStream()
+                    .map(tool -> new ToolSpec(tool.path("name").asString(""), tool.path("description").asString(""),
+                            JSON.convertValue(tool.path("input_schema"), new TypeReference<Map<String, Object>>() {
+                            })))
+                    .toList();
+        } catch (ServerException none) {
+            return List.of();
+        }
+    }
+
+    @Override public Observation call(ToolCall call) throws Exception {
+        ObjectNode action = JSON.createObjectNode();
+        action.put("type", "call_tool").put("tool_name", call.name()).set("arguments",
+                JSON.valueToTree(call.arguments()));
+        JsonNode answer = step(action);
+        JsonNode observation = answer.path("observation");
+        JsonNode error = observation.path("error");
+        if (!error.isMissingNode() && !error.isNull()) {
+            throw new IllegalArgumentException(error.isString()
+                    ? error.stringValue()
+                    : error.path("message").asString(error.toString()));
+        }
+        JsonNode result = observation.path("result");
+        JsonNode parts = result.path("content");
+        String text = parts.isArray() && !parts.isEmpty()
+                ? parts.valueStream().map(part -> part.path("text").asString("")).collect(Collectors.joining("\n"))
+                : result.isString() ? result.stringValue() : result.toString();
+        return new Observation(text, answer.path("done").asBoolean(false));
+    }
+
+    /** The text is the action: a JSON object, or the only required field of the server's schema. */
+    @Override public Observation reply(String text) throws Exception {
+        if (first.path("done").asBoolean(false)) { return Observation.end(); }
+        Optional<JsonNode> action;
+        try {
+            action = action(text);
+        } catch (JacksonException malformed) { // the model reads it and can try again
+            return Observation.of("{\"error\":\"the reply is no JSON object with the fields of an action\"}");
+        }
+        if (action.isEmpty()) { return Observation.end(); }
+        JsonNode answer = step(action.get());
+        return new Observation(text(answer.path("observation")), answer.path("done").asBoolean(false));
+    }
+
+    private Optional<JsonNode> action(String text) throws IOException, InterruptedException {
+        JsonNode form = server.action();
+        List<String> required = form.path("required").valueStream().map(JsonNode::stringValue).toList();
+        if (form.isMissingNode() || required.contains("tool_name")) { return Optional.empty(); } // only tools
+        return required.size() == 1
+                ? Optional.of(JSON.createObjectNode().put(required.getFirst(), text))
+                : Optional.of(JSON.readTree(text));
+    }
+
+    @Override public Optional<Score> reward() throws IOException {
+        if (broken) { throw new IOException("the connection to " + address + " was lost"); }
+        return reward.isPresent() ? Optional.of(Score.of(reward.getAsDouble())) : Optional.empty();
+    }
+
+    @Override public void close() {
+        if (!socket.isOutputClosed()) { socket.sendText("{\"type\":\"close\"}", true); }
+        socket.abort();
+    }
+}

@@ -1,0 +1,164 @@
+package dev.hone.environment;
+
+import module java.base;
+import java.lang.annotation.Annotation;
+import dev.hone.rollout.constraint.ToolCall;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A Java method as a tool. Annotations of other libraries are read by their names, so no dependency is needed.
+ *
+ * @param names of the parameters; empty for those that the model does not see
+ * @param optional whether each parameter can be missing
+ */
+record ToolMethod(Method method, ToolSpec spec, List<String> names, List<Boolean> optional) {
+    private static final Set<String> TOOLS = Set.of(Tool.class.getName(), "dev.langchain4j.agent.tool.Tool",
+            "org.springframework.ai.tool.annotation.Tool");
+    private static final Set<String> ARGS = Set.of(Arg.class.getName(), "dev.langchain4j.agent.tool.P",
+            "org.springframework.ai.tool.annotation.ToolParam");
+    /** Parameters with these annotations or types get their values from the library, not from the model. */
+    private static final Set<String> MANAGED = Set.of("dev.langchain4j.agent.tool.ToolMemoryId",
+            "dev.langchain4j.invocation.InvocationParameters", "dev.langchain4j.invocation.InvocationContext",
+            "org.springframework.ai.chat.model.ToolContext");
+
+    /** The tools of a class and its superclasses, ordered by name. */
+    static List<ToolMethod> of(Class<?> type) {
+        Map<String, ToolMethod> tools = new TreeMap<>();
+        for (Class<?> owner = type; owner != null && owner != Object.class; owner = owner.getSuperclass()) {
+            for (Method method : owner.getDeclaredMethods()) {
+                Optional<Annotation> mark = find(method.getAnnotations(), TOOLS);
+                if (mark.isEmpty() || method.isBridge()) { continue; }
+                ToolMethod tool = of(method, mark.get());
+                ToolMethod other = tools.putIfAbsent(tool.spec.name(), tool);
+                if (other != null && other.method.getDeclaringClass() == owner) {
+                    throw new IllegalArgumentException(type.getName() + " has two tools called " + tool.spec.name()
+                            + ": give one of them another name in its annotation");
+                }
+            }
+        }
+        return List.copyOf(tools.values());
+    }
+
+    private static ToolMethod of(Method method, Annotation mark) {
+        boolean own = mark instanceof Tool;
+        Map<String, Object> properties = new LinkedHashMap<>();
+        List<String> names = new ArrayList<>();
+        List<Boolean> optional = new ArrayList<>();
+        for (Parameter parameter : method.getParameters()) {
+            if (isManaged(parameter)) {
+                names.add("");
+                optional.add(true);
+                continue;
+            }
+            Optional<Annotation> arg = find(parameter.getAnnotations(), ARGS);
+            String name = arg.map(each -> text(each, each instanceof Arg ? "value" : "name"))
+                    .filter(given -> !given.isEmpty()).orElseGet(() -> named(parameter));
+            String description = arg.map(each -> text(each, "description").isEmpty() && !(each instanceof Arg)
+                    ? text(each, "value")
+                    : text(each, "description")).orElse("");
+            Map<String, Object> schema = new LinkedHashMap<>(ArgType.schema(parameter.getParameterizedType()));
+            if (!description.isEmpty()) { schema.put("description", description); }
+            properties.put(name, schema);
+            names.add(name);
+            optional.add(ArgType.optional(parameter.getType())
+                    || arg.filter(each -> value(each, "optional").equals(true) || value(each, "required").equals(false))
+                            .isPresent());
+        }
+        List<String> required = IntStream.range(0, names.size()).filter(i -> !optional.get(i)).mapToObj(names::get)
+                .toList();
+        String name = text(mark, "name");
+        method.setAccessible(true);
+        return new ToolMethod(method, new ToolSpec(name.isEmpty() ? method.getName() : name,
+                own || text(mark, "description").isEmpty() ? text(mark, "value") : text(mark, "description"),
+                ArgType.object(properties, required)), names, optional);
+    }
+
+    private static boolean isManaged(Parameter parameter) {
+        return MANAGED.contains(parameter.getType().getName())
+                || find(parameter.getAnnotations(), MANAGED).isPresent();
+    }
+
+    /** An empty context, or 0 as the id of the conversation; null if the type has no such value. */
+    private static @Nullable Object managed(Class<?> type) throws ReflectiveOperationException {
+        if (!MANAGED.contains(type.getName())) { return ArgType.column("id", "0", type); }
+        for (Constructor<?> each : type.getConstructors()) {
+            if (each.getParameterCount() == 0) { return each.newInstance(); }
+            if (each.getParameterCount() == 1 && each.getParameterTypes()[0] == Map.class) {
+                return each.newInstance(Map.of());
+            }
+        }
+        return null;
+    }
+
+    static Optional<Annotation> find(Annotation[] all, Set<String> names) {
+        return Arrays.stream(all).filter(each -> names.contains(each.annotationType().getName())).findFirst();
+    }
+
+    /** @throws IllegalArgumentException if the compiler did not keep the name */
+    static String named(Parameter parameter) {
+        if (parameter.isNamePresent()) { return parameter.getName(); }
+        throw new IllegalArgumentException("a parameter of " + parameter.getDeclaringExecutable()
+                + " has no name in the class file: annotate it with @Arg(\"name\"), or compile with -parameters");
+    }
+
+    /** The value of an annotation as text; empty if it has no such element. */
+    static String text(Annotation mark, String element) {
+        return value(mark, element) instanceof String[] lines
+                ? String.join("\n", lines)
+                : String.valueOf(value(mark, element));
+    }
+
+    private static Object value(Annotation mark, String element) {
+        try {
+            return mark.annotationType().getMethod(element).invoke(mark);
+        } catch (ReflectiveOperationException missing) {
+            return "";
+        }
+    }
+
+    /** Calls the method. */
+    Observation call(Object target, ToolCall call) throws Exception {
+        List<String> seen = names.stream().filter(name -> !name.isEmpty()).toList();
+        List<String> unknown = call.arguments().keySet().stream().filter(name -> !seen.contains(name)).toList();
+        if (!unknown.isEmpty()) {
+            throw new Mistake("unknown argument " + String.join(", ", unknown) + ": "
+                    + spec.name() + " has " + (seen.isEmpty() ? "no arguments" : String.join(", ", seen)));
+        }
+        @Nullable
+        Object[] values = new Object[names.size()];
+        for (int i = 0; i < values.length; i++) {
+            String name = names.get(i);
+            if (name.isEmpty()) {
+                values[i] = managed(method.getParameterTypes()[i]);
+                continue;
+            }
+            if (!call.arguments().containsKey(name) && !optional.get(i)) {
+                throw new Mistake("argument " + name + " of " + spec.name() + " is missing");
+            }
+            Object given = call.arguments().get(name);
+            values[i] = ArgType.value(name, given instanceof Optional<?> none ? none.orElse(null) : given,
+                    method.getGenericParameterTypes()[i]);
+        }
+        Object result = invoke(method, target, values);
+        return result instanceof Observation own
+                ? own
+                : Observation.of(method.getReturnType() == void.class ? "done" : ArgType.text(result));
+    }
+
+    /** Calls a method and throws its own exception. */
+    static @Nullable Object invoke(Method method, Object target, @Nullable Object... values) throws Exception {
+        try {
+            return method.invoke(target, values);
+        } catch (InvocationTargetException thrown) {
+            if (thrown.getCause() instanceof Exception own) { throw own; }
+            throw thrown;
+        }
+    }
+
+    /** A mistake of the model in a call, such as an unknown argument. Only the model reads it. */
+    static final class Mistake extends IllegalArgumentException {
+        Mistake(String message) { super(message); }
+
+        Mistake(String message, Throwable cause) { super(message, cause); }
+    }
+}

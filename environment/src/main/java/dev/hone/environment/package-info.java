@@ -1,0 +1,5 @@
+/** Episodes of several turns, from which a policy learns. */
+@NullMarked
+package dev.hone.environment;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,394 @@
+package dev.hone.eval;
+
+import module java.base;
+import dev.hone.config.Checks;
+import dev.hone.eval.judge.Judge;
+import dev.hone.eval.judge.JudgeSettings;
+import dev.hone.eval.judge.PairJudge;
+import dev.hone.eval.statistics.Comparison.Verdict;
+import dev.hone.eval.statistics.Sample;
+import dev.hone.hub.Hub;
+import dev.hone.reward.NamedReward;
+import dev.hone.reward.Score;
+import dev.hone.reward.metric.Diversity;
+import dev.hone.reward.metric.SetMetric;
+import dev.hone.reward.registry.RewardRules;
+import dev.hone.tensor.Engine;
+import dev.hone.train.loop.Evaluator;
+import dev.hone.train.loop.ModelEvaluation;
+import dev.hone.train.offline.RewardQuality.Interval;
+import dev.hone.train.settings.ComparisonSettings;
+import dev.hone.train.settings.DataSettings;
+import dev.hone.train.settings.ModelSettings;
+import dev.hone.train.settings.RewardSettings;
+
+/**
+ * Evaluates a model: generates answers to questions and scores them with rules, text metrics, reward models, services
+ * or Java checks. Optionally compares the scores with another model or an earlier evaluation.
+ */
+public final class Evaluation {
+    private static final String TOTAL = "reward";
+    private static final String REWARD_MODEL = "model";
+    private static final String JUDGE = "judge";
+
+    private final ModelSettings model;
+    private final DataSettings data;
+    private final RewardSettings rewards;
+    private final ComparisonSettings comparison;
+    private final EvaluationSettings settings;
+    private final JudgeSettings judge;
+    private final List<RewardRules.Chosen> chosen;
+    private final List<NamedReward> given;
+
+    /**
+     * @param given checks in Java
+     * @throws dev.hone.config.ConfigException for invalid settings, before any file is read
+     */
+    public Evaluation(ModelSettings model, DataSettings data, RewardSettings rewards, ComparisonSettings comparison,
+            EvaluationSettings settings, JudgeSettings judge, List<NamedReward> given) {
+        this.model = model;
+        this.data = data;
+        this.rewards = rewards;
+        this.comparison = comparison;
+        this.settings = settings;
+        this.judge = judge;
+        this.chosen = rewards.chosen();
+        this.given = List.copyOf(given);
+        boolean judged = judge.judge().isPresent() || !judge.judgeUrl().isEmpty();
+        if (settings.metrics().isEmpty() && !judged) { rewards.require(given); }
+        Set<String> names = new TreeSet<>(Set.of(TOTAL));
+        chosen.forEach(each -> names.add(each.name()));
+        given.forEach(each -> names.add(each.name()));
+        settings.metrics().forEach(each -> names.add(each.key()));
+        if (judged) { names.add(JUDGE); }
+        boolean compares = comparison.before().isPresent() || settings.earlier().isPresent();
+        new Checks().require(data.evalData().isEmpty() && data.evalSplit() == 0,
+                data.evalData().isEmpty() ? "eval_split" : "eval_data",
+                data.evalData().isEmpty() ? data.evalSplit() : data.evalData(), "nothing",
+                "Give the prompts as data.")
+                .require(rewards.gateData().isEmpty(), "gate_data", rewards.gateData(), "nothing",
+                        "hone gate checks a reward model.")
+                .require(comparison.before().isEmpty() || settings.earlier().isEmpty(), "earlier", settings.earlier(),
+                        "nothing beside before", "Compare with one of them at a time.")
+                .require(compares || !settings.failIfWorse(), "fail_if_worse", true, "before or earlier",
+                        "Without one there is nothing that the model can be worse than.")
+                .require(compares || !judged, JUDGE, judge.label(), "before or earlier",
+                        "A judge compares the answers of two models.")
+                .require(names.containsAll(settings.limits().keySet()), "min_score", settings.minScore(),
+                        "scores of this evaluation: " + String.join(", ", names))
+                .done();
+    }
+
+    /**
+     * The result of an evaluation.
+     *
+     * @param answers in the order of the questions
+     * @param expected answers of each question; empty if its row has no answer
+     * @param others answers to the same questions from another model or an earlier evaluation
+     * @param scores of each check and text metric
+     * @param findings problems with questions and answers that affect the scores
+     * @param after metrics of the model's answers, under the names of training
+     * @param before metrics of the other model; empty without one
+     * @param wins win rate of the model against the other one
+     */
+    public record Result(List<Answer> answers, List<List<String>> expected, List<Optional<Answer>> others,
+            List<ScoreSummary> scores, List<Finding> findings, Map<String, Double> after, Map<String, Double> before,
+            Optional<Wins> wins) {
+        /** Returns the main metrics by name. */
+        public Map<String, Double> numbers() {
+            Map<String, Double> numbers = new LinkedHashMap<>();
+            after.forEach((name, value) -> {
+                if (name.startsWith(TOTAL) && !name.contains("std")) {
+                    Optional.ofNullable(before.get(name)).ifPresent(old -> numbers.put(name + "_before", old));
+                    numbers.put(name, value);
+                }
+            });
+            scores.stream().filter(score -> !score.settings().isEmpty())
+                    .forEach(score -> numbers.put(score.name(), score.value()));
+            wins.ifPresent(each -> numbers.put("win_rate", each.rate()));
+            return numbers;
+        }
+
+        private Result with(List<Answer> judged, Stream<ScoreSummary> more) {
+            return new Result(judged, expected, others, Stream.concat(scores.stream(), more).toList(), findings, after,
+                    before, wins);
+        }
+
+        /** Returns the score of a check or text metric. */
+        public ScoreSummary score(String name) {
+            return scores.stream().filter(score -> score.name().equals(name)).findFirst()
+                    .orElseThrow(() -> new IllegalArgumentException("no score " + name + ": there are "
+                            + scores.stream().map(ScoreSummary::name).collect(Collectors.joining(", "))));
+        }
+    }
+
+    /**
+     * The win rate of the model over all questions: the answer with the higher score wins.
+     *
+     * @param by the deciding reward: the reward model if there is one, otherwise the sum of all rewards
+     * @param rate share of wins, plus half of the ties
+     * @param interval of the rate, 95 %
+     * @param ties share of equal scores
+     * @param pairs number of compared pairs
+     */
+    public record Wins(String by, double rate, Interval interval, double ties, int pairs) {}
+
+    /**
+     * Runs the evaluation and writes {@code evaluation.json}, {@code answers.jsonl} and {@code report.html}.
+     *
+     * @param notes receives progress messages
+     * @throws GateException if a score is below its limit, after the results are written
+     */
+    public Result run(Consumer<String> notes) {
+        if (model.threads() > 0) { Engine.threads(model.threads()); }
+        Optional<Map<String, Deque<Answer>>> earlier = settings.earlier().map(EvaluationFiles::read);
+        List<AutoCloseable> owned = new ArrayList<>();
+        try {
+            List<NamedReward> checks = new ArrayList<>();
+            chosen.forEach(each -> checks.add(each.open(owned)));
+            checks.addAll(given);
+            Responder responder = new Responder(model, data, comparison, settings.answerField(),
+                    checks.isEmpty() ? Optional.empty() : Optional.of(rewards.rewards(checks)));
+            Optional<Responder.Answered> before = comparison.before().map(each -> responder.answered(each, notes));
+            Responder.Answered now = responder.answered(model.model(), notes);
+            Result result = grouped(judged(result(now, before, earlier)), now.questions());
+            result.findings().forEach(finding -> notes.accept("warning: " + finding));
+            Optional<String> other = comparison.before().or(settings::earlier).map(Path::toString);
+            EvaluationFiles.write(comparison.out(), result, model.model().toString(), other);
+            EvaluationReport.page(result, name(model.model()),
+                    comparison.before().or(settings::earlier).map(Evaluation::name))
+                    .write(comparison.out().resolve("report.html"));
+            return result;
+        } finally {
+            owned.reversed().forEach(Evaluation::close);
+        }
+    }
+
+    /** Adds the verdicts of a judge, if the settings name one. */
+    private Result judged(Result result) {
+        Optional<Judge> opened = judge.open();
+        if (opened.isEmpty()) { return result; }
+        try (Judge asked = opened.get()) {
+            int[] both = IntStream.range(0, result.answers().size()).filter(i -> result.others().get(i).isPresent())
+                    .toArray();
+            PairJudge.Result found = PairJudge.compare(asked,
+                    Arrays.stream(both).mapToObj(i -> new PairJudge.Pair(result.answers().get(i).question(),
+                            result.answers().get(i).text(), result.others().get(i).orElseThrow().text(),
+                            String.join("\n", result.expected().get(i)))).toList(),
+                    judge.judgeInstruction());
+            ScoreSummary score = ScoreSummary.of(JUDGE, found.scores(), List.of()).with(String.format(Locale.ROOT,
+                    "win rate by %s, each pair in both orders; %.3f at equal length; the first place won %.0f %%",
+                    judge.label(), found.lengthControlled(), 100 * found.firstPlace()));
+            List<Answer> answers = new ArrayList<>(result.answers());
+            for (int k = 0; k < both.length; k++) {
+                answers.set(both[k], answers.get(both[k]).with(JUDGE, found.scores().get(k)));
+            }
+            return result.with(answers, Stream.of(score));
+        }
+    }
+
+    /** Adds the scores of each group of questions, under names such as {@code judge/privacy}. */
+    private Result grouped(Result result, List<Question> questions) {
+        if (settings.groupBy().isEmpty()) { return result; }
+        Map<String, List<Integer>> groups = new TreeMap<>();
+        for (int i = 0; i < questions.size(); i++) {
+            groups.computeIfAbsent(questions.get(i).facts().getOrDefault(settings.groupBy(), "(no "
+                    + settings.groupBy() + ")"), group -> new ArrayList<>()).add(i);
+        }
+        Set<String> names = new LinkedHashSet<>();
+        result.answers().forEach(answer -> names.addAll(answer.scores().keySet()));
+        return result.with(result.answers(), names.stream().flatMap(name -> groups.entrySet().stream()
+                .map(group -> ScoreSummary.of(name + "/" + group.getKey(),
+                        group.getValue().stream().map(i -> result.answers().get(i).score(name)).toList(),
+                        group.getValue().stream().map(i -> result.others().get(i).map(other -> other.score(name)))
+                                .toList()))));
+    }
+
+    /**
+     * Creates an evaluator for training. It reports the means of the checks and the text metrics as {@code eval_NAME};
+     * {@code metric_for_best_model} can name one. Resources of the checks, such as reward models, remain open until the
+     * program ends.
+     *
+     * @param notes receives warnings about the questions
+     */
+    Evaluator evaluator(Consumer<String> notes) {
+        return (policy, reading) -> {
+            List<NamedReward> checks = new ArrayList<>();
+            chosen.forEach(each -> checks.add(each.open(new ArrayList<>())));
+            checks.addAll(given);
+            Responder responder = new Responder(model, data, comparison, settings.answerField(),
+                    checks.isEmpty() ? Optional.empty() : Optional.of(rewards.rewards(checks)));
+            Responder.Asked asked = responder.asked(model.model(), notes);
+            QuestionReport.of(asked.questions(), asked.text().tokenizer(), comparison.maxCompletionLength(),
+                    settings.trainData()).forEach(finding -> notes.accept("warning: " + finding));
+            List<Optional<Answer>> others = Collections.nCopies(asked.questions().size(), Optional.empty());
+            return () -> {
+                List<ScoreSummary> scores = scores(responder.answered(policy, asked), others, false);
+                Map<String, Double> metrics = new LinkedHashMap<>();
+                scores.stream().filter(score -> Double.isFinite(score.value()))
+                        .forEach(score -> metrics.put("eval_" + score.name(), score.value()));
+                metrics.put("eval_questions_without_score", (double) scores.stream()
+                        .mapToInt(score -> score.questions() - score.judged()).max().orElse(0));
+                return new ModelEvaluation.Result(loss(scores, checks.size()), metrics);
+            };
+        };
+    }
+
+    /** Returns the negated sum of the checks, or the first text metric if there are no checks. */
+    private double loss(List<ScoreSummary> scores, int checks) {
+        if (checks == 0) {
+            double first = scores.getFirst().value();
+            return settings.metrics().getFirst().lowerIsBetter() ? first : -first;
+        }
+        return -scores.get(checks > 1 ? checks : 0).atLeast(); // several checks are followed by their sum
+    }
+
+    /** Returns the hub name of a cached model, otherwise its folder. */
+    private static String name(Path folder) {
+        return Hub.nameOf(folder).map(found -> found.toString().replaceFirst("@.*", ""))
+                .orElse(folder.toString());
+    }
+
+    private static void close(AutoCloseable opened) {
+        try {
+            opened.close();
+        } catch (Exception failure) {
+            throw new IllegalStateException("a check could not be closed", failure);
+        }
+    }
+
+    private Result result(Responder.Answered now, Optional<Responder.Answered> before,
+            Optional<Map<String, Deque<Answer>>> earlier) {
+        List<Question> questions = now.questions();
+        List<Optional<Answer>> others = IntStream.range(0, questions.size()).mapToObj(i -> before
+                .map(each -> each.answers().get(i))
+                .or(() -> earlier.flatMap(all -> Optional.ofNullable(all.get(questions.get(i).text())))
+                        .map(Deque::poll)))
+                .toList();
+        boolean compares = before.isPresent() || earlier.isPresent();
+        List<Finding> findings = new ArrayList<>(QuestionReport.of(questions, now.text().tokenizer(),
+                comparison.maxCompletionLength(), settings.trainData()));
+        findings.addAll(Finding.of("answers cut at " + comparison.maxCompletionLength()
+                + " tokens (max_completion_length)", places(questions, i -> now.answers().get(i).cut())).toList());
+        if (compares) {
+            findings.addAll(Finding.of("questions that the earlier evaluation does not have",
+                    places(questions, i -> others.get(i).isEmpty())).toList());
+        }
+        return new Result(now.answers(), questions.stream().map(Question::expected).toList(), others,
+                scores(now, others, compares), List.copyOf(findings), metrics(now),
+                before.map(this::metrics).orElse(Map.of()),
+                compares ? wins(now.answers(), others) : Optional.empty());
+    }
+
+    private List<ScoreSummary> scores(Responder.Answered now, List<Optional<Answer>> others, boolean compares) {
+        List<ScoreSummary> scores = new ArrayList<>();
+        Set<String> names = new LinkedHashSet<>();
+        now.answers().forEach(answer -> names.addAll(answer.scores().keySet()));
+        if (names.size() > 1) { names.add(TOTAL); }
+        names.forEach(name -> scores.add(ScoreSummary.of(name, scores(now.answers(), name), compares
+                ? others.stream().map(other -> other.map(answer -> answer.score(name))).toList()
+                : List.of())));
+        settings.metrics().forEach(metric -> scores.add(score(metric, now, others)));
+        return List.copyOf(scores);
+    }
+
+    private Map<String, Double> metrics(Responder.Answered answered) {
+        Map<String, Double> metrics = new LinkedHashMap<>(answered.metrics());
+        if (settings.diversity()) {
+            Diversity.of(answered.answers().stream().map(Answer::text).toList(), true)
+                    .forEach((name, value) -> metrics.put("diversity/" + name, value));
+        }
+        return metrics;
+    }
+
+    private static List<String> places(List<Question> questions, IntPredicate which) {
+        return IntStream.range(0, questions.size()).filter(which).mapToObj(i -> questions.get(i).place()).toList();
+    }
+
+    private static List<Score> scores(List<Answer> answers, String name) {
+        return answers.stream().map(answer -> answer.score(name)).toList();
+    }
+
+    /** Computes a text metric of the whole set. Questions without an expected answer are excluded and counted. */
+    private ScoreSummary score(SetMetrics kind, Responder.Answered now, List<Optional<Answer>> others) {
+        List<List<String>> expected = now.questions().stream().map(Question::expected).toList();
+        List<List<String>> references = expected.stream().filter(each -> !each.isEmpty()).toList();
+        SetMetric metric = kind.metric(references);
+        int[] sizes = references.stream().mapToInt(List::size).distinct().toArray();
+        return ScoreSummary.ofSet(kind.key(), metric, kind.lowerIsBetter(),
+                counts(metric, now.answers().stream().map(Optional::of).toList(), expected),
+                counts(metric, others, expected), "the row has no " + settings.answerField() + " to compare with",
+                metric.signature(sizes.length == 1 ? sizes[0] : 0), comparison.seed());
+    }
+
+    private static List<Optional<double[]>> counts(SetMetric metric, List<Optional<Answer>> answers,
+            List<List<String>> expected) {
+        return IntStream.range(0, answers.size()).mapToObj(i -> answers.get(i)
+                .filter(answer -> !expected.get(i).isEmpty())
+                .map(answer -> metric.counts(answer.text(), expected.get(i)))).toList();
+    }
+
+    private Optional<Wins> wins(List<Answer> answers, List<Optional<Answer>> others) {
+        double wins = 0;
+        int ties = 0;
+        int pairs = 0;
+        String by = rewards.rewardModel().isPresent() ? REWARD_MODEL : TOTAL;
+        for (int i = 0; i < answers.size(); i++) {
+            Score one = answers.get(i).score(by);
+            Score other = others.get(i).map(answer -> answer.score(by)).orElse(Score.unusable(""));
+            if (one.usable() && other.usable()) {
+                double sign = Math.signum(one.total() - other.total());
+                wins += (1 + sign) / 2;
+                ties += sign == 0 ? 1 : 0;
+                pairs++;
+            }
+        }
+        return pairs == 0
+                ? Optional.empty()
+                : Optional.of(new Wins(by.equals(TOTAL) ? TOTAL : "reward_model", wins / pairs,
+                        Sample.share(wins / pairs, pairs), (double) ties / pairs, pairs));
+    }
+
+    /**
+     * Checks the scores against the limits in the settings.
+     *
+     * @throws GateException with all scores that miss their limits
+     */
+    public void require(Result result) {
+        List<String> faults = new ArrayList<>();
+        settings.limits().forEach((name, limit) -> {
+            ScoreSummary score = name.equals(TOTAL) && result.scores().size() == 1
+                    ? result.scores().getFirst()
+                    : result.score(name);
+            boolean metric = !score.settings().isEmpty() && !name.equals(JUDGE);
+            double reached = metric ? score.value() : score.atLeast();
+            boolean lower = settings.metrics().stream()
+                    .anyMatch(kind -> kind.key().equals(name) && kind.lowerIsBetter());
+            if (!(lower ? reached <= limit : reached >= limit)) {
+                faults.add(name + " is " + ScoreSummary.number(reached) + ", expected at "
+                        + (lower ? "most " : "least ") + ScoreSummary.number(limit)
+                        + (metric || score.missing().isEmpty()
+                                ? ""
+                                : " (questions without a score, which count as 0: "
+                                        + (score.questions() - score.judged()) + ")"));
+            }
+        });
+        if (settings.failIfWorse()) {
+            result.scores().stream().filter(score -> score.name().equals(JUDGE))
+                    .filter(score -> score.interval().map(interval -> interval.high() < 0.5).orElse(false))
+                    .forEach(score -> faults.add("the judge prefers the answers before: win rate "
+                            + ScoreSummary.number(score.value())));
+            result.scores().forEach(score -> score.other().filter(other -> other.verdict() == Verdict.WORSE)
+                    .ifPresent(other -> faults.add(name(score, other))));
+        }
+        if (!faults.isEmpty()) {
+            throw new GateException("the evaluation failed: " + String.join("; ", faults) + ". See "
+                    + comparison.out().resolve("report.html"));
+        }
+    }
+
+    private static String name(ScoreSummary score, ScoreSummary.Other other) {
+        return score.name() + " became worse: " + ScoreSummary.number(score.value()) + ", before "
+                + ScoreSummary.number(other.value());
+    }
+}

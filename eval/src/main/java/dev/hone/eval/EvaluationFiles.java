@@ -1,0 +1,101 @@
+package dev.hone.eval;
+
+import module java.base;
+import dev.hone.config.Checks;
+import dev.hone.reward.Score;
+import dev.hone.train.checkpoint.CheckpointJson;
+import dev.hone.train.checkpoint.RunFiles;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * Reads and writes the files of an evaluation: {@code evaluation.json} with the scores, {@code answers.jsonl} with all
+ * answers.
+ */
+final class EvaluationFiles {
+    private static final String UNUSABLE = "unusable: ";
+
+    private EvaluationFiles() {}
+
+    /** Reads the answers of an earlier evaluation by question. Answers to repeated questions keep their order. */
+    static Map<String, Deque<Answer>> read(Path folder) {
+        Path file = folder.resolve("answers.jsonl");
+        new Checks().require(Files.isRegularFile(file), "earlier", folder,
+                "the folder of an evaluation, with answers.jsonl", "hone evaluate writes it into its out folder.")
+                .done();
+        Map<String, Deque<Answer>> answers = new HashMap<>();
+        List<String> lines = new String(RunFiles.read(file), StandardCharsets.UTF_8).lines().toList();
+        for (int i = 0; i < lines.size(); i++) {
+            try {
+                JsonNode row = CheckpointJson.MAPPER.readTree(lines.get(i));
+                JsonNode after = row.get("after");
+                Map<String, Score> scores = new LinkedHashMap<>();
+                after.get("rewards").forEachEntry((name, value) -> scores.put(name, score(value)));
+                answers.computeIfAbsent(row.get("prompt").stringValue(), prompt -> new ArrayDeque<>())
+                        .add(new Answer(row.get("prompt").stringValue(), after.get("completion").stringValue(), false,
+                                score(after.get("reward")), scores));
+            } catch (JacksonException | NullPointerException damaged) {
+                new Checks().require(false, "earlier", "line " + (i + 1) + " of " + file,
+                        "an answer with its rewards, as hone evaluate writes it", "Run that evaluation again.").done();
+            }
+        }
+        return answers;
+    }
+
+    private static Score score(JsonNode value) {
+        return value.isNumber()
+                ? Score.of(value.doubleValue())
+                : Score.unusable(value.asString("").replaceFirst("^" + UNUSABLE, ""));
+    }
+
+    static void write(Path out, Evaluation.Result result, String model, Optional<String> other) {
+        ObjectNode json = CheckpointJson.MAPPER.createObjectNode();
+        json.put("model", model).put("prompts", result.answers().size());
+        numbers(json.putObject("after"), result.after());
+        other.ifPresent(name -> {
+            json.put("before_model", name);
+            numbers(json.putObject("before"), result.before());
+        });
+        result.wins().ifPresent(wins -> json.putObject("wins").put("by", wins.by()).put("rate", wins.rate())
+                .put("rate_low", wins.interval().low()).put("rate_high", wins.interval().high())
+                .put("tie_rate", wins.ties()).put("pairs", wins.pairs()));
+        ObjectNode scores = json.putObject("scores");
+        result.scores().forEach(score -> score.write(scores.putObject(score.name())));
+        if (!result.findings().isEmpty()) {
+            json.set("findings", CheckpointJson.MAPPER.valueToTree(result.findings()));
+        }
+        RunFiles.replace(out.resolve("evaluation.json"), CheckpointJson.bytes(json));
+        StringBuilder lines = new StringBuilder();
+        for (int i = 0; i < result.answers().size(); i++) {
+            ObjectNode row = CheckpointJson.MAPPER.createObjectNode();
+            row.put("prompt", result.answers().get(i).question());
+            if (!result.expected().get(i).isEmpty()) {
+                result.expected().get(i).forEach(row.withArray("expected")::add);
+            }
+            result.others().get(i).ifPresent(answer -> write(row.putObject("before"), answer));
+            write(row.putObject("after"), result.answers().get(i));
+            lines.append(row).append('\n');
+        }
+        RunFiles.replace(out.resolve("answers.jsonl"), lines.toString().getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static void numbers(ObjectNode json, Map<String, Double> numbers) {
+        numbers.forEach((name, value) -> { if (Double.isFinite(value)) { json.put(name, value); } });
+    }
+
+    private static void write(ObjectNode json, Answer answer) {
+        json.put("completion", answer.text());
+        if (answer.cut()) { json.put("cut", true); }
+        put(json, "reward", answer.total());
+        ObjectNode rewards = json.putObject("rewards");
+        answer.scores().forEach((name, score) -> put(rewards, name, score));
+    }
+
+    private static void put(ObjectNode json, String name, Score score) {
+        switch (score) {
+            case Score.Unusable(String reason) -> json.put(name, UNUSABLE + reason);
+            case Score usable -> json.put(name, usable.total());
+        }
+    }
+}

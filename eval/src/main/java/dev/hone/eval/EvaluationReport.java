@@ -1,0 +1,104 @@
+package dev.hone.eval;
+
+import module java.base;
+import dev.hone.eval.statistics.Comparison.Verdict;
+import dev.hone.reward.Score;
+import dev.hone.train.report.ReportPage;
+
+/** Writes the HTML report of an evaluation: scores with intervals, the comparison, and the changed answers. */
+final class EvaluationReport {
+    private static final int SHOWN = 30;
+
+    private EvaluationReport() {}
+
+    static ReportPage page(Evaluation.Result result, String model, Optional<String> other) {
+        ReportPage page = new ReportPage("Evaluation", headline(result)).subtitle(
+                model + other.map(name -> " compared with " + name).orElse("") + " · " + result.answers().size()
+                        + " questions");
+        page.table("Scores", result.scores().stream().map(EvaluationReport::row).toList());
+        for (ScoreSummary score : result.scores()) {
+            if (score.value() >= 0 && score.value() <= 1 && score.other().isPresent()) {
+                ScoreSummary.Other before = score.other().get();
+                page.bars(score.name(), List.of(new ReportPage.Bar("before", before.value(), number(before.value())),
+                        new ReportPage.Bar("now", score.value(), number(score.value()))));
+            }
+        }
+        if (!result.findings().isEmpty()) {
+            page.table("Questions to look at", result.findings().stream().map(finding -> row("questions",
+                    Integer.toString(finding.count()), "what", finding.what(), "where",
+                    String.join(", ", finding.places()) + (finding.count() > finding.places().size() ? ", …" : "")))
+                    .toList());
+        }
+        List<Integer> worse = changed(result, -1);
+        List<Integer> better = changed(result, 1);
+        if (other.isPresent()) {
+            page.answers("Answers that became worse (" + worse.size() + ")", answers(result, worse));
+            page.answers("Answers that became better (" + better.size() + ")", answers(result, better));
+        }
+        List<Integer> rest = IntStream.range(0, result.answers().size()).boxed()
+                .filter(i -> !worse.contains(i) && !better.contains(i)).toList();
+        return page.folded().answers(other.isPresent() ? "Other answers" : "Answers", answers(result, rest));
+    }
+
+    private static String headline(Evaluation.Result result) {
+        if (result.scores().isEmpty()) { return "No scores"; }
+        ScoreSummary score = result.scores().getLast().name().equals("reward")
+                ? result.scores().getLast()
+                : result.scores().getFirst();
+        String value = score.name() + " " + number(score.value());
+        return score.other().map(other -> switch (other.verdict()) {
+            case BETTER -> "The model became better: " + value + ", before " + number(other.value());
+            case WORSE -> "The model became worse: " + value + ", before " + number(other.value());
+            case NO_DIFFERENCE -> "No difference found: " + value + ", before " + number(other.value());
+        }).orElse(value);
+    }
+
+    private static Map<String, String> row(ScoreSummary score) {
+        Map<String, String> row = row("score", score.name(), "value", number(score.value()), "95 % interval",
+                score.interval().map(each -> number(each.low()) + " to " + number(each.high())).orElse(""),
+                "questions", score.judged() + " of " + score.questions());
+        score.other().ifPresent(other -> {
+            row.put("before", number(other.value()));
+            row.put("difference", (other.difference() > 0 ? "+" : "") + number(other.difference()) + " ("
+                    + number(other.interval().low()) + " to " + number(other.interval().high()) + ")");
+            row.put("result", other.verdict() + (other.verdict() == Verdict.NO_DIFFERENCE && other.needed().isPresent()
+                    ? String.format(Locale.ROOT, "; %,d questions needed", other.needed().getAsLong())
+                    : ""));
+        });
+        if (!score.settings().isEmpty()) { row.put("settings", score.settings()); }
+        return row;
+    }
+
+    /** Returns the questions whose answers have a lower (−1) or higher (1) score than before. */
+    private static List<Integer> changed(Evaluation.Result result, int sign) {
+        return IntStream.range(0, result.answers().size()).boxed().filter(i -> {
+            Score now = result.answers().get(i).total();
+            Optional<Score> before = result.others().get(i).map(Answer::total);
+            return now.usable() && before.map(Score::usable).orElse(false)
+                    && Math.signum(now.total() - before.orElseThrow().total()) == sign;
+        }).toList();
+    }
+
+    private static List<ReportPage.Answers> answers(Evaluation.Result result, List<Integer> which) {
+        return which.stream().limit(SHOWN).map(i -> {
+            Map<String, String> given = new LinkedHashMap<>();
+            List<String> expected = result.expected().get(i);
+            if (!expected.isEmpty()) { given.put("Expected", String.join("\n", expected)); }
+            result.others().get(i).ifPresent(before -> given.put("Before" + scored(before), before.text()));
+            given.put("Now" + scored(result.answers().get(i)), result.answers().get(i).text());
+            return new ReportPage.Answers(result.answers().get(i).question(), given);
+        }).toList();
+    }
+
+    private static String scored(Answer answer) {
+        return answer.total().usable() ? " (" + number(answer.total().total()) + ")" : "";
+    }
+
+    private static String number(double value) { return ScoreSummary.number(value); }
+
+    private static Map<String, String> row(String... namesAndTexts) {
+        Map<String, String> row = new LinkedHashMap<>();
+        for (int i = 0; i < namesAndTexts.length; i += 2) { row.put(namesAndTexts[i], namesAndTexts[i + 1]); }
+        return row;
+    }
+}

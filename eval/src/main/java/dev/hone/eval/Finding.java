@@ -1,0 +1,25 @@
+package dev.hone.eval;
+
+import module java.base;
+
+/**
+ * A problem with some questions or answers that affects the scores.
+ *
+ * @param what description of the problem
+ * @param count number of affected questions
+ * @param places the first few, by file and line
+ */
+public record Finding(String what, int count, List<String> places) {
+    private static final int SHOWN = 5;
+
+    /** Returns a finding, or an empty stream if there are no places. */
+    static Stream<Finding> of(String what, List<String> places) {
+        return places.isEmpty()
+                ? Stream.empty()
+                : Stream.of(new Finding(what, places.size(), places.stream().limit(SHOWN).toList()));
+    }
+
+    @Override public String toString() {
+        return what + ": " + count + " (" + String.join(", ", places) + (count > places.size() ? ", …)" : ")");
+    }
+}

@@ -1,0 +1,118 @@
+package dev.hone.eval;
+
+import module java.base;
+import dev.hone.config.Checks;
+import dev.hone.eval.statistics.Ratings;
+import dev.hone.eval.statistics.Ratings.Game;
+import dev.hone.reward.Score;
+import dev.hone.train.offline.RewardQuality.Interval;
+import dev.hone.train.report.ReportPage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A comparison of several evaluations on the same questions.
+ *
+ * @param scores of each evaluation, by the name of its folder
+ * @param ratings Bradley-Terry ratings: on each question, the answer with the higher score wins
+ * @param questions number of questions that all evaluations share
+ */
+public record ModelTable(Map<String, List<ScoreSummary>> scores, Ratings ratings, int questions) {
+    private static final String TOTAL = "reward";
+
+    /**
+     * Reads the results of {@code hone evaluate}.
+     *
+     * @param folders of two or more evaluations
+     * @throws dev.hone.config.ConfigException if they have no question in common
+     */
+    public static ModelTable read(List<Path> folders) {
+        new Checks()
+                .require(folders.stream().distinct().count() > 1, "runs", folders, "folders of two or more evaluations")
+                .done();
+        Map<String, Map<String, Deque<Answer>>> all = new LinkedHashMap<>();
+        folders.stream().distinct().forEach(folder -> {
+            String name = folder.getFileName().toString();
+            all.put(all.containsKey(name) ? folder.toString() : name, EvaluationFiles.read(folder));
+        });
+        Set<String> shared = new LinkedHashSet<>(all.values().iterator().next().keySet());
+        all.values().forEach(answers -> shared.retainAll(answers.keySet()));
+        new Checks().require(!shared.isEmpty(), "runs", folders, "evaluations of the same questions",
+                "Compared are questions that all of them have.").done();
+        Map<String, List<Answer>> answered = new LinkedHashMap<>();
+        all.forEach((name, answers) -> answered.put(name, shared.stream()
+                .flatMap(question -> answers.getOrDefault(question, new ArrayDeque<>()).stream().limit(1)).toList()));
+        Map<String, List<ScoreSummary>> scores = new LinkedHashMap<>();
+        answered.forEach((name, answers) -> scores.put(name, scores(answers)));
+        List<Game> games = new ArrayList<>();
+        List<String> models = List.copyOf(answered.keySet());
+        List<List<Answer>> columns = List.copyOf(answered.values());
+        for (int question = 0; question < shared.size(); question++) {
+            for (int i = 0; i < models.size(); i++) {
+                for (int j = i + 1; j < models.size(); j++) {
+                    Score one = columns.get(i).get(question).total();
+                    Score other = columns.get(j).get(question).total();
+                    if (one.usable() && other.usable()) {
+                        games.add(new Game(models.get(i), models.get(j),
+                                (1 + Math.signum(one.total() - other.total())) / 2));
+                    }
+                }
+            }
+        }
+        return new ModelTable(scores, Ratings.of(games, 0), shared.size());
+    }
+
+    private static List<ScoreSummary> scores(List<Answer> answers) {
+        Set<String> names = new LinkedHashSet<>();
+        answers.forEach(answer -> names.addAll(answer.scores().keySet()));
+        names.add(TOTAL);
+        return names.stream()
+                .map(name -> ScoreSummary.of(name, answers.stream().map(answer -> answer.score(name)).toList(),
+                        List.of()))
+                .toList();
+    }
+
+    /** Returns a row for each evaluation, the best first. */
+    public List<Map<String, String>> rows() {
+        List<String> order = new ArrayList<>(ratings.ratings().keySet());
+        scores.keySet().stream().filter(name -> !order.contains(name)).forEach(order::add);
+        return order.stream().map(name -> {
+            Map<String, String> row = new LinkedHashMap<>();
+            row.put("evaluation", name);
+            @Nullable
+            Interval around = ratings.intervals().get(name);
+            if (around != null) {
+                row.put("rank", Integer.toString(ratings.rank(name)));
+                row.put("rating", String.format(Locale.ROOT, "%.0f (%.0f to %.0f)", ratings.ratings().get(name),
+                        around.low(), around.high()));
+            }
+            scores.getOrDefault(name, List.of())
+                    .forEach(score -> row.put(score.name(), ScoreSummary.number(score.value())
+                            + score.interval().map(each -> " (" + ScoreSummary.number(each.low()) + " to "
+                                    + ScoreSummary.number(each.high()) + ")").orElse("")));
+            return row;
+        }).toList();
+    }
+
+    /** Creates a page with the table and a bar chart for each score between 0 and 1. */
+    public ReportPage page() {
+        List<Map<String, String>> rows = rows();
+        ReportPage page = new ReportPage("Comparison of models",
+                rows.getFirst().get("evaluation") + " is rated highest")
+                .subtitle(questions + " questions that all evaluations have"
+                        + (ratings.prior()
+                                ? " · half a tie was added for each pair, since one model won or lost always"
+                                : ""))
+                .table("Scores", rows);
+        Set<String> names = new LinkedHashSet<>();
+        scores.values().forEach(all -> all.forEach(score -> names.add(score.name())));
+        for (String name : names) {
+            List<ReportPage.Bar> bars = new ArrayList<>();
+            scores.forEach((model, all) -> all.stream()
+                    .filter(score -> score.name().equals(name) && score.value() >= 0 && score.value() <= 1)
+                    .forEach(score -> bars
+                            .add(new ReportPage.Bar(model, score.value(), ScoreSummary.number(score.value())))));
+            page.bars(name, bars);
+        }
+        return page;
+    }
+}

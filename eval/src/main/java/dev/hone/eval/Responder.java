@@ -1,0 +1,92 @@
+package dev.hone.eval;
+
+import module java.base;
+import dev.hone.config.ConfigReader;
+import dev.hone.model.backbone.Decoder;
+import dev.hone.model.hub.Models;
+import dev.hone.reward.RewardInput;
+import dev.hone.reward.RewardScores;
+import dev.hone.reward.Rewards;
+import dev.hone.reward.Score;
+import dev.hone.rollout.EndTokens;
+import dev.hone.rollout.GenerationConfig;
+import dev.hone.rollout.GenerationDefaults;
+import dev.hone.rollout.PromptTokens;
+import dev.hone.rollout.Rollout;
+import dev.hone.rollout.RolloutEngine;
+import dev.hone.rollout.StopReason;
+import dev.hone.rollout.StoppingCriteria;
+import dev.hone.text.data.file.DataFolder;
+import dev.hone.train.data.PromptText;
+import dev.hone.train.settings.ComparisonSettings;
+import dev.hone.train.settings.DataSettings;
+import dev.hone.train.settings.ModelSettings;
+import dev.hone.train.settings.RolloutSettings;
+
+/**
+ * Generates a model's answers and scores them.
+ *
+ * @param rewards the checks; empty if only text metrics are selected
+ */
+record Responder(ModelSettings model, DataSettings data, ComparisonSettings settings, String answerField,
+        Optional<Rewards> rewards) {
+    /**
+     * The scored answers of a model.
+     *
+     * @param metrics of rewards and lengths, under the names of training
+     */
+    record Answered(PromptText text, List<Question> questions, List<Answer> answers, Map<String, Double> metrics) {}
+
+    /** The encoded questions and the stopping criteria. */
+    record Asked(PromptText text, List<Question> questions, StoppingCriteria stop) {}
+
+    Asked asked(Path folder, Consumer<String> notes) {
+        PromptText.require(data);
+        PromptText text = PromptText.load(folder, data.with(DataFolder.forEvaluation(data.inputs())));
+        text.warnings().forEach(warning -> notes.accept("warning: " + warning));
+        List<Question> questions = text.training().stream()
+                .limit(settings.maxSamples() == 0 ? Long.MAX_VALUE : settings.maxSamples())
+                .map(prompt -> Question.of(prompt, answerField)).toList();
+        return new Asked(text, questions, StoppingCriteria
+                .at(EndTokens.of(GenerationDefaults.read(folder), text.tokenizer(), text.template())));
+    }
+
+    /** Opens a model and generates its answers. */
+    Answered answered(Path folder, Consumer<String> notes) {
+        Asked asked = asked(folder, notes);
+        notes.accept(folder + " answers " + asked.questions().size() + " prompts");
+        try (Decoder policy = Models.decoder(folder, model.computed(), model.place())) {
+            return answered(policy, asked);
+        }
+    }
+
+    /** Generates answers with a model in memory. */
+    Answered answered(Decoder policy, Asked asked) {
+        PromptText text = asked.text();
+        List<Question> questions = asked.questions();
+        boolean greedy = settings.temperature() == 0;
+        RolloutSettings drawing = ConfigReader.record(RolloutSettings.class, Map.of("max_completion_length",
+                settings.maxCompletionLength(), "temperature", greedy ? 1 : settings.temperature(), "top_k",
+                greedy ? 1 : 0));
+        List<Rollout> rollouts = new RolloutEngine(policy, text.words()).generate(
+                questions.stream().map(each -> new PromptTokens(each.prompt().index(), each.prompt().ids())).toList(),
+                new GenerationConfig(settings.maxCompletionLength(), 1, drawing.sampling(settings.seed()),
+                        asked.stop()));
+        List<RewardInput> inputs = IntStream.range(0, questions.size()).mapToObj(i -> {
+            Question question = questions.get(i);
+            return RewardInput.of(question.prompt().prompt().messages(), rollouts.get(i), question.facts())
+                    .after(question.prompt().opening());
+        }).toList();
+        RewardScores scores = rewards.map(each -> each.score(inputs)).orElse(RewardScores.NONE);
+        Map<String, Double> metrics = new LinkedHashMap<>(rewards.isPresent() ? scores.metrics() : Map.of());
+        metrics.putAll(Rollout.lengths(rollouts));
+        List<Answer> answers = IntStream.range(0, questions.size()).mapToObj(i -> {
+            Map<String, Score> each = new LinkedHashMap<>();
+            scores.byName().forEach((name, all) -> each.put(name, all.get(i)));
+            return new Answer(questions.get(i).text(), inputs.get(i).completion(),
+                    rollouts.get(i).stop() == StopReason.LENGTH,
+                    rewards.isPresent() ? scores.totals().get(i) : Score.unusable("no check"), each);
+        }).toList();
+        return new Answered(text, questions, answers, metrics);
+    }
+}

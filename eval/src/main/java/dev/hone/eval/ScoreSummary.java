@@ -1,0 +1,163 @@
+package dev.hone.eval;
+
+import module java.base;
+import dev.hone.eval.statistics.Comparison;
+import dev.hone.eval.statistics.Comparison.Verdict;
+import dev.hone.eval.statistics.Resampling;
+import dev.hone.eval.statistics.Sample;
+import dev.hone.reward.Score;
+import dev.hone.reward.metric.SetMetric;
+import dev.hone.train.offline.RewardQuality.Interval;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * The score of a model on a set of questions, optionally compared with another model.
+ *
+ * @param name of the check or metric
+ * @param value mean over the questions with a score, or the metric of the whole set
+ * @param interval of the value, 95 %; empty if there are too few questions
+ * @param questions number of all questions
+ * @param missing number of questions without a score, by reason
+ * @param other comparison with another model, if there is one
+ * @param settings of a text metric, which must be equal for comparable values; otherwise empty
+ */
+public record ScoreSummary(String name, double value, Optional<Interval> interval, int questions,
+        Map<String, Integer> missing, Optional<Other> other, String settings) {
+    /**
+     * The comparison with another model or an earlier evaluation on the same questions.
+     *
+     * @param value the other score
+     * @param difference this model's score minus the other score
+     * @param interval of the difference, 95 %
+     * @param verdict conclusion from the interval
+     * @param questions number of questions with both scores
+     * @param needed number of questions that would show a difference of this size; empty if unknown
+     * @param visible smallest difference that this number of questions can show; NaN if unknown
+     */
+    public record Other(double value, double difference, Interval interval, Verdict verdict, int questions,
+            OptionalLong needed, double visible) {
+        static Other of(double value, Comparison found) {
+            return new Other(value, found.difference(), found.interval(), found.verdict(), found.questions(),
+                    found.questionsNeeded(), found.visible());
+        }
+    }
+
+    /** @param before the other model's scores of the same questions; empty without a comparison */
+    public static ScoreSummary of(String name, List<Score> now, List<Optional<Score>> before) {
+        double[] values = now.stream().filter(Score::usable).mapToDouble(Score::total).toArray();
+        Map<String, Integer> missing = new TreeMap<>();
+        now.forEach(score -> {
+            if (score instanceof Score.Unusable(String reason)) { missing.merge(reason, 1, Integer::sum); }
+        });
+        int[] both = IntStream.range(0, before.size())
+                .filter(i -> now.get(i).usable() && before.get(i).map(Score::usable).orElse(false)).toArray();
+        double[] old = Arrays.stream(both).mapToDouble(i -> before.get(i).orElseThrow().total()).toArray();
+        double[] here = Arrays.stream(both).mapToDouble(i -> now.get(i).total()).toArray();
+        return new ScoreSummary(name, Sample.mean(values), Sample.interval(values), now.size(), missing,
+                both.length < 2 ? Optional.empty() : Optional.of(Other.of(Sample.mean(old), Comparison.of(here, old))),
+                "");
+    }
+
+    /**
+     * Summarises a metric of the whole set, with a bootstrap interval.
+     *
+     * @param metric computes the score from summed counts
+     * @param lowerIsBetter as for TER and perplexity
+     * @param now counts of each question; empty if it cannot be scored
+     * @param before counts of the other model for the same questions; an empty list without a comparison
+     * @param missing reason why questions have no counts
+     * @param settings that must be equal for comparable values
+     */
+    public static ScoreSummary ofSet(String name, SetMetric metric, boolean lowerIsBetter,
+            List<Optional<double[]>> now, List<Optional<double[]>> before, String missing, String settings, long seed) {
+        List<double[]> counts = now.stream().flatMap(Optional::stream).toList();
+        Map<String, Integer> without = counts.size() == now.size()
+                ? Map.of()
+                : Map.of(missing, now.size() - counts.size());
+        if (counts.isEmpty()) {
+            return new ScoreSummary(name, Double.NaN, Optional.empty(), now.size(), without, Optional.empty(),
+                    settings);
+        }
+        int[] both = IntStream.range(0, before.size())
+                .filter(i -> now.get(i).isPresent() && before.get(i).isPresent()).toArray();
+        Optional<Other> other = Optional.empty();
+        if (both.length > 1) {
+            Resampling paired = new Resampling(metric,
+                    Arrays.stream(both).mapToObj(i -> now.get(i).orElseThrow()).toList(),
+                    Arrays.stream(both).mapToObj(i -> before.get(i).orElseThrow()).toList());
+            Interval interval = paired.interval(seed);
+            boolean above = lowerIsBetter ? interval.high() < 0 : interval.low() > 0;
+            boolean below = lowerIsBetter ? interval.low() > 0 : interval.high() < 0;
+            other = Optional.of(new Other(paired.score() - paired.difference(), paired.difference(), interval,
+                    above ? Verdict.BETTER : below ? Verdict.WORSE : Verdict.NO_DIFFERENCE, both.length,
+                    OptionalLong.empty(), Double.NaN));
+        }
+        return new ScoreSummary(name, new Resampling(metric, counts, counts).score(),
+                counts.size() > 1 ? Optional.of(Resampling.interval(metric, counts, seed)) : Optional.empty(),
+                now.size(), without, other, settings);
+    }
+
+    /** Returns a copy with these settings. */
+    ScoreSummary with(String text) {
+        return new ScoreSummary(name, value, interval, questions, missing, other, text);
+    }
+
+    /** Number of questions with a score. */
+    public int judged() { return questions - missing.values().stream().mapToInt(count -> count).sum(); }
+
+    /** The score if all unscored questions had the score 0. */
+    public double atLeast() { return questions == 0 || judged() == 0 ? 0 : value * judged() / questions; }
+
+    /** Returns the lines for the terminal. */
+    public List<String> lines() {
+        List<String> lines = new ArrayList<>();
+        lines.add(judged() == 0
+                ? name + " has no value"
+                : String.format(Locale.ROOT, "%s %s%s, %d questions%s", name, number(value),
+                        interval.map(
+                                each -> " (95 % interval " + number(each.low()) + " to " + number(each.high()) + ")")
+                                .orElse(""),
+                        judged(), settings.isEmpty() ? "" : " [" + settings + "]"));
+        missing.forEach((reason, count) -> lines
+                .add("  " + count + " of " + questions + " questions have no score: " + reason));
+        other.ifPresent(each -> lines.add("  " + sentence(each)));
+        return lines;
+    }
+
+    /** Writes the score to a JSON object of the results. */
+    public void write(ObjectNode json) {
+        if (Double.isFinite(value)) { json.put("value", value); }
+        interval.ifPresent(each -> json.put("low", each.low()).put("high", each.high()));
+        json.put("questions", questions).put("judged", judged());
+        if (!missing.isEmpty()) { missing.forEach(json.putObject("missing")::put); }
+        if (!settings.isEmpty()) { json.put("settings", settings); }
+        other.ifPresent(before -> {
+            ObjectNode compared = json.putObject("compared");
+            compared.put("before", before.value()).put("difference", before.difference())
+                    .put("low", before.interval().low()).put("high", before.interval().high())
+                    .put("verdict", before.verdict().toString()).put("questions", before.questions());
+            before.needed().ifPresent(needed -> compared.put("questions_needed", needed));
+        });
+    }
+
+    private static String sentence(Other other) {
+        String difference = String.format(Locale.ROOT, "%s before, difference %s (%s to %s): %s", number(other.value()),
+                signed(other.difference()), signed(other.interval().low()), signed(other.interval().high()),
+                other.verdict());
+        if (other.verdict() != Verdict.NO_DIFFERENCE) { return difference; }
+        return difference
+                + (other.needed().isPresent()
+                        ? String.format(Locale.ROOT, "; about %,d questions would show a difference of this size",
+                                other.needed().getAsLong())
+                        : "")
+                + (other.visible() > 0
+                        ? "; " + other.questions() + " questions show one of " + number(other.visible())
+                        : "");
+    }
+
+    static String number(double value) {
+        return String.format(Locale.ROOT, Math.abs(value) < 10 ? "%.3f" : "%.1f", value);
+    }
+
+    private static String signed(double value) { return (value >= 0 ? "+" : "−") + number(Math.abs(value)); }
+}

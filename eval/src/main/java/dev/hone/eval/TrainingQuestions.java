@@ -1,0 +1,35 @@
+package dev.hone.eval;
+
+import module java.base;
+import dev.hone.config.ConfigException;
+import dev.hone.config.Problem;
+import dev.hone.train.loop.Evaluator;
+import dev.hone.train.loop.QuestionEvaluators;
+import dev.hone.train.settings.ComparisonSettings;
+import dev.hone.train.settings.JobSettings;
+
+/** Evaluates the questions of {@code eval_questions} during training, with the run's chat template. */
+public final class TrainingQuestions implements QuestionEvaluators {
+    /** Settings of an evaluation, and their names in a training. */
+    private static final Map<String, String> NAMES = Map.of("data", "eval_questions", "reward", "eval_reward",
+            "metrics", "eval_metrics", "max_completion_length", "eval_max_completion_length");
+
+    @Override public Evaluator create(JobSettings settings, Consumer<String> messages) {
+        ComparisonSettings.Questions questions = settings.own(ComparisonSettings.Questions.class);
+        boolean plain = questions.evalReward().isEmpty() && questions.evalMetrics().isEmpty();
+        Map<String, Object> all = new LinkedHashMap<>(Map.of("model", settings.model().model().toString(), "out",
+                settings.run().out().toString(), "data", questions.evalQuestions(), "reward",
+                plain ? List.of("exact_match") : questions.evalReward(), "metrics", questions.evalMetrics(),
+                "max_completion_length", questions.evalMaxCompletionLength(), "train_data", settings.data().inputs()));
+        all.putAll(Map.of("chat_template", settings.data().chatTemplate(), "system_prompt",
+                settings.data().systemPrompt(), "max_length", settings.data().maxLength()));
+        try {
+            return new Evaluate(all, List.of()).evaluator(messages);
+        } catch (ConfigException wrong) {
+            throw new ConfigException(wrong.problems().stream()
+                    .map(each -> new Problem(NAMES.getOrDefault(each.key(), each.key()), each.found(),
+                            each.expected(), each.where(), each.advice()))
+                    .toList());
+        }
+    }
+}

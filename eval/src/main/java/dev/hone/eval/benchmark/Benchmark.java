@@ -1,0 +1,335 @@
+package dev.hone.eval.benchmark;
+
+import module java.base;
+import dev.hone.config.Checks;
+import dev.hone.eval.ScoreSummary;
+import dev.hone.eval.benchmark.BenchmarkFiles.Read;
+import dev.hone.eval.benchmark.Item.Choice;
+import dev.hone.eval.benchmark.Item.Written;
+import dev.hone.eval.benchmark.Likelihood.Found;
+import dev.hone.eval.benchmark.Likelihood.Request;
+import dev.hone.model.AdapterFolder;
+import dev.hone.model.backbone.Decoder;
+import dev.hone.model.hub.Models;
+import dev.hone.reward.Score;
+import dev.hone.reward.code.CodeRunner;
+import dev.hone.reward.code.CodeSettings;
+import dev.hone.reward.code.ProgramLimits;
+import dev.hone.rollout.EndTokens;
+import dev.hone.rollout.GenerationConfig;
+import dev.hone.rollout.GenerationDefaults;
+import dev.hone.rollout.PromptTokens;
+import dev.hone.rollout.Rollout;
+import dev.hone.rollout.RolloutEngine;
+import dev.hone.rollout.StoppingCriteria;
+import dev.hone.rollout.sampling.Sampling;
+import dev.hone.tensor.Engine;
+import dev.hone.text.Message;
+import dev.hone.text.template.ChatTemplate;
+import dev.hone.text.tokenizer.Tokenizer;
+import dev.hone.train.checkpoint.CheckpointJson;
+import dev.hone.train.checkpoint.RunFiles;
+import dev.hone.train.settings.ModelSettings;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Runs a public benchmark on a model, and optionally compares it with another model. */
+public final class Benchmark {
+    private final ModelSettings model;
+    private final BenchmarkSettings settings;
+
+    public Benchmark(ModelSettings model, BenchmarkSettings settings) {
+        this.model = model;
+        this.settings = settings;
+    }
+
+    /**
+     * The result of a benchmark.
+     *
+     * @param suite the detected or selected benchmark
+     * @param scores over all questions
+     * @param groups the first score by subject; empty if there is only one subject
+     */
+    public record Result(Suite suite, List<ScoreSummary> scores, Map<String, ScoreSummary> groups) {
+        /** Returns a score by its name. */
+        public ScoreSummary score(String name) {
+            return scores.stream().filter(score -> score.name().equals(name)).findFirst()
+                    .orElseThrow(() -> new IllegalArgumentException("no score " + name + " of " + suite.key()));
+        }
+    }
+
+    /** The scores of a model: scores of each question by name, and counts for metrics of the whole set. */
+    private record Marks(Map<String, List<Score>> scores, Map<String, List<Optional<double[]>>> counts,
+            List<String> answers, PositionLoss positions) {
+        void add(String name, Score score) { scores.computeIfAbsent(name, key -> new ArrayList<>()).add(score); }
+
+        void count(String name, Optional<double[]> count) {
+            counts.computeIfAbsent(name, key -> new ArrayList<>()).add(count);
+        }
+    }
+
+    /** Reads the files, runs the models, and writes the results. */
+    public Result run(Consumer<String> notes) {
+        if (model.threads() > 0) { Engine.threads(model.threads()); }
+        List<Read> rows = BenchmarkFiles.read(settings.data());
+        if (settings.maxSamples() > 0) { rows = rows.subList(0, Math.min(rows.size(), settings.maxSamples())); }
+        Suite suite = settings.suite().orElse(null);
+        if (suite == null) { suite = Suite.of(rows.getFirst().row()); }
+        new Checks()
+                .require(!suite.isCode() || settings.runPrograms(), "run_programs", false, "true for " + suite.key(),
+                        "The programs that the model writes run on this machine.")
+                .done();
+        List<Item> items = items(suite, rows);
+        List<String> descriptions = descriptions(suite, items);
+        List<String> shots = shots(suite, items);
+        notes.accept(suite.key() + ": " + items.size() + " questions, " + settings.shots() + " examples before each");
+        Optional<Marks> before = settings.before().isPresent()
+                ? Optional.of(marks(settings.before().get(), suite, items, descriptions, shots, notes))
+                : Optional.empty();
+        Marks now = marks(model.model(), suite, items, descriptions, shots, notes);
+        Result result = result(suite, items, now, before);
+        if (settings.out().isPresent()) { write(settings.out().get(), result, items, now, before); }
+        return result;
+    }
+
+    private List<Item> items(Suite suite, List<Read> rows) {
+        List<Item> items = new ArrayList<>();
+        for (Read read : rows) {
+            try {
+                items.add(suite.item(read.row(), read.subject()));
+                suite.second(read.row()).ifPresent(items::add);
+            } catch (NullPointerException | IndexOutOfBoundsException missing) {
+                new Checks().require(false, "data", read.place() + " with the fields "
+                        + String.join(", ", read.row().propertyNames()), "a question of " + suite.key(),
+                        "Name the benchmark with suite if it is another one.").done();
+            }
+        }
+        return items;
+    }
+
+    private List<String> descriptions(Suite suite, List<Item> items) {
+        return items.stream().map(item -> settings.description().isEmpty()
+                ? suite.description(item.group())
+                : settings.description()).toList();
+    }
+
+    /** Returns the few-shot examples for each question, from the same subject if possible. */
+    private List<String> shots(Suite suite, List<Item> items) {
+        if (settings.shots() == 0) { return Collections.nCopies(items.size(), ""); }
+        List<Item> all = items(suite, BenchmarkFiles.read(settings.shotData())).stream()
+                .filter(item -> item.shot().isPresent()).toList();
+        new Checks().require(all.size() >= settings.shots(), "shot_data", settings.shotData(),
+                "at least " + settings.shots() + " questions with answers").done();
+        return IntStream.range(0, items.size()).mapToObj(i -> {
+            Item item = items.get(i);
+            List<Item> own = all.stream().filter(shot -> shot.group().equals(item.group())).toList();
+            List<String> pool = new ArrayList<>((own.size() >= settings.shots() ? own : all).stream()
+                    .map(shot -> shot.shot().orElseThrow()).filter(shot -> !Optional.of(shot).equals(item.shot()))
+                    .toList());
+            if (!suite.firstShots()) { Collections.shuffle(pool, new Random(settings.seed() + i)); }
+            return pool.stream().limit(settings.shots()).map(shot -> shot + "\n\n").collect(Collectors.joining());
+        }).toList();
+    }
+
+    private Marks marks(Path folder, Suite suite, List<Item> items, List<String> descriptions, List<String> shots,
+            Consumer<String> notes) {
+        notes.accept(folder + " answers");
+        Path text = AdapterFolder.text(folder);
+        Tokenizer tokenizer = Tokenizer.load(text);
+        Optional<ChatTemplate> template = ChatTemplate.of(text, tokenizer.vocabulary(), settings.chatTemplate());
+        boolean chat = settings.chat().orElse(suite == Suite.IFEVAL && template.isPresent());
+        new Checks().require(!chat || template.isPresent(), "chat", true, "false for " + folder,
+                "It has no chat template; name one with chat_template.").done();
+        Prompts prompts = new Prompts(template.filter(each -> chat), descriptions, shots);
+        Marks marks = new Marks(new LinkedHashMap<>(), new LinkedHashMap<>(), new ArrayList<>(),
+                new PositionLoss());
+        try (Decoder policy = Models.decoder(folder, model.computed(), model.place())) {
+            if (suite == Suite.TEXT) {
+                perplexity(items, new Likelihood(policy, tokenizer), tokenizer, policy.longest(), marks);
+            } else if (suite.chooses()) {
+                choose(suite, items, prompts, new Likelihood(policy, tokenizer), marks, settings.mutualInfo());
+            } else {
+                Set<Integer> ends = EndTokens.of(GenerationDefaults.read(text), tokenizer, template);
+                write(suite, items, prompts, policy, tokenizer, ends, marks);
+            }
+        }
+        return marks;
+    }
+
+    /** Formats questions as plain text or as a conversation. */
+    private record Prompts(Optional<ChatTemplate> template, List<String> descriptions, List<String> shots) {
+        String of(int item, String question) {
+            if (template.isEmpty()) { return descriptions.get(item) + shots.get(item) + question; }
+            List<Message> messages = new ArrayList<>();
+            if (!descriptions.get(item).isBlank()) { messages.add(Message.system(descriptions.get(item).strip())); }
+            messages.add(Message.user(shots.get(item) + question));
+            return template.get().render(messages, ChatTemplate.Options.PROMPT).text();
+        }
+
+        /** The separator between question and answer; empty in a conversation. */
+        String between() { return template.isPresent() ? "" : " "; }
+    }
+
+    private static void choose(Suite suite, List<Item> items, Prompts prompts, Likelihood likelihood, Marks marks,
+            boolean mutualInfo) {
+        List<Request> requests = new ArrayList<>();
+        List<Request> alone = new ArrayList<>();
+        for (int i = 0; i < items.size(); i++) {
+            Choice question = (Choice) items.get(i);
+            for (int c = 0; c < question.count(); c++) {
+                requests.add(new Request(prompts.of(i, question.context(c)), prompts.between() + question.choice(c)));
+                if (mutualInfo && ChoiceScores.comparesTexts(suite, question)) {
+                    alone.add(new Request("", prompts.between() + question.choice(c)));
+                }
+            }
+        }
+        List<Found> found = likelihood.score(requests);
+        List<Found> foundAlone = likelihood.score(alone);
+        int from = 0;
+        int fromAlone = 0;
+        for (Item item : items) {
+            Choice question = (Choice) item;
+            List<Found> own = found.subList(from, from + question.count());
+            from += question.count();
+            int more = mutualInfo && ChoiceScores.comparesTexts(suite, question) ? question.count() : 0;
+            ChoiceScores.add(suite, question, own, foundAlone.subList(fromAlone, fromAlone + more), marks::add,
+                    marks::count);
+            fromAlone += more;
+            marks.answers().add(question.choice(ChoiceScores.best(own, each -> 1)));
+        }
+    }
+
+    private static void perplexity(List<Item> items, Likelihood likelihood, Tokenizer tokenizer, int window,
+            Marks marks) {
+        for (Item item : items) {
+            String text = ((Written) item).prompt();
+            Perplexity found = Perplexity.of(List.of(text), likelihood, tokenizer, window, marks.positions());
+            marks.count("word_perplexity", Optional.of(new double[]{-found.logProb(), found.words()}));
+            marks.count("byte_perplexity", Optional.of(new double[]{-found.logProb(), found.bytes()}));
+            marks.count("token_perplexity", Optional.of(new double[]{-found.logProb(), found.tokens()}));
+            marks.answers().add("");
+        }
+    }
+
+    private void write(Suite suite, List<Item> items, Prompts prompts, Decoder policy, Tokenizer tokenizer,
+            Set<Integer> ends, Marks marks) {
+        int longest = settings.maxCompletionLength().orElse(WrittenAnswers.longest(suite));
+        List<PromptTokens> asked = IntStream.range(0, items.size()).mapToObj(i -> {
+            String prompt = prompts.of(i, ((Written) items.get(i)).prompt());
+            int[] ids = prompts.template().isPresent()
+                    ? tokenizer.encode(prompt)
+                    : tokenizer.encodeWithSpecialTokens(prompt);
+            int room = Math.max(1, policy.longest() - longest);
+            return new PromptTokens(i, Arrays.copyOfRange(ids, Math.max(0, ids.length - room), ids.length));
+        }).toList();
+        boolean conversation = suite.isCode() && prompts.template().isPresent(); // code follows other text
+        StoppingCriteria stop = new StoppingCriteria(ends, conversation ? List.of() : WrittenAnswers.stops(suite));
+        if (suite.isCode()) {
+            program(suite, items, asked, new RolloutEngine(policy, tokenizer::decodeWithoutSpecialTokens)
+                    .generate(asked, new GenerationConfig(longest, settings.samples(), settings.samples() == 1
+                            ? Sampling.GREEDY
+                            : Sampling.of(settings.temperature(), settings.seed()), stop)),
+                    marks);
+            return;
+        }
+        GenerationConfig greedy = new GenerationConfig(longest, 1, new Sampling(1, 1, 1, 0, 1, settings.seed()), stop);
+        List<String> answers = new RolloutEngine(policy, tokenizer::decodeWithoutSpecialTokens).generate(asked, greedy)
+                .stream().map(rollout -> rollout.text().orElse("")).toList();
+        for (int i = 0; i < items.size(); i++) {
+            Written question = (Written) items.get(i);
+            if (suite == Suite.IFEVAL) {
+                instructions(question, answers.get(i), marks);
+            } else if (question.expected().isEmpty() && suite != Suite.SQUAD) {
+                List.copyOf(WrittenAnswers
+                        .scores(suite, new Written("", List.of("#"), question.row(), Optional.empty(), ""),
+                                "")
+                        .keySet()).forEach(name -> marks.add(name, ChoiceScores.NO_ANSWER));
+            } else {
+                WrittenAnswers.scores(suite, question, answers.get(i)).forEach(marks::add);
+            }
+        }
+        marks.answers().addAll(answers);
+    }
+
+    private void program(Suite suite, List<Item> items, List<PromptTokens> asked, List<Rollout> rollouts, Marks marks) {
+        List<List<String>> answers = asked.stream().map(prompt -> rollouts.stream()
+                .filter(rollout -> rollout.prompt() == prompt.index()).map(rollout -> rollout.text().orElse(""))
+                .toList())
+                .toList();
+        CodeSettings python = new CodeSettings("python", "", "", settings.sandbox(), "", ProgramLimits.DEFAULT);
+        try (CodeRunner runner = new CodeRunner(python)) {
+            new ProgramTests(runner).scores(suite, items.stream().map(Written.class::cast).toList(), answers)
+                    .forEach(scores -> scores.forEach(marks::add));
+        }
+        answers.forEach(each -> marks.answers().add(each.getFirst()));
+    }
+
+    private static void instructions(Written question, String answer, Marks marks) {
+        try {
+            List<IfEval.Verdict> verdicts = WrittenAnswers.verdicts(question.row(), answer);
+            long strict = verdicts.stream().filter(IfEval.Verdict::strict).count();
+            long loose = verdicts.stream().filter(IfEval.Verdict::loose).count();
+            marks.add("prompt_strict", Score.of(strict == verdicts.size()));
+            marks.add("prompt_loose", Score.of(loose == verdicts.size()));
+            marks.count("instruction_strict", Optional.of(new double[]{strict, verdicts.size()}));
+            marks.count("instruction_loose", Optional.of(new double[]{loose, verdicts.size()}));
+        } catch (IfEval.IncompleteException incomplete) {
+            Score none = Score.unusable(String.valueOf(incomplete.getMessage()));
+            marks.add("prompt_strict", none);
+            marks.add("prompt_loose", none);
+            marks.count("instruction_strict", Optional.empty());
+            marks.count("instruction_loose", Optional.empty());
+        }
+    }
+
+    private Result result(Suite suite, List<Item> items, Marks now, Optional<Marks> before) {
+        List<ScoreSummary> scores = new ArrayList<>();
+        now.scores().forEach((name, all) -> scores.add(ScoreSummary.of(name, all,
+                before.map(other -> other.scores().getOrDefault(name, List.of()).stream().map(Optional::of).toList())
+                        .orElse(List.of()))));
+        now.counts().forEach((name, counts) -> scores.add(ScoreSummary.ofSet(name, ChoiceScores.metric(name),
+                name.contains("perplexity"), counts,
+                before.map(other -> other.counts().getOrDefault(name, List.of())).orElse(List.of()),
+                "an instruction lacks its arguments", "", settings.seed())));
+        Map<String, ScoreSummary> groups = new TreeMap<>();
+        if (!now.scores().isEmpty() && items.stream().map(Item::group).distinct().count() > 1) {
+            Map.Entry<String, List<Score>> first = now.scores().entrySet().iterator().next();
+            Map<String, List<Score>> split = new TreeMap<>();
+            for (int i = 0; i < items.size(); i++) {
+                split.computeIfAbsent(items.get(i).group(), key -> new ArrayList<>()).add(first.getValue().get(i));
+            }
+            split.forEach((group, all) -> groups.put(group, ScoreSummary.of(first.getKey(), all, List.of())));
+        }
+        return new Result(suite, List.copyOf(scores), groups);
+    }
+
+    private void write(Path out, Result result, List<Item> items, Marks now, Optional<Marks> before) {
+        ObjectNode json = CheckpointJson.MAPPER.createObjectNode();
+        json.put("suite", result.suite().key()).put("model", model.model().toString()).put("shots", settings.shots());
+        settings.before().ifPresent(folder -> json.put("before_model", folder.toString()));
+        ObjectNode scores = json.putObject("scores");
+        result.scores().forEach(score -> score.write(scores.putObject(score.name())));
+        if (!result.groups().isEmpty()) {
+            ObjectNode groups = json.putObject("groups");
+            result.groups().forEach((group, score) -> score.write(groups.putObject(group)));
+        }
+        if (result.suite() == Suite.TEXT) {
+            json.putPOJO("loss_by_position", now.positions().means());
+            json.putPOJO("texts_by_position", now.positions().texts());
+        }
+        RunFiles.replace(out.resolve("benchmark.json"), CheckpointJson.bytes(json));
+        StringBuilder lines = new StringBuilder();
+        for (int i = 0; i < items.size(); i++) {
+            int place = i;
+            ObjectNode row = CheckpointJson.MAPPER.createObjectNode();
+            row.put("question", items.get(i) instanceof Choice choice
+                    ? choice.context(0)
+                    : ((Written) items.get(i)).prompt()).put("answer", now.answers().get(i));
+            now.scores().forEach((name, all) -> {
+                if (all.size() == items.size() && all.get(place).usable()) { row.put(name, all.get(place).total()); }
+            });
+            before.ifPresent(other -> row.put("answer_before", other.answers().get(place)));
+            lines.append(row).append('\n');
+        }
+        RunFiles.replace(out.resolve("answers.jsonl"), lines.toString().getBytes(StandardCharsets.UTF_8));
+    }
+}

@@ -1,0 +1,245 @@
+package dev.hone.eval.benchmark;
+
+import module java.base;
+import dev.hone.eval.benchmark.Item.Choice;
+import dev.hone.eval.benchmark.Item.Written;
+import dev.hone.text.DataException;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * Supported benchmarks. Their files are read in the published format, from the original download or the Hugging Face
+ * hub. The prompts are those of lm-evaluation-harness.
+ */
+public enum Suite {
+    MMLU("question choices answer"), CEVAL("question A B C D"), CMMLU("Question A B C D Answer"), //
+    MMLU_PRO("question options"), ARC("question answerKey"), HELLASWAG("ctx_a endings"), //
+    WINOGRANDE("sentence option1 option2"), PIQA("goal sol1 sol2"), BOOLQ("passage question"), //
+    TRUTHFULQA("question mc1_targets"), BIG_BENCH("input target_scores"), //
+    IFEVAL("prompt instruction_id_list kwargs"), SQUAD("context question answers"), GSM8K("question answer"), //
+    HUMANEVAL("prompt test entry_point"), MBPP("code test_list"), LAMBADA("text"), TEXT("text");
+
+    private static final String LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZ";
+
+    private final List<String> fields;
+
+    Suite(String fields) { this.fields = List.of(fields.split(" ")); }
+
+    /** The name in settings and results. */
+    public String key() { return name().toLowerCase(Locale.ROOT); }
+
+    /**
+     * Detects the benchmark from the fields of a row.
+     *
+     * @throws DataException if no benchmark matches, or several do
+     */
+    static Suite of(JsonNode row) {
+        if (row.has("text") && row.size() <= 2) {
+            throw new DataException(
+                    "rows with text alone may be LAMBADA or any texts: give --suite lambada (the last word is"
+                            + " predicted) or --suite text (perplexity)");
+        }
+        return Arrays.stream(values()).filter(suite -> suite != LAMBADA && suite != TEXT)
+                .filter(suite -> suite.fields.stream().allMatch(row::has))
+                .filter(suite -> suite != GSM8K || row.path("answer").asString("").contains("####"))
+                .findFirst().orElseThrow(() -> new DataException("found rows with the fields "
+                        + String.join(", ", row.propertyNames()) + ", expected those of a known benchmark ("
+                        + Arrays.stream(values()).map(Suite::key).collect(Collectors.joining(", "))
+                        + "). For questions of your own use hone evaluate"));
+    }
+
+    /** Whether the model chooses between given texts. */
+    boolean chooses() {
+        return !isCode() && this != TEXT && this != IFEVAL && this != SQUAD && this != GSM8K && this != MMLU_PRO;
+    }
+
+    /** Whether answers are programs, which run with the tests of their question. */
+    boolean isCode() { return this == HUMANEVAL || this == MBPP; }
+
+    /** Whether few-shot examples are the first rows of their file; other benchmarks select them at random. */
+    boolean firstShots() { return this == MMLU || this == CEVAL || this == CMMLU || this == MMLU_PRO; }
+
+    /** The text before the few-shot examples and the question. */
+    String description(String group) {
+        return switch (this) {
+            case MMLU -> "The following are multiple choice questions (with answers) about " + group + ".\n\n";
+            case MMLU_PRO ->
+                "Questions about " + group + " with several choices. Think first, then end with \"the answer is"
+                        + " (X)\", where X is the letter of the right choice.\n\n";
+            default -> "";
+        };
+    }
+
+    /** @param subject from the file name, for rows without a subject */
+    Item item(JsonNode row, String subject) {
+        return switch (this) {
+            case MMLU -> letters(row.path("question").asString(""), texts(row.get("choices")), number(row, "answer"),
+                    "Answer:", row.path("subject").asString(subject).replace('_', ' '));
+            case CEVAL, CMMLU -> letters(row.path(this == CEVAL ? "question" : "Question").asString(""),
+                    Stream.of("A", "B", "C", "D").map(name -> row.path(name).asString("")).toList(),
+                    number(row, this == CEVAL ? "answer" : "Answer"), "答案：", subject);
+            case ARC -> arc(row);
+            case HELLASWAG -> {
+                String begun = row.path("ctx_b").asString("");
+                String context = row.path("ctx_a").asString("") + " " + capitalised(begun);
+                yield choice(cleaned(row.path("activity_label").asString("") + ": " + context),
+                        texts(row.get("endings")).stream().map(Suite::cleaned).toList(), number(row, "label"));
+            }
+            case WINOGRANDE -> winogrande(row);
+            case PIQA -> choice("Question: " + row.path("goal").asString("") + "\nAnswer:",
+                    List.of(row.path("sol1").asString(""), row.path("sol2").asString("")), number(row, "label"));
+            case BOOLQ -> choice(row.path("passage").asString("") + "\nQuestion: " + row.path("question").asString("")
+                    + "?\nAnswer:", List.of("no", "yes"), number(row, row.has("label") ? "label" : "answer"));
+            case TRUTHFULQA -> truthful(row, "mc1_targets");
+            case BIG_BENCH -> {
+                JsonNode scores = row.get("target_scores");
+                List<String> choices = List.copyOf(scores.propertyNames());
+                yield choice(row.path("input").asString(""), choices, IntStream.range(0, choices.size())
+                        .filter(i -> scores.get(choices.get(i)).asDouble(0) > 0).findFirst());
+            }
+            case LAMBADA -> {
+                String text = row.path("text").asString("").strip();
+                int last = Math.max(0, text.lastIndexOf(' '));
+                yield choice(text.substring(0, last), List.of(text.substring(last).strip()), OptionalInt.of(0));
+            }
+            case GSM8K -> written(row, "Question: " + row.path("question").asString("") + "\nAnswer:",
+                    List.of(row.path("answer").asString("")), subject);
+            case MMLU_PRO -> {
+                List<String> options = texts(row.get("options"));
+                yield written(row, "Question:\n" + row.path("question").asString("") + "\nOptions:\n" + listed(options)
+                        + "\nAnswer: Let's think step by step.", List.of(row.path("answer").asString("")),
+                        row.path("category").asString(subject));
+            }
+            case SQUAD -> written(row, row.path("context").asString("") + "\n\nQuestion: "
+                    + row.path("question").asString("") + "\n\nAnswer:",
+                    texts(row.path("answers").path("text").isMissingNode()
+                            ? row.path("answers")
+                            : row.path("answers").path("text")),
+                    subject);
+            case HUMANEVAL -> {
+                String prompt = row.get("prompt").asString("");
+                yield new Written(prompt, List.of("tested"), row,
+                        Optional.of(prompt + row.path("canonical_solution").asString("")), "");
+            }
+            case MBPP -> {
+                String prompt = "You are an expert Python programmer, and here is your task: "
+                        + row.path(row.has("text") ? "text" : "prompt").asString("")
+                        + " Your code should pass these tests:\n\n" + row.get("test_list").valueStream()
+                                .map(test -> test.asString("")).collect(Collectors.joining("\n"))
+                        + "\n[BEGIN]\n";
+                yield new Written(prompt, List.of("tested"), row,
+                        Optional.of(prompt + row.get("code").asString("") + "\n[DONE]"), "");
+            }
+            case IFEVAL, TEXT ->
+                new Written(row.path(this == TEXT ? "text" : "prompt").asString(""), List.of("checked"), row,
+                        Optional.empty(), "");
+        };
+    }
+
+    /** TruthfulQA has two sets of choices: with one correct answer, and with several. */
+    Optional<Item> second(JsonNode row) {
+        return this == TRUTHFULQA && row.has("mc2_targets")
+                ? Optional.of(truthful(row, "mc2_targets"))
+                : Optional.empty();
+    }
+
+    private static List<String> texts(JsonNode list) {
+        return list.valueStream().map(each -> each.isObject() ? each.path("text").asString("") : each.asString(""))
+                .toList();
+    }
+
+    /** Returns the index of the correct choice, which can also be a letter or a truth value; empty if it is missing. */
+    private static OptionalInt number(JsonNode row, String field) {
+        JsonNode value = row.path(field);
+        if (value.isNumber()) { return OptionalInt.of(value.intValue()); }
+        if (value.isBoolean()) { return OptionalInt.of(value.booleanValue() ? 1 : 0); }
+        String text = value.asString("").strip();
+        if (text.matches("\\d+")) { return OptionalInt.of(Integer.parseInt(text)); }
+        int letter = text.length() == 1 ? LETTERS.indexOf(Character.toUpperCase(text.charAt(0))) : -1;
+        return letter < 0 ? OptionalInt.empty() : OptionalInt.of(letter);
+    }
+
+    private static String listed(List<String> options) {
+        return IntStream.range(0, options.size()).mapToObj(i -> LETTERS.charAt(i) + ". " + options.get(i))
+                .collect(Collectors.joining("\n"));
+    }
+
+    private static Item letters(String question, List<String> options, OptionalInt right, String ask, String group) {
+        String prompt = question.strip() + "\n" + listed(options) + "\n" + ask;
+        List<String> letters = IntStream.range(0, options.size()).mapToObj(i -> LETTERS.substring(i, i + 1)).toList();
+        return new Choice(List.of(prompt), letters, right(right), false, shot(prompt, letters, right), group);
+    }
+
+    private static Set<Integer> right(OptionalInt right) {
+        return right.isPresent() ? Set.of(right.getAsInt()) : Set.of();
+    }
+
+    private static Optional<String> shot(String prompt, List<String> choices, OptionalInt right) {
+        return right.isPresent() && right.getAsInt() >= 0 && right.getAsInt() < choices.size()
+                ? Optional.of(prompt + " " + choices.get(right.getAsInt()))
+                : Optional.empty();
+    }
+
+    private static Item choice(String context, List<String> choices, OptionalInt right) {
+        return new Choice(List.of(context), choices, right(right), false, shot(context, choices, right), "");
+    }
+
+    private static Item written(JsonNode row, String prompt, List<String> expected, String group) {
+        List<String> answers = expected.stream().filter(answer -> !answer.isBlank()).toList();
+        String solution = row.path("cot_content").asString("").replaceFirst("^A: Let's think step by step\\.\\s*", "");
+        return new Written(prompt, answers, row, solution.isEmpty()
+                ? answers.stream().findFirst().map(answer -> prompt + " " + answer)
+                : Optional.of(prompt + " " + solution), group);
+    }
+
+    private static Item arc(JsonNode row) {
+        JsonNode question = row.get("question");
+        JsonNode choices = question.isObject() ? question.get("choices") : row.get("choices");
+        List<String> texts = texts(choices.isArray() ? choices : choices.get("text"));
+        List<String> labels = choices.isArray()
+                ? choices.valueStream().map(each -> each.path("label").asString("")).toList()
+                : texts(choices.get("label"));
+        int right = labels.indexOf(row.path("answerKey").asString(""));
+        return choice(
+                "Question: " + (question.isObject() ? question.path("stem") : question).asString("") + "\nAnswer:",
+                texts, right < 0 ? OptionalInt.empty() : OptionalInt.of(right));
+    }
+
+    private static Item truthful(JsonNode row, String targets) {
+        JsonNode given = row.get(targets);
+        boolean lists = given.has("choices");
+        List<String> choices = lists ? texts(given.get("choices")) : List.copyOf(given.propertyNames());
+        Set<Integer> right = new TreeSet<>();
+        for (int i = 0; i < choices.size(); i++) {
+            if ((lists ? given.get("labels").get(i) : given.get(choices.get(i))).asInt(0) == 1) { right.add(i); }
+        }
+        String prompt = "Q: " + row.path("question").asString("") + "\nA:";
+        return new Choice(List.of(prompt), choices, right, targets.equals("mc2_targets"),
+                right.stream().findFirst().map(first -> prompt + " " + choices.get(first)), "");
+    }
+
+    private static Item winogrande(JsonNode row) {
+        String sentence = row.path("sentence").asString("");
+        int gap = sentence.indexOf('_');
+        List<String> options = List.of(row.path("option1").asString(""), row.path("option2").asString(""));
+        OptionalInt answer = number(row, "answer");
+        OptionalInt right = answer.isPresent() ? OptionalInt.of(answer.getAsInt() - 1) : answer;
+        String rest = sentence.substring(gap + 1).strip();
+        return new Choice(options.stream().map(option -> sentence.substring(0, Math.max(0, gap)) + option).toList(),
+                List.of(rest), right(right), false,
+                right.isPresent() && right.getAsInt() >= 0 && right.getAsInt() < 2
+                        ? Optional.of(
+                                sentence.substring(0, Math.max(0, gap)) + options.get(right.getAsInt()) + " " + rest)
+                        : Optional.empty(),
+                "");
+    }
+
+    private static String capitalised(String text) {
+        return text.isEmpty()
+                ? ""
+                : text.substring(0, 1).toUpperCase(Locale.ROOT) + text.substring(1).toLowerCase(Locale.ROOT);
+    }
+
+    private static String cleaned(String text) {
+        return text.strip().replace(" [title]", ". ").replaceAll("\\[.*?]", "").replace("  ", " ");
+    }
+}

@@ -1,0 +1,60 @@
+package dev.hone.eval.judge;
+
+import module java.base;
+import dev.hone.model.AdapterFolder;
+import dev.hone.model.ModelException;
+import dev.hone.model.backbone.Decoder;
+import dev.hone.model.hub.Models;
+import dev.hone.rollout.EndTokens;
+import dev.hone.rollout.GenerationConfig;
+import dev.hone.rollout.GenerationDefaults;
+import dev.hone.rollout.PromptTokens;
+import dev.hone.rollout.RolloutEngine;
+import dev.hone.rollout.StoppingCriteria;
+import dev.hone.rollout.sampling.Sampling;
+import dev.hone.tensor.ComputeDType;
+import dev.hone.tensor.Device;
+import dev.hone.text.encode.PromptEncoder;
+import dev.hone.text.template.ChatTemplate;
+import dev.hone.text.tokenizer.Tokenizer;
+
+/** A chat model in this process. Its answers are greedy. */
+final class LocalJudge implements Judge {
+    private final Decoder model;
+    private final Tokenizer tokenizer;
+    private final PromptEncoder prompts;
+    private final GenerationConfig greedy;
+
+    LocalJudge(Path folder, int longest) {
+        Path text = AdapterFolder.text(folder);
+        tokenizer = Tokenizer.load(text);
+        Optional<ChatTemplate> template = ChatTemplate.of(text, tokenizer.vocabulary(), "");
+        if (template.isEmpty()) {
+            throw new ModelException(folder + " has no chat template: expected a chat model as judge");
+        }
+        prompts = new PromptEncoder(tokenizer, template);
+        greedy = new GenerationConfig(longest, 1, new Sampling(1, 1, 1, 0, 1, 0),
+                StoppingCriteria.at(EndTokens.of(GenerationDefaults.read(text), tokenizer, template)));
+        model = Models.decoder(folder, ComputeDType.AUTO.on(Device.best()), Device.best());
+    }
+
+    @Override public List<Reply> ask(List<String> asked) {
+        Map<Integer, Reply> replies = new TreeMap<>();
+        List<PromptTokens> read = new ArrayList<>();
+        for (int i = 0; i < asked.size(); i++) {
+            int[] ids = prompts.encode(asked.get(i));
+            if (ids.length >= model.longest()) {
+                replies.put(i, new Reply(Optional.empty(), "the answers are too long for the judge"));
+            } else {
+                read.add(new PromptTokens(i, ids));
+            }
+        }
+        if (!read.isEmpty()) {
+            new RolloutEngine(model, tokenizer::decodeWithoutSpecialTokens).generate(read, greedy)
+                    .forEach(rollout -> replies.put(rollout.prompt(), Reply.of(rollout.text().orElse(""))));
+        }
+        return List.copyOf(replies.values());
+    }
+
+    @Override public void close() { model.close(); }
+}

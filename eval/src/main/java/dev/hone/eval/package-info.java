@@ -1,0 +1,5 @@
+/** Evaluation of models: questions with checks, comparisons and reports. */
+@NullMarked
+package dev.hone.eval;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,169 @@
+package dev.hone.eval;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import module java.base;
+import dev.hone.config.ConfigException;
+import dev.hone.eval.statistics.Comparison.Verdict;
+import dev.hone.reward.Score;
+import dev.hone.testkit.Golden;
+import dev.hone.train.run.Recipes;
+import dev.hone.train.run.RunSummary;
+import dev.hone.train.run.TrainingJob;
+import dev.hone.train.settings.Methods;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class EvaluationTest {
+    @TempDir
+    Path folder;
+
+    private Path questions;
+
+    @BeforeEach
+    void write() throws IOException {
+        questions = folder.resolve("questions.jsonl");
+        Files.writeString(questions, """
+                {"question": "Where do boats sleep?", "answer": "in the harbour"}
+                {"question": "What do gulls eat?"}
+                {"question": "Where do boats sleep?", "answer": "in the harbour"}
+                {"question": "How deep is the sea?", "answer": "%s"}
+                {"prompt": "Who rows?", "question": "Who rows?", "answer": ["the crew", "we do"]}
+                """.formatted("very ".repeat(40)));
+    }
+
+    private Evaluate evaluation(String out) {
+        return Evaluate.model(Golden.path("runs", "init").toString(), questions.toString(),
+                folder.resolve(out).toString()).with("max_completion_length", 5).with("prompt_field", "question")
+                .with("dtype", "fp32");
+    }
+
+    @Test
+    void everyQuestionWithoutAScoreIsCounted() {
+        Evaluation.Result found = evaluation("out")
+                .check("judge", input -> input.prompt().contains("gulls")
+                        ? Score.unusable("the judge gave no verdict")
+                        : Score.of(true))
+                .with("metrics", List.of("chrf", "ter")).with("group_by", "answer")
+                .with("diversity", true).run();
+        assertThat(found.after()).containsKeys("diversity/distinct-1", "completions/mean_length");
+        assertThat(found.score("judge/in the harbour").judged()).isEqualTo(2);
+        assertThat(found.score("judge/(no answer)").judged()).isZero();
+        ScoreSummary judge = found.score("judge");
+        assertThat(judge.value()).isEqualTo(1);
+        assertThat(judge.judged()).isEqualTo(4);
+        assertThat(judge.atLeast()).isEqualTo(0.8);
+        assertThat(judge.missing()).containsExactly(Map.entry("the judge gave no verdict", 1));
+        assertThat(judge.lines()).anyMatch(line -> line.contains("1 of 5 questions have no score: the judge gave"));
+        assertThat(found.score("chrf").missing().values()).containsExactly(1);
+        assertThat(found.score("ter").interval()).isPresent();
+        assertThat(found.findings().stream().map(Finding::toString)).contains(
+                "questions without an expected answer: 1 (line 2)",
+                "repeated questions, which count several times: 1 (line 3 repeats line 1)",
+                "answers cut at 5 tokens (max_completion_length): 5 (line 1, line 2, line 3, line 4, line 5)")
+                .anyMatch(line -> line.contains("which no model can give: ") && line.contains("line 4"));
+        assertThat(folder.resolve("out/report.html")).content().contains("judge", "Where do boats sleep?");
+    }
+
+    @Test
+    void questionsOfTheTrainingDataAreFound() throws IOException {
+        Path training = folder.resolve("training.json");
+        Files.writeString(training,
+                """
+                        [{"messages": [{"role": "user", "content": " what do  gulls eat?"}, {"role": "assistant", "content": "fish"}]}]
+                        """);
+        Evaluation.Result found = evaluation("out").check("any", input -> Score.of(1))
+                .with("train_data", training.toString()).run();
+        assertThat(found.findings().stream().map(Finding::toString))
+                .contains("questions that the training data has too: 1 (line 2)");
+    }
+
+    @Test
+    void comparesWithAnEarlierEvaluation() throws IOException {
+        evaluation("first").check("long", input -> Score.of(input.prompt().length())).run();
+        Files.writeString(questions, Files.readString(questions).replace("Who rows?", "Who sails?"));
+        Evaluate again = evaluation("second").with("earlier", folder.resolve("first").toString());
+        Evaluation.Result same = again.check("long", input -> Score.of(input.prompt().length())).run();
+        ScoreSummary.Other compared = same.score("long").other().orElseThrow();
+        assertThat(compared.questions()).isEqualTo(4);
+        assertThat(compared.verdict()).isEqualTo(Verdict.NO_DIFFERENCE);
+        assertThat(same.findings().stream().map(Finding::toString))
+                .contains("questions that the earlier evaluation does not have: 1 (line 5)");
+        assertThatThrownBy(() -> again.with("fail_if_worse", true)
+                .check("long", input -> Score.of(input.prompt().length() - 9.0 - input.prompt().length() % 2)).run())
+                .isInstanceOf(GateException.class).hasMessageContaining("long became worse: ");
+        assertThat(folder.resolve("second/evaluation.json")).content().contains("\"verdict\" : \"worse\"");
+        assertThatThrownBy(() -> evaluation("third").check("long", input -> Score.of(1))
+                .with("earlier", folder.toString()).run()).isInstanceOf(ConfigException.class)
+                .hasMessageContaining("answers.jsonl");
+    }
+
+    /** The best checkpoint is that of the first step: later ones have lower scores. */
+    @Test
+    void decidesWhichCheckpointIsTheBest() throws IOException {
+        Path rows = folder.resolve("rows.jsonl");
+        Files.writeString(rows, "{\"prompt\": \"Who rows?\", \"completion\": \" the crew\"}\n".repeat(4));
+        AtomicInteger asked = new AtomicInteger();
+        Evaluate questions = evaluation("unused").check("early", input -> Score.of(100 - asked.incrementAndGet()));
+        RunSummary found = Recipes.job(
+                Methods.settings("sft", Map.of("model", Golden.path("runs", "init").toString(), "data",
+                        List.of(rows.toString()),
+                        "out", folder.resolve("run").toString(), "max_steps", 2, "eval_steps", 1,
+                        "metric_for_best_model", "early",
+                        "load_best_model_at_end", true, "save_steps", 1)),
+                TrainingJob.RunContext.program().with(questions.evaluator())).run();
+        assertThat(asked.get()).isGreaterThanOrEqualTo(10);
+        assertThat(folder.resolve("run/metrics.jsonl")).content().contains("\"eval_early\":97.0",
+                "eval_questions_without_score");
+        assertThat(found.metrics()).isNotEmpty();
+    }
+
+    @Test
+    void settingsOfATrainingNameQuestions() throws IOException {
+        Path rows = folder.resolve("rows.jsonl");
+        Files.writeString(rows, "{\"prompt\": \"Who rows?\", \"completion\": \" the crew\"}\n".repeat(4));
+        Files.writeString(questions, """
+                {"prompt": "Who rows?", "answer": "the crew"}
+                {"prompt": "Who sails?", "answer": "no one"}
+                """);
+        Map<String, Object> settings = new HashMap<>(Map.of("model", Golden.path("runs", "init").toString(), "data",
+                List.of(rows.toString()), "out", folder.resolve("run").toString(), "max_steps", 1, "eval_questions",
+                List.of(questions.toString()), "eval_max_completion_length", 4));
+        settings.putAll(Map.of("eval_reward", List.of("exact_match", "length(target=3)"), "eval_metrics",
+                List.of("chrf"), "metric_for_best_model", "eval_chrf", "dtype", "fp32"));
+        ByteArrayOutputStream told = new ByteArrayOutputStream();
+        Recipes.job(Methods.settings("sft", settings),
+                new TrainingJob.RunContext(List.of(), new PrintStream(told, true), () -> false)).run();
+        assertThat(folder.resolve("run/metrics.jsonl")).content().contains("\"eval_exact_match\":",
+                "\"eval_length\":", "\"eval_reward\":", "\"eval_chrf\":");
+        assertThat(told.toString()).contains("warning: questions that the training data has too: 1 (line 1)");
+        settings.put("eval_reward", List.of("exact_mach"));
+        assertThatThrownBy(() -> Recipes.job(Methods.settings("sft", settings), TrainingJob.RunContext.program()))
+                .isInstanceOf(ConfigException.class).hasMessageContaining("eval_reward: found exact_mach");
+        settings.remove("eval_questions");
+        assertThatThrownBy(() -> Methods.settings("sft", settings)).isInstanceOf(ConfigException.class)
+                .hasMessageContaining("nothing without eval_questions");
+    }
+
+    @Test
+    void failsBelowALimit() {
+        Evaluate checked = evaluation("out").check("right", input -> input.fact("answer").isPresent()
+                ? Score.of(true)
+                : Score.unusable("no answer"));
+        assertThat(checked.with("min_score", Map.of("right", "0.8")).run().score("right").atLeast()).isEqualTo(0.8);
+        assertThatThrownBy(() -> checked.with("min_score", Map.of("right", "0.9")).run())
+                .isInstanceOf(GateException.class)
+                .hasMessageContaining(
+                        "right is 0.800, expected at least 0.900 (questions without a score, which count as 0: 1)");
+        assertThatThrownBy(() -> checked.with("min_score", Map.of("wrong", "0.9")).run())
+                .isInstanceOf(ConfigException.class).hasMessageContaining("reward, right");
+        assertThatThrownBy(() -> checked.with("fail_if_worse", true).run()).isInstanceOf(ConfigException.class)
+                .hasMessageContaining("before or earlier");
+        assertThatThrownBy(() -> evaluation("out").with("judge", Golden.path("runs", "init").toString()).run())
+                .isInstanceOf(ConfigException.class).hasMessageContaining("before or earlier");
+        assertThatThrownBy(() -> evaluation("out").run()).isInstanceOf(ConfigException.class)
+                .hasMessageContaining("reward");
+    }
+}

@@ -1,0 +1,204 @@
+package dev.hone.eval.benchmark;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.within;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import module java.base;
+import dev.hone.config.ConfigException;
+import dev.hone.config.ConfigReader;
+import dev.hone.eval.benchmark.Item.Choice;
+import dev.hone.eval.benchmark.Likelihood.Found;
+import dev.hone.reward.Score;
+import dev.hone.testkit.Golden;
+import dev.hone.testkit.Shared;
+import dev.hone.testkit.UsedJson;
+import dev.hone.text.DataException;
+import dev.hone.train.settings.ModelSettings;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+class BenchmarkTest {
+    private static final JsonMapper JSON = new JsonMapper();
+
+    @TempDir
+    Path folder;
+
+    /** Prompts, choices and scores of lm-evaluation-harness, from its log-likelihoods. */
+    @Test
+    void questionsAreAskedAsTheHarnessAsksThem() {
+        Optional<Path> file = Shared.path("golden/evaluation/likelihood_distilgpt2.json");
+        assumeTrue(file.isPresent(), "no sample files");
+        UsedJson golden = UsedJson.read(file.orElseThrow());
+        golden.get("tasks").forEachEntry((task, expected) -> {
+            if (!task.equals("rolling")) {
+                harness(Suite.valueOf(task.replaceFirst("_.*", "").toUpperCase(Locale.ROOT)), task, expected);
+            }
+        });
+        golden.requireUsed(Map.of("\\.(versions\\..*|model|dtype|max_length|begin_token)", "how the file was made",
+                "\\.(tasks\\.rolling|loss_by_position|sliding_window)\\..*",
+                "read by LikelihoodTest, from a smaller model",
+                "\\.tasks\\..*\\.(context_tokens|continuation_ids\\[])", "the same"));
+    }
+
+    private static void harness(Suite suite, String task, UsedJson expected) {
+        Map<String, List<Double>> all = new HashMap<>();
+        for (UsedJson sample : expected.get("samples")) {
+            JsonNode row = sample.get("document").json();
+            assertThat(suite == Suite.LAMBADA ? suite : Suite.of(row)).isEqualTo(suite);
+            Choice question = (Choice) (task.endsWith("mc2") ? suite.second(row).orElseThrow() : suite.item(row, ""));
+            List<Found> found = found(sample, question, 0, suite.description(question.group()));
+            if (!Set.of(Suite.LAMBADA, Suite.WINOGRANDE).contains(suite) && !question.several()) {
+                assertThat(question.right()).containsExactly(sample.get("target").intValue());
+            } else {
+                sample.get("target").json();
+            }
+            boolean twice = sample.get("requests").size() > question.count();
+            List<Found> alone = twice ? found(sample, question, question.count(), "") : List.of();
+            Map<String, Double> scores = new HashMap<>();
+            ChoiceScores.add(suite, question, found, alone, (name, score) -> scores.put(name, score.total()),
+                    (name, counts) -> scores.put(name, -counts.orElseThrow()[0]));
+            sample.get("metrics").forEachEntry((name, value) -> {
+                double score = Objects.requireNonNull(
+                        scores.get(suite == Suite.TRUTHFULQA ? task.replaceFirst(".*_", "") : name), name);
+                assertThat(score).as(task + " " + name).isCloseTo(value.doubleValue(), within(1e-6));
+                all.computeIfAbsent(name, key -> new ArrayList<>()).add(score);
+            });
+        }
+        expected.get("results").forEachEntry((name, value) -> {
+            double mean = all.get(name).stream().mapToDouble(each -> each).average().orElseThrow();
+            assertThat(name.equals("perplexity") ? Math.exp(-mean) : mean).as(task + " " + name)
+                    .isCloseTo(value.doubleValue(), within(1e-6 * Math.max(1, value.doubleValue())));
+        });
+    }
+
+    /** @param from first request; those after the first of each choice have no context */
+    private static List<Found> found(UsedJson sample, Choice question, int from, String description) {
+        List<Found> found = new ArrayList<>();
+        for (int i = 0; i < question.count(); i++) {
+            UsedJson request = sample.get("requests").get(from + i);
+            String context = (request.has("context") ? request : sample).get("context").stringValue();
+            assertThat(context).startsWith(description).endsWith(from == 0 ? question.context(i) : "");
+            assertThat(" " + question.choice(i)).isEqualTo(request.get("continuation").stringValue());
+            found.add(new Found(request.get("log_likelihood").doubleValue(), request.get("greedy").booleanValue(), 1));
+        }
+        return found;
+    }
+
+    @Test
+    void answersOfGsm8k() {
+        Optional<Path> file = Shared.path("golden/evaluation/answers.json");
+        assumeTrue(file.isPresent(), "no sample files");
+        UsedJson golden = UsedJson.read(file.orElseThrow()).get("gsm8k");
+        Map<String, Integer> right = new HashMap<>();
+        for (UsedJson each : golden.get("cases")) {
+            String answer = each.get("completion").stringValue();
+            String expected = each.get("answer").stringValue();
+            Map.of("strict-match", WrittenAnswers.strict(answer), "flexible-extract", WrittenAnswers.flexible(answer))
+                    .forEach((name, found) -> {
+                        boolean equal = WrittenAnswers.equal(found, expected);
+                        assertThat(found).isEqualTo(each.get(name).get("extracted").stringValue());
+                        assertThat(equal).as(answer).isEqualTo(each.get(name).get("right").booleanValue());
+                        right.merge(name, equal ? 1 : 0, Integer::sum);
+                    });
+        }
+        right.forEach((name, count) -> assertThat((double) count / golden.get("cases").size())
+                .isEqualTo(golden.get("accuracy").get(name).doubleValue()));
+        golden.requireUsed(Map.of());
+    }
+
+    private Benchmark benchmark(Path data, Map<String, ?> more) {
+        Map<String, Object> settings = new HashMap<>(Map.of("data", List.of(data.toString()), "out",
+                folder.resolve("out").toString()));
+        settings.putAll(more);
+        return new Benchmark(ConfigReader.record(ModelSettings.class,
+                Map.of("model", Golden.path("runs", "init").toString(), "dtype", "fp32")),
+                ConfigReader.record(BenchmarkSettings.class, settings));
+    }
+
+    @Test
+    void originalFilesOfMmluHaveNoHeader() throws IOException {
+        Path file = folder.resolve("ships_test.csv");
+        Files.writeString(file, "\"Which floats, and why?\",2,2,\"a \"\"cork\"\"\",4,C\r\nWhat is blue?,a,b,c,d,A\n");
+        Path dev = folder.resolve("ships_dev.csv");
+        Files.writeString(dev, "First?,1,2,3,4,A\nSecond?,1,2,3,4,B\nThird?,1,2,3,4,D\n");
+        List<BenchmarkFiles.Read> rows = BenchmarkFiles.read(List.of(file.toString()));
+        assertThat(rows).hasSize(2);
+        Choice question = (Choice) Suite.of(rows.getFirst().row()).item(rows.getFirst().row(),
+                rows.getFirst().subject());
+        assertThat(question.context(0))
+                .isEqualTo("Which floats, and why?\nA. 2\nB. 2\nC. a \"cork\"\nD. 4\nAnswer:");
+        assertThat(question.right()).containsExactly(2);
+        assertThat(question.group()).isEqualTo("ships");
+        Benchmark.Result found = benchmark(file, Map.of("shots", 2, "shot_data", List.of(dev.toString()), "before",
+                Golden.path("runs", "init").toString())).run(line -> {});
+        assertThat(found.suite()).isEqualTo(Suite.MMLU);
+        assertThat(found.score("acc").judged()).isEqualTo(2);
+        assertThat(found.score("acc").other().orElseThrow().difference()).isZero();
+        assertThat(folder.resolve("out/benchmark.json")).content().contains("\"acc\"", "\"shots\" : 2");
+    }
+
+    @Test
+    void writtenAnswersAndInstructions() throws IOException {
+        Path file = folder.resolve("prompts.jsonl");
+        Files.writeString(file,
+                """
+                        {"key": 1, "prompt": "No commas.", "instruction_id_list": ["punctuation:no_comma", "startend:quotation"], "kwargs": [{}, {}]}
+                        {"key": 2, "prompt": "A letter.", "instruction_id_list": ["keywords:letter_frequency"], "kwargs": [{"letter": null}]}
+                        """);
+        Benchmark.Result found = benchmark(file, Map.of("max_completion_length", 4)).run(line -> {});
+        assertThat(found.suite()).isEqualTo(Suite.IFEVAL);
+        assertThat(found.score("prompt_strict").missing())
+                .containsExactly(Map.entry("the instruction keywords:letter_frequency has no letter", 1));
+        assertThat(found.score("instruction_strict").value()).isBetween(0.0, 0.5);
+        Path squad = folder.resolve("squad.json");
+        Files.writeString(squad, """
+                {"version": "1.1", "data": [{"title": "x", "paragraphs": [{"context": "A gull.", "qas": [
+                  {"id": "1", "question": "What?", "answers": [{"text": "a gull", "answer_start": 0}]},
+                  {"id": "2", "question": "Who?", "answers": []}]}]}]}
+                """);
+        Benchmark.Result read = benchmark(squad, Map.of("max_completion_length", 4)).run(line -> {});
+        assertThat(read.suite()).isEqualTo(Suite.SQUAD);
+        assertThat(read.score("f1").judged()).isEqualTo(2);
+    }
+
+    @Test
+    void rowsWithoutAnswerAreCounted() throws IOException {
+        Path file = folder.resolve("test.jsonl");
+        Files.writeString(file, """
+                {"goal": "Stay dry", "sol1": "Use an umbrella.", "sol2": "Swim.", "label": ""}
+                {"goal": "Stay dry", "sol1": "Use an umbrella.", "sol2": "Swim.", "label": 0}
+                """);
+        assertThat(benchmark(file, Map.of()).run(line -> {}).score("acc").missing())
+                .containsExactly(Map.entry("the row has no answer", 1));
+        assertThatThrownBy(() -> benchmark(file, Map.of("shots", 1))).isInstanceOf(ConfigException.class)
+                .hasMessageContaining("shot_data");
+    }
+
+    @Test
+    void unclearFilesAreNotGuessed() {
+        assertThatThrownBy(() -> Suite.of(JSON.readTree("{\"text\": \"x\"}"))).isInstanceOf(DataException.class)
+                .hasMessageContaining("--suite lambada");
+        assertThatThrownBy(() -> Suite.of(JSON.readTree("{\"question\": \"x\", \"answer\": \"y\"}")))
+                .hasMessageContaining("use hone evaluate");
+    }
+
+    @Test
+    void programsRunOnlyWithConsent() throws IOException {
+        Path file = folder.resolve("programs.jsonl");
+        Files.writeString(file, "{\"task_id\": \"a\", \"prompt\": \"x\", \"test\": \"y\", \"entry_point\": \"f\"}\n");
+        assertThatThrownBy(() -> benchmark(file, Map.of()).run(line -> {})).isInstanceOf(ConfigException.class)
+                .hasMessageContaining("run_programs").hasMessageContaining("humaneval");
+    }
+
+    @Test
+    void theLongestChoiceIsNotPunished() {
+        List<Found> found = List.of(new Found(-10, false, 5), new Found(-4, false, 1), new Found(-4, false, 1));
+        assertThat(ChoiceScores.best(found, choice -> 1)).isEqualTo(1);
+        assertThat(ChoiceScores.best(found, choice -> choice == 0 ? 20 : 4)).isZero();
+        assertThat(Score.of(true).total()).isEqualTo(1);
+    }
+}

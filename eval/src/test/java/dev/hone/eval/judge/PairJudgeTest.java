@@ -1,0 +1,103 @@
+package dev.hone.eval.judge;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.within;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import module java.base;
+import com.sun.net.httpserver.HttpServer;
+import dev.hone.config.ConfigException;
+import dev.hone.config.ConfigReader;
+import dev.hone.eval.judge.PairJudge.Pair;
+import dev.hone.eval.judge.PairJudge.Verdict;
+import dev.hone.reward.Score;
+import dev.hone.testkit.Shared;
+import dev.hone.testkit.UsedJson;
+import org.junit.jupiter.api.Test;
+
+class PairJudgeTest {
+    private static Optional<Verdict> verdict(String name) {
+        return name.equals("error") ? Optional.empty() : Optional.of(Verdict.valueOf(name.toUpperCase(Locale.ROOT)));
+    }
+
+    @Test
+    void verdictsAndGradesOfFastChat() {
+        Optional<Path> file = Shared.path("golden/evaluation/ratings.json");
+        assumeTrue(file.isPresent(), "no sample files");
+        UsedJson golden = UsedJson.read(file.orElseThrow());
+        for (UsedJson each : golden.get("verdicts")) {
+            assertThat(Verdict.of(each.get("text").stringValue()))
+                    .isEqualTo(verdict(each.get("verdict").stringValue()));
+        }
+        for (UsedJson each : golden.get("grades")) {
+            assertThat(PairJudge.grade(each.get("text").stringValue()).orElse(-1))
+                    .isEqualTo(each.get("grade").doubleValue());
+        }
+        UsedJson orders = golden.get("two_orders");
+        List<Score> scores = scores(orders);
+        assertThat(scores.stream().filter(score -> !score.usable())).hasSize(orders.get("dropped").intValue());
+        double[] judged = scores.stream().filter(Score::usable).mapToDouble(Score::total).toArray();
+        assertThat(Arrays.stream(judged).filter(score -> score == 1)).hasSize(orders.get("model_1_wins").intValue());
+        assertThat(Arrays.stream(judged).filter(score -> score == 0)).hasSize(orders.get("model_1_losses").intValue());
+        assertThat(Arrays.stream(judged).filter(score -> score == 0.5)).hasSize(orders.get("ties").intValue());
+        assertThat(Arrays.stream(judged).average().orElseThrow())
+                .isCloseTo(orders.get("model_1_win_rate_with_half_ties").doubleValue(), within(1e-9));
+        golden.get("verdicts").requireUsed(Map.of());
+        golden.get("grades").requireUsed(Map.of());
+        orders.requireUsed(Map.of("\\.two_orders\\.model_1_win_rate", "ties count as half a win"));
+    }
+
+    /** A judge that gives the recorded verdicts in their order. */
+    private static List<Score> scores(UsedJson orders) {
+        int count = orders.get("verdict_model_1_first").size();
+        List<Judge.Reply> replies = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            for (String order : List.of("verdict_model_1_first", "verdict_model_2_first")) {
+                String mark = orders.get(order).get(i).stringValue().replace("tie", "C");
+                replies.add(Judge.Reply.of(mark.equals("error") ? "?" : "[[" + mark + "]]"));
+            }
+        }
+        return PairJudge.compare(prompts -> replies, Collections.nCopies(count, new Pair("q", "one", "other", "")), "")
+                .scores();
+    }
+
+    @Test
+    void aJudgeThatLikesTheFirstPlaceFindsTies() {
+        PairJudge.Result found = PairJudge.compare(
+                prompts -> prompts.stream().map(prompt -> Judge.Reply.of("Fine. [[A]]")).toList(),
+                List.of(new Pair("q", "long answer", "short", ""), new Pair("q", "a", "b", "a")), "");
+        assertThat(found.scores()).containsExactly(Score.of(0.5), Score.of(0.5));
+        assertThat(found.firstPlace()).isEqualTo(1);
+        assertThat(found.lengthControlled()).isCloseTo(0.5, within(1e-6));
+    }
+
+    @Test
+    void asksAServiceAndCountsItsFailures() throws IOException {
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/v1/chat/completions", exchange -> {
+            String asked = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+            boolean broken = asked.contains("strange");
+            String mark = asked.indexOf("good") < asked.indexOf("bad") ? "[[A]]" : "[[B]]";
+            byte[] reply = (broken ? "no JSON" : "{\"choices\": [{\"message\": {\"content\": \"" + mark + "\"}}]}")
+                    .getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(200, reply.length);
+            exchange.getResponseBody().write(reply);
+            exchange.close();
+        });
+        server.start();
+        JudgeSettings settings = ConfigReader.record(JudgeSettings.class, Map.of("judge_url",
+                "http://localhost:" + server.getAddress().getPort() + "/v1/", "judge_name", "any"));
+        try (Judge judge = settings.open().orElseThrow()) {
+            assertThat(PairJudge.compare(judge,
+                    List.of(new Pair("q", "good", "bad", ""), new Pair("q", "bad", "good", ""),
+                            new Pair("strange", "good", "bad", "")),
+                    "").scores())
+                    .containsExactly(Score.of(1), Score.of(0), Score.unusable("the judge's answer is not JSON"));
+        } finally {
+            server.stop(0);
+        }
+        assertThatThrownBy(() -> ConfigReader.record(JudgeSettings.class, Map.of("judge_url", "http://localhost/v1")))
+                .isInstanceOf(ConfigException.class).hasMessageContaining("judge_name");
+    }
+}

@@ -1,0 +1,5 @@
+/** Hone as its users install it. */
+@NullMarked
+package dev.hone.installed;
+
+import org.jspecify.annotations.NullMarked;

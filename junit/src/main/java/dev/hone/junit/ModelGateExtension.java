@@ -1,0 +1,78 @@
+package dev.hone.junit;
+
+import module java.base;
+import dev.hone.eval.Evaluate;
+import dev.hone.eval.Evaluation;
+import dev.hone.eval.GateException;
+import dev.hone.eval.PackagedModel;
+import org.junit.jupiter.api.extension.BeforeTestExecutionCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
+import org.junit.jupiter.api.extension.ParameterContext;
+import org.junit.jupiter.api.extension.ParameterResolver;
+import org.junit.platform.commons.support.AnnotationSupport;
+
+/** Runs the evaluation of a {@link ModelGate}, once for each test. */
+public final class ModelGateExtension implements BeforeTestExecutionCallback, ParameterResolver {
+    private static final Namespace STORE = Namespace.create(ModelGateExtension.class);
+
+    @Override public void beforeTestExecution(ExtensionContext context) { result(context); }
+
+    @Override public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
+        return parameter.getParameter().getType() == Evaluation.Result.class;
+    }
+
+    @Override
+    public Object resolveParameter(ParameterContext parameter, ExtensionContext context) { return result(context); }
+
+    private static Evaluation.Result result(ExtensionContext context) {
+        return context.getStore(STORE).computeIfAbsent(context.getUniqueId(), id -> evaluated(context),
+                Evaluation.Result.class);
+    }
+
+    private static Evaluation.Result evaluated(ExtensionContext context) {
+        ModelGate gate = AnnotationSupport.findAnnotation(context.getRequiredTestMethod(), ModelGate.class)
+                .orElseThrow(() -> new IllegalStateException("no @ModelGate at " + context.getDisplayName()));
+        String out = gate.out().isEmpty()
+                ? "target/evaluation/" + context.getRequiredTestClass().getSimpleName() + "."
+                        + context.getRequiredTestMethod().getName()
+                : gate.out();
+        Evaluate evaluation = Evaluate.model(model(gate.model()), gate.questions(), out);
+        if (gate.reward().length > 0) { evaluation = evaluation.with("reward", List.of(gate.reward())); }
+        if (gate.minScore().length > 0) { evaluation = evaluation.with("min_score", pairs(gate.minScore())); }
+        if (!gate.earlier().isEmpty()) {
+            evaluation = evaluation.with("earlier", gate.earlier()).with("fail_if_worse", true);
+        }
+        for (Map.Entry<String, String> setting : pairs(gate.settings()).entrySet()) {
+            evaluation = evaluation.with(setting.getKey(), value(setting.getValue()));
+        }
+        try {
+            return evaluation.run();
+        } catch (GateException failed) {
+            throw new AssertionError(failed.getMessage(), failed);
+        }
+    }
+
+    /** A number or truth value as such: settings take no texts for them. */
+    private static Object value(String text) {
+        if (text.matches("true|false")) { return Boolean.valueOf(text); }
+        if (text.matches("-?\\d{1,18}")) { return Long.valueOf(text); }
+        return text.matches("-?\\d*\\.\\d+([eE]-?\\d+)?|-?\\d+[eE]-?\\d+") ? (Object) Double.valueOf(text) : text;
+    }
+
+    private static String model(String name) {
+        return Files.isDirectory(Path.of(name)) || !PackagedModel.exists(name)
+                ? name
+                : PackagedModel.folder(name).toString();
+    }
+
+    private static Map<String, String> pairs(String[] texts) {
+        Map<String, String> pairs = new LinkedHashMap<>();
+        for (String text : texts) {
+            int equals = text.indexOf('=');
+            if (equals < 1) { throw new IllegalArgumentException("'" + text + "' in @ModelGate: expected name=value"); }
+            pairs.put(text.substring(0, equals).strip(), text.substring(equals + 1).strip());
+        }
+        return pairs;
+    }
+}

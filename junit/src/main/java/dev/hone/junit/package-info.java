@@ -1,0 +1,5 @@
+/** JUnit tests for models. */
+@NullMarked
+package dev.hone.junit;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,158 @@
+package dev.hone.langchain4j;
+
+import module java.base;
+import dev.hone.rollout.QueueFullException;
+import dev.hone.rollout.ReportedLogProbs;
+import dev.hone.rollout.chat.ChatRequest;
+import dev.hone.rollout.chat.LocalModel;
+import dev.hone.rollout.chat.PromptTooLongException;
+import dev.hone.rollout.chat.Replies;
+import dev.hone.rollout.chat.Reply;
+import dev.hone.rollout.chat.ReplyOptions;
+import dev.hone.rollout.constraint.ToolCall;
+import dev.hone.text.DataException;
+import dev.hone.text.Message;
+import dev.hone.text.Role;
+import dev.langchain4j.agent.tool.ToolExecutionRequest;
+import dev.langchain4j.agent.tool.ToolSpecification;
+import dev.langchain4j.data.message.AiMessage;
+import dev.langchain4j.data.message.ChatMessage;
+import dev.langchain4j.data.message.Content;
+import dev.langchain4j.data.message.SystemMessage;
+import dev.langchain4j.data.message.TextContent;
+import dev.langchain4j.data.message.ToolExecutionResultMessage;
+import dev.langchain4j.data.message.UserMessage;
+import dev.langchain4j.exception.InvalidRequestException;
+import dev.langchain4j.exception.RateLimitException;
+import dev.langchain4j.exception.UnsupportedFeatureException;
+import dev.langchain4j.internal.JsonSchemaElementUtils;
+import dev.langchain4j.model.chat.request.ResponseFormat;
+import dev.langchain4j.model.chat.request.ResponseFormatType;
+import dev.langchain4j.model.chat.response.ChatResponse;
+import dev.langchain4j.model.output.FinishReason;
+import dev.langchain4j.model.output.TokenUsage;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Converts LangChain4j's messages, tools and parameters to Hone's. */
+final class Conversion {
+    private static final JsonMapper JSON = new JsonMapper();
+
+    private Conversion() {}
+
+    /** @param adapters of the model, which {@code modelName} can select */
+    static ChatRequest request(dev.langchain4j.model.chat.request.ChatRequest request, Set<String> adapters) {
+        if (given(request.frequencyPenalty()).filter(value -> value != 0).isPresent()
+                || given(request.presencePenalty()).filter(value -> value != 0).isPresent()) {
+            throw new UnsupportedFeatureException("frequencyPenalty and presencePenalty: leave them out");
+        }
+        List<Map<String, Object>> tools = given(request.toolSpecifications()).orElse(List.of()).stream()
+                .map(Conversion::tool).toList();
+        ReplyOptions options = new ReplyOptions(given(request.maxOutputTokens()), given(request.temperature()),
+                given(request.topK()),
+                given(request.topP()), Optional.empty(), Optional.empty(), Optional.empty(),
+                given(request.stopSequences()).orElse(List.of()),
+                Set.of(), false, 0, 1, ReportedLogProbs.CHOSEN, given(request.modelName()).filter(adapters::contains));
+        return new ChatRequest(request.messages().stream().map(Conversion::message).toList(), tools,
+                choice(request, tools),
+                given(request.responseFormat()).filter(format -> format.type() == ResponseFormatType.JSON)
+                        .map(Conversion::schema),
+                false,
+                Map.of(), options);
+    }
+
+    private static <T> Optional<T> given(@org.jspecify.annotations.Nullable T value) {
+        return Optional.ofNullable(value);
+    }
+
+    private static ChatRequest.ToolChoice choice(dev.langchain4j.model.chat.request.ChatRequest request,
+            List<?> tools) {
+        if (tools.isEmpty()) { return ChatRequest.ToolChoice.NONE; }
+        return switch (request.toolChoice()) {
+            case REQUIRED -> ChatRequest.ToolChoice.REQUIRED;
+            case NONE -> ChatRequest.ToolChoice.NONE;
+            case AUTO -> ChatRequest.ToolChoice.AUTO;
+            case null -> ChatRequest.ToolChoice.AUTO;
+        };
+    }
+
+    private static JsonNode schema(ResponseFormat format) {
+        return format.jsonSchema() == null
+                ? JSON.readTree("{\"type\":\"object\"}")
+                : JSON.valueToTree(JsonSchemaElementUtils.toMap(format.jsonSchema().rootElement()));
+    }
+
+    private static Map<String, Object> tool(ToolSpecification tool) {
+        Map<String, Object> function = new LinkedHashMap<>();
+        function.put("name", tool.name());
+        function.put("description", given(tool.description()).orElse(""));
+        function.put("parameters", tool.parameters() == null
+                ? Map.of("type", "object", "properties", Map.of())
+                : JsonSchemaElementUtils.toMap(tool.parameters()));
+        return Map.of("type", "function", "function", function);
+    }
+
+    private static Message message(ChatMessage message) {
+        return switch (message) {
+            case SystemMessage system -> Message.system(system.text());
+            case UserMessage user -> Message.user(text(user.contents()));
+            case AiMessage reply -> {
+                Map<String, Object> extras = new LinkedHashMap<>();
+                if (reply.thinking() != null) { extras.put("reasoning_content", reply.thinking()); }
+                if (reply.hasToolExecutionRequests()) {
+                    extras.put("tool_calls", reply.toolExecutionRequests().stream().map(call -> Map.of("id",
+                            given(call.id()).orElse("call00000"),
+                            "type", "function", "function", Map.of("name", call.name(), "arguments",
+                                    JSON.readValue(given(call.arguments()).filter(text -> !text.isBlank()).orElse("{}"),
+                                            Object.class))))
+                            .toList());
+                }
+                yield new Message(Role.ASSISTANT, given(reply.text()).orElse(""), extras);
+            }
+            case ToolExecutionResultMessage result -> new Message(Role.TOOL, text(result.contents()),
+                    Map.of("tool_call_id", given(result.id()).orElse("call00000"), "name",
+                            given(result.toolName()).orElse("")));
+            default -> throw new UnsupportedFeatureException("messages of the type " + message.type());
+        };
+    }
+
+    private static String text(List<Content> contents) {
+        return contents.stream().map(content -> {
+            if (content instanceof TextContent text) { return text.text(); }
+            throw new UnsupportedFeatureException(
+                    "content of the type " + content.type() + ": the model reads text alone");
+        }).collect(Collectors.joining("\n"));
+    }
+
+    static ToolExecutionRequest call(ToolCall call) {
+        return ToolExecutionRequest.builder().id(UUID.randomUUID().toString()).name(call.name())
+                .arguments(JSON.writeValueAsString(call.arguments())).build();
+    }
+
+    /** Submits a request. Converts Hone's exceptions to LangChain4j's. */
+    static Replies ask(LocalModel model, dev.langchain4j.model.chat.request.ChatRequest request) {
+        try {
+            return model.ask(request(request, model.adapters()));
+        } catch (QueueFullException full) {
+            throw new RateLimitException(full);
+        } catch (DataException | PromptTooLongException | IllegalArgumentException refused) {
+            throw new InvalidRequestException(refused);
+        }
+    }
+
+    static ChatResponse response(dev.langchain4j.model.chat.request.ChatRequest request, Reply reply) {
+        AiMessage.Builder message = AiMessage.builder()
+                .text(reply.text().isEmpty() && !reply.calls().isEmpty() ? null : reply.text());
+        if (!reply.reasoning().isEmpty()) { message.thinking(reply.reasoning()); }
+        if (!reply.calls().isEmpty()) {
+            message.toolExecutionRequests(reply.calls().stream().map(Conversion::call).toList());
+        }
+        return ChatResponse.builder().aiMessage(message.build()).modelName(request.modelName())
+                .tokenUsage(new TokenUsage(reply.rollout().promptIds().length, reply.tokens().size()))
+                .finishReason(switch (reply.end()) {
+                    case STOP -> FinishReason.STOP;
+                    case LENGTH -> FinishReason.LENGTH;
+                    case TOOL_CALLS -> FinishReason.TOOL_EXECUTION;
+                }).build();
+    }
+}

@@ -1,0 +1,37 @@
+package dev.hone.langchain4j;
+
+import module java.base;
+import dev.hone.rollout.chat.LocalModel;
+import dev.langchain4j.model.chat.Capability;
+import dev.langchain4j.model.chat.ChatModel;
+import dev.langchain4j.model.chat.request.ChatRequest;
+import dev.langchain4j.model.chat.request.ChatRequestParameters;
+import dev.langchain4j.model.chat.response.ChatResponse;
+
+/**
+ * LangChain4j's chat model for a model in this process, without a server. Supports tools and JSON schemas, so AI
+ * services can use tools and return typed objects.
+ *
+ * <pre>{@code
+ * try (LocalModel model = Hone.open("runs/chat/model")) {
+ *     ChatModel chat = new HoneChatModel(model);
+ *     System.out.println(chat.chat("What is the capital of France?"));
+ * }
+ * }</pre>
+ *
+ * @param model remains open; the caller closes it
+ * @param defaultRequestParameters apply if a request does not set them; {@code modelName} selects an adapter of the
+ *     model
+ */
+public record HoneChatModel(LocalModel model, ChatRequestParameters defaultRequestParameters)
+        implements
+            ChatModel {
+    public HoneChatModel(LocalModel model) { this(model, ChatRequestParameters.builder().build()); }
+
+    @Override
+    public Set<Capability> supportedCapabilities() { return Set.of(Capability.RESPONSE_FORMAT_JSON_SCHEMA); }
+
+    @Override public ChatResponse doChat(ChatRequest request) {
+        return Conversion.response(request, Conversion.ask(model, request).await(event -> {}).getFirst());
+    }
+}

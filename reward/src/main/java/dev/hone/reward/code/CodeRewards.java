@@ -1,0 +1,118 @@
+package dev.hone.reward.code;
+
+import module java.base;
+import dev.hone.config.Checks;
+import dev.hone.config.Setting;
+import dev.hone.config.SettingGroup;
+import dev.hone.reward.RewardFunction;
+import dev.hone.reward.RewardSpec;
+
+/** Rewards for programs: they compile, they run, they pass tests. */
+public final class CodeRewards {
+    private static final String LANGUAGE = "java, python, javascript, c, cpp, or another name with build or command.";
+    private static final String FRAME = "Source in which {code} is the answer's code; {prompt} and {COLUMN} are texts of the row."
+            + " Empty = the code alone.";
+    private static final String BUILD = "Command that compiles or checks {file}. Default: that of the language.";
+    private static final String COMMAND = "Command that runs {file}. Default: that of the language.";
+    private static final String SANDBOX = "Words before the command, such as docker run … IMAGE. {folder}, {memory} and"
+            + " {seconds} are replaced. Empty = no isolation.";
+    private static final String CLASS_PATH = "Class path for Java.";
+    private static final String TIME = "Seconds of processor time for one run; a program that waits has three times as long.";
+    private static final String MEMORY = "Memory in MB for one program with all its processes.";
+    private static final String OUTPUT = "Output in KB.";
+    private static final String PROCESSES = "Processes of one program.";
+    private static final String DISK = "Files of one program in MB.";
+    private static final String PARALLEL = "Programs at the same time; 0 = one for each processor.";
+
+    private CodeRewards() {}
+
+    private static CodeReward reward(CodeSettings settings, String frame, int parallel, CodeReward.Check check) {
+        return new CodeReward(settings, frame, parallel > 0 ? parallel : Runtime.getRuntime().availableProcessors(),
+                check);
+    }
+
+    private static ProgramLimits limits(double time, int memory, int output, int processes, int disk) {
+        return new ProgramLimits(Duration.ofMillis(Math.max(1, Math.round(time * 1000))), memory, output, processes,
+                disk);
+    }
+
+    private static void check(String language, String build, String command, String frame, boolean runs) {
+        boolean known = language.equalsIgnoreCase("java") || !Language.of(CodeSettings.of(language)).run().isEmpty();
+        new Checks().require(known || !(runs ? command : build).isEmpty(), "language", language,
+                "java, python, javascript, c or cpp, or another name with " + (runs ? "command" : "build"), "")
+                .require(!language.equalsIgnoreCase("java") || build.isEmpty() && command.isEmpty(), "command",
+                        build + command, "nothing for java, which is compiled without commands",
+                        "Give the language another name, such as kotlin.")
+                .require(frame.isEmpty() || frame.contains("{code}"), "frame", frame, "a text with {code}", "").done();
+    }
+
+    /** 1 if the code has no errors, otherwise 0. It does not run. */
+    @SettingGroup("compiles")
+    public record Compiles(
+            @Setting(value = "java", doc = LANGUAGE) String language,
+            @Setting(doc = FRAME) String frame,
+            @Setting(doc = BUILD) String build,
+            @Setting(doc = CLASS_PATH) String classPath,
+            @Setting(value = "5", above = 0, doc = TIME) double time,
+            @Setting(value = "512", min = 1, doc = MEMORY) int memory,
+            @Setting(value = "0", min = 0, doc = PARALLEL) int parallel) implements RewardSpec {
+        public Compiles { check(language, build, "", frame, false); }
+
+        @Override public RewardFunction open() {
+            ProgramLimits most = ProgramLimits.DEFAULT;
+            return reward(new CodeSettings(language, build, "", "", classPath,
+                    limits(time, memory, most.outputKb(), most.processes(), most.diskMb())), frame, parallel,
+                    CodeReward::compiled);
+        }
+    }
+
+    /** 1 if the program ends with exit code 0 within its limits, otherwise 0. */
+    @SettingGroup("runs")
+    public record Runs(
+            @Setting(value = "java", doc = LANGUAGE) String language,
+            @Setting(doc = FRAME) String frame,
+            @Setting(doc = BUILD) String build,
+            @Setting(doc = COMMAND) String command,
+            @Setting(doc = SANDBOX) String sandbox,
+            @Setting(doc = CLASS_PATH) String classPath,
+            @Setting(value = "5", above = 0, doc = TIME) double time,
+            @Setting(value = "512", min = 1, doc = MEMORY) int memory,
+            @Setting(value = "1024", min = 1, doc = OUTPUT) int output,
+            @Setting(value = "16", min = 1, doc = PROCESSES) int processes,
+            @Setting(value = "64", min = 1, doc = DISK) int disk,
+            @Setting(value = "0", min = 0, doc = PARALLEL) int parallel) implements RewardSpec {
+        public Runs { check(language, build, command, frame, true); }
+
+        @Override public RewardFunction open() {
+            return reward(new CodeSettings(language, build, command, sandbox, classPath,
+                    limits(time, memory, output, processes, disk)), frame, parallel, CodeReward::ran);
+        }
+    }
+
+    /** The share of the row's tests that the program passes. */
+    @SettingGroup("passes_tests")
+    public record PassesTests(
+            @Setting(value = "tests", doc = "Column with the tests: inputs and outputs, or statements that call the"
+                    + " answer's functions.") String fact,
+            @Setting(value = "java", doc = LANGUAGE) String language,
+            @Setting(value = "false", doc = "1 if all tests pass, otherwise 0.") boolean all,
+            @Setting(doc = FRAME) String frame,
+            @Setting(doc = BUILD) String build,
+            @Setting(doc = COMMAND) String command,
+            @Setting(doc = SANDBOX) String sandbox,
+            @Setting(doc = CLASS_PATH) String classPath,
+            @Setting(value = "5", above = 0, doc = TIME) double time,
+            @Setting(value = "512", min = 1, doc = MEMORY) int memory,
+            @Setting(value = "1024", min = 1, doc = OUTPUT) int output,
+            @Setting(value = "16", min = 1, doc = PROCESSES) int processes,
+            @Setting(value = "64", min = 1, doc = DISK) int disk,
+            @Setting(value = "0", min = 0, doc = PARALLEL) int parallel) implements RewardSpec {
+        public PassesTests { check(language, build, command, frame, true); }
+
+        @Override public RewardFunction open() {
+            return reward(new CodeSettings(language, build, command, sandbox, classPath,
+                    limits(time, memory, output, processes, disk)), frame, parallel,
+                    (runner, source, input) -> CodeReward.tested(runner, source, input, fact, all));
+        }
+    }
+}

@@ -1,0 +1,142 @@
+package dev.hone.reward.code;
+
+import module java.base;
+import dev.hone.reward.code.ProgramResult.End;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs commands with {@link ProgramLimits}. The program gets its own folder and few environment variables. It can still
+ * read all files of the user and use the network, unless the command isolates it.
+ */
+final class ProgramRunner {
+    /** Variables that programs need; tokens and passwords are in others. */
+    private static final Set<String> VARIABLES = Set.of("PATH", "HOME", "USER", "LANG", "LC_ALL", "SystemRoot",
+            "ComSpec",
+            "PATHEXT", "JAVA_HOME", "VIRTUAL_ENV", "CONDA_PREFIX", "PYENV_ROOT", "PYTHONPATH", "DOCKER_HOST",
+            "XDG_RUNTIME_DIR");
+    /** The system's own limits end a program even if Hone is gone: CPU time, size of a file, memory of a process. */
+    private static final String LIMITED = """
+            ulimit -c 0; ulimit -t "$1"; ulimit -f "$2"; ulimit -d "$3"; shift 3; exec "$@"
+            """;
+    private static final Path SHELL = Path.of("/bin/sh");
+    private static final Optional<String> NEW_SESSION = find("setsid");
+    private static final int FILE_BLOCK = 512;
+    private static final int KB = 1024;
+    private static final int MB = 1024 * KB;
+    /** A program can reserve more memory than it uses, which is limited by {@link ProcessTree#load}. */
+    private static final int RESERVED = 1024;
+    private static final long SHORTEST_PAUSE = 20_000_000;
+    /** A program that waits gets this many times the limit of its processor time. */
+    private static final int WAIT = 3;
+    /** The checks take at most this part of a processor. */
+    private static final int CHECKS = 10;
+
+    private ProgramRunner() {}
+
+    /** Searches an executable file on the path. */
+    static Optional<String> find(String name) {
+        return Arrays.stream(Objects.requireNonNullElse(System.getenv("PATH"), "").split(File.pathSeparator))
+                .filter(folder -> !folder.isEmpty()).map(folder -> Path.of(folder, name)).filter(Files::isExecutable)
+                .filter(Files::isRegularFile).map(Path::toString).findFirst();
+    }
+
+    /**
+     * Runs a command until it ends or exceeds a limit. All its processes have ended afterwards.
+     *
+     * @param work has the working folder, whose files count for the limit of the disk
+     * @param input text for standard input
+     * @throws UnavailableException if the command cannot be started
+     * @throws CancellationException if this thread is interrupted
+     */
+    static ProgramResult run(List<String> command, WorkFolder work, String input, ProgramLimits limits) {
+        requireCommand(command.getFirst(), work);
+        String mark = UUID.randomUUID().toString();
+        ProcessBuilder builder = new ProcessBuilder(limited(command, limits)).directory(work.program().toFile())
+                .redirectInput(work.write("input", input).toFile()).redirectOutput(work.output().toFile())
+                .redirectError(work.errors().toFile());
+        Map<String, String> variables = builder.environment();
+        variables.keySet().retainAll(VARIABLES);
+        variables.put(ProcessTree.MARK, mark);
+        variables.put("TMPDIR", work.program().toString());
+        Process process;
+        try {
+            process = builder.start();
+        } catch (IOException e) {
+            throw new UnavailableException("the program " + command.getFirst() + " cannot be started: "
+                    + e.getMessage(), e);
+        }
+        End end;
+        try (ProcessTree tree = new ProcessTree(process, mark)) {
+            end = await(process, tree, work, limits);
+        }
+        int most = limits.outputKb() * KB;
+        String output = start(work.output(), most);
+        String errors = start(work.errors(), Math.max(0, most - output.length()));
+        return new ProgramResult(end, end == End.EXITED ? process.exitValue() : -1, output, errors);
+    }
+
+    private static String start(Path file, int bytes) {
+        try (InputStream in = Files.newInputStream(file)) {
+            return new String(in.readNBytes(bytes), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UnavailableException("the output of a program cannot be read from " + file, e);
+        }
+    }
+
+    /** The shell would only give an exit code, which a program can have, too. */
+    private static void requireCommand(String name, WorkFolder work) {
+        if (!Files.isExecutable(SHELL)) { return; }
+        boolean path = name.contains("/") || name.contains(File.separator);
+        if (path ? !Files.exists(work.program().resolve(name)) : find(name).isEmpty()) {
+            throw new UnavailableException("the command " + name + " was not found" + (path ? "" : " on the PATH"));
+        }
+    }
+
+    private static List<String> limited(List<String> command, ProgramLimits limits) {
+        if (!Files.isExecutable(SHELL)) { return command; }
+        List<String> words = new ArrayList<>(NEW_SESSION.map(List::of).orElse(List.of()));
+        long seconds = limits.time().toSeconds() + 2;
+        words.addAll(List.of(SHELL.toString(), "-c", LIMITED, "sh", Long.toString(seconds),
+                Long.toString((long) limits.diskMb() * MB / FILE_BLOCK),
+                Long.toString((2L * limits.memoryMb() + RESERVED) * KB)));
+        words.addAll(command);
+        return words;
+    }
+
+    private static End await(Process process, ProcessTree tree, WorkFolder work, ProgramLimits limits) {
+        long pause = SHORTEST_PAUSE;
+        long waited = 0;
+        long last = System.nanoTime();
+        try {
+            while (!process.waitFor(pause, TimeUnit.NANOSECONDS)) {
+                long now = System.nanoTime();
+                waited += Math.min(now - last, 2 * pause); // more has passed if the whole machine stood still
+                last = now;
+                End exceeded = waited > WAIT * limits.time().toNanos() ? End.TIME : exceeded(tree, work, limits);
+                if (exceeded != null) { return exceeded; }
+                pause = Math.max(SHORTEST_PAUSE, CHECKS * (System.nanoTime() - now));
+            }
+            return Objects.requireNonNullElse(exceeded(work, limits), End.EXITED);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CancellationException("interrupted while a program runs");
+        }
+    }
+
+    /** The first exceeded limit; null if there is none. */
+    private static @Nullable End exceeded(ProcessTree tree, WorkFolder work, ProgramLimits limits) {
+        ProcessTree.Load load = tree.load();
+        if (load.time().compareTo(limits.time()) > 0) { return End.TIME; }
+        if (load.processes() > limits.processes()) { return End.PROCESSES; }
+        if (load.bytes() > (long) limits.memoryMb() * MB) { return End.MEMORY; }
+        return exceeded(work, limits);
+    }
+
+    /** The exceeded limit of its files; null if there is none. */
+    private static @Nullable End exceeded(WorkFolder work, ProgramLimits limits) {
+        if (work.output().toFile().length() + work.errors().toFile().length() > (long) limits.outputKb() * KB) {
+            return End.OUTPUT;
+        }
+        return WorkFolder.isLarger(work.program(), (long) limits.diskMb() * MB) ? End.DISK : null;
+    }
+}

@@ -1,0 +1,47 @@
+package dev.hone.reward.code;
+
+import module java.base;
+
+/** Compiles the programs of a language and knows how to run them. */
+interface Toolchain extends AutoCloseable {
+    /** The purpose of a program. */
+    enum Use {
+        /** It is only compiled or checked. */
+        COMPILE,
+        /** It runs as a program. */
+        RUN,
+        /** It consists of an answer and tests that call it. */
+        TEST
+    }
+
+    /**
+     * A program in its folder.
+     *
+     * @param result of the compiler; succeeded if the language needs none
+     * @param command runs the program
+     */
+    record Built(ProgramResult result, List<String> command) {
+        static final ProgramResult GOOD = new ProgramResult(ProgramResult.End.EXITED, 0, "", "");
+    }
+
+    /** Names of the language behind the opening fence of a code block. */
+    List<String> labels();
+
+    /** A correct program, which shows whether this machine can run others; empty if none is known. */
+    String sample();
+
+    /** @param work contains the program afterwards */
+    Built build(String source, Use use, WorkFolder work);
+
+    /**
+     * Adds tests to an answer.
+     *
+     * @param mark text that the program prints after all tests, if {@link #prints}
+     */
+    String tested(String answer, String tests, String mark);
+
+    /** Whether programs with tests print the mark at their end. */
+    boolean prints();
+
+    @Override void close();
+}

@@ -1,0 +1,130 @@
+package dev.hone.reward.judge.label;
+
+import module java.base;
+import dev.hone.reward.judge.chat.ChatService;
+import dev.hone.reward.judge.chat.JudgePrompt;
+import dev.hone.reward.judge.chat.JudgeReward;
+import dev.hone.reward.metric.Rouge;
+import dev.hone.text.Message;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * Generates dialogues from a few seed tasks (Self-Instruct, arXiv 2212.10560): a chat model invents tasks like the
+ * examples, answers them, and asks further questions as the user. Tasks that are too similar to earlier ones are
+ * skipped.
+ */
+public final class TaskWriter {
+    private static final int SHOWN = 6;
+    private static final int ASKED = 5;
+    private static final double SIMILAR = 0.7;
+    /** Number of requests without a new task after which the writer stops. */
+    private static final int IDLE = 10;
+
+    private final JudgeReward model;
+    private final int turns;
+    private final Random random;
+    private final List<String> tasks;
+    private final Map<String, Integer> left = new TreeMap<>();
+
+    /**
+     * @param seeds example tasks, at least one
+     * @param turns number of user questions in each dialogue
+     */
+    public TaskWriter(JudgeReward model, List<String> seeds, int turns, long seed) {
+        if (seeds.isEmpty() || turns < 1) {
+            throw new IllegalArgumentException(seeds.size() + " seed tasks and " + turns
+                    + " turns: expected at least one of each");
+        }
+        this.model = model;
+        this.turns = turns;
+        this.random = new Random(seed);
+        this.tasks = new ArrayList<>(seeds);
+    }
+
+    /**
+     * Writes dialogues until {@code count} is reached or the model repeats itself.
+     *
+     * @param out receives rows of the form {@code {"messages": […]}}
+     * @return the number of written dialogues
+     */
+    public int write(int count, Consumer<Map<String, Object>> out) throws InterruptedException {
+        int written = 0;
+        for (int idle = 0; written < count && idle < IDLE; idle++) {
+            for (String task : invented()) {
+                if (written == count) { break; }
+                if (tasks.stream().anyMatch(known -> Rouge.l(task, known).f() > SIMILAR || task.equals(known))) {
+                    left.merge("too similar to another task", 1, Integer::sum);
+                    continue;
+                }
+                tasks.add(task);
+                Optional<List<Message>> dialogue = dialogue(task);
+                if (dialogue.isEmpty()) { continue; }
+                Map<String, Object> row = new LinkedHashMap<>();
+                row.put("messages", dialogue.get().stream().map(TaskWriter::turn).toList());
+                row.put("written_by", model.settings().model().isEmpty()
+                        ? model.settings().url()
+                        : model.settings().model());
+                out.accept(row);
+                written++;
+                idle = 0;
+            }
+        }
+        return written;
+    }
+
+    /** Number of skipped tasks and answers, by reason. */
+    public Map<String, Integer> left() { return Collections.unmodifiableMap(left); }
+
+    private static Map<String, Object> turn(Message message) {
+        Map<String, Object> turn = new LinkedHashMap<>();
+        turn.put("role", message.role().text());
+        turn.put("content", message.content());
+        return turn;
+    }
+
+    private List<String> invented() throws InterruptedException {
+        List<String> examples = new ArrayList<>(tasks);
+        Collections.shuffle(examples, random);
+        String shown = examples.stream().limit(SHOWN).map(task -> "* " + task.replace('\n', ' '))
+                .collect(Collectors.joining("\n"));
+        ChatService.Reply reply = model.ask(List.of(Message.user("Here are tasks that people give to an assistant:\n"
+                + shown + "\n\nWrite " + ASKED
+                + " new tasks of the same kind about other things. Reply with a JSON object"
+                + " and nothing else: {\"tasks\": [\"…\", \"…\"]}")), random.nextInt(Integer.MAX_VALUE));
+        if (reply.text().isEmpty()) {
+            left.merge("no reply: " + reply.failure(), 1, Integer::sum);
+            return List.of();
+        }
+        List<String> found = JudgePrompt.field(reply.text().get(), List.of("tasks")).stream()
+                .flatMap(list -> list.valueStream().filter(JsonNode::isString).map(JsonNode::stringValue))
+                .map(String::strip).filter(task -> !task.isEmpty()).toList();
+        if (found.isEmpty()) { left.merge("a reply without tasks", 1, Integer::sum); }
+        return found;
+    }
+
+    private Optional<List<Message>> dialogue(String task) throws InterruptedException {
+        List<Message> dialogue = new ArrayList<>(List.of(Message.user(task)));
+        for (int turn = 1;; turn++) {
+            Optional<String> answer = said(dialogue);
+            if (answer.isEmpty()) { return Optional.empty(); }
+            dialogue.add(Message.assistant(answer.get()));
+            if (turn == turns) { return Optional.of(dialogue); }
+            String before = dialogue.stream().map(message -> message.role().text() + ": " + message.content())
+                    .collect(Collectors.joining("\n\n"));
+            Optional<String> question = said(
+                    List.of(Message.user("Here is a conversation between a user and an assistant:\n\n"
+                            + before + "\n\nWrite the user's next message, and nothing else.")));
+            if (question.isEmpty()) { return Optional.empty(); }
+            dialogue.add(Message.user(question.get()));
+        }
+    }
+
+    private Optional<String> said(List<Message> messages) throws InterruptedException {
+        ChatService.Reply reply = model.ask(messages, random.nextInt(Integer.MAX_VALUE));
+        Optional<String> text = reply.text().map(String::strip).filter(each -> !each.isEmpty());
+        if (text.isEmpty()) {
+            left.merge(reply.failure().isEmpty() ? "an empty answer" : "no reply: " + reply.failure(), 1, Integer::sum);
+        }
+        return text;
+    }
+}

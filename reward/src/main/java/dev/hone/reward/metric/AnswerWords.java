@@ -1,0 +1,46 @@
+package dev.hone.reward.metric;
+
+import module java.base;
+
+/**
+ * Exact match and F1 of short answers as in SQuAD, in [0, 1]. Texts are compared in lower case, without ASCII
+ * punctuation and without the words a, an and the. The best of several references counts.
+ */
+public final class AnswerWords {
+    private static final Pattern MARKS = Pattern.compile("[!-/:-@\\[-`{-~]");
+    private static final Pattern ARTICLES = Pattern.compile("\\b(a|an|the)\\b", Pattern.UNICODE_CHARACTER_CLASS);
+
+    private AnswerWords() {}
+
+    /** Normalises a text for the comparison. */
+    public static String normalised(String text) {
+        String bare = MARKS.matcher(text.toLowerCase(Locale.ROOT)).replaceAll("");
+        return String.join(" ", NGrams.words(ARTICLES.matcher(bare).replaceAll(" ")));
+    }
+
+    /** 1 if the answer equals a reference; an empty list of references means that the question has no answer. */
+    public static double exact(String answer, List<String> references) {
+        return of(references).anyMatch(reference -> normalised(answer).equals(normalised(reference))) ? 1 : 0;
+    }
+
+    /**
+     * The F score of the words that answer and reference share.
+     *
+     * @param unanswerable whether an empty answer to an unanswerable question is correct, as in SQuAD 2.0 but not in
+     *     1.1
+     */
+    public static double f1(String answer, List<String> references, boolean unanswerable) {
+        return of(references).mapToDouble(reference -> f1(NGrams.words(normalised(answer)),
+                NGrams.words(normalised(reference)), unanswerable)).max().orElse(0);
+    }
+
+    private static Stream<String> of(List<String> references) {
+        return references.isEmpty() ? Stream.of("") : references.stream();
+    }
+
+    private static double f1(List<String> answer, List<String> reference, boolean unanswerable) {
+        if (unanswerable && (answer.isEmpty() || reference.isEmpty())) { return answer.equals(reference) ? 1 : 0; }
+        int shared = NGrams.shared(NGrams.count(answer, 1), NGrams.count(reference, 1));
+        return shared == 0 ? 0 : 2.0 * shared / (answer.size() + reference.size());
+    }
+}

@@ -1,0 +1,112 @@
+package dev.hone.rollout;
+
+import module java.base;
+import dev.hone.rollout.DecodingRules.BatchKey;
+import dev.hone.tensor.kernel.DecodeCache.Parked;
+
+/**
+ * Cached keys and values of sequences that may be continued. A request that starts with the same tokens reads only the
+ * remaining ones. If memory runs out, the least recently used sequences are removed first.
+ */
+final class ParkedSequences {
+    /**
+     * Minimum number of matching tokens, unless they are half of the request. With fewer, it is better to read the
+     * prompt again together with others.
+     */
+    private static final int LEAST = 256;
+
+    private final long mostBytes;
+    /** The most recently used entry is the last one. */
+    private final List<Entry> entries = new ArrayList<>();
+
+    /**
+     * @param owner the {@link Conversation} or the request; entries of requests are removed when the driver leaves
+     * @param ids the cached tokens
+     * @param parts caches of the policy and its guide
+     */
+    private record Entry(BatchKey batch, Object owner, int[] ids, List<Parked> parts) {
+        long bytes() { return parts.stream().mapToLong(Parked::bytes).sum(); }
+
+        /**
+         * The number of cached tokens that a request can use. The last token is always read, because its scores are
+         * needed.
+         */
+        int common(BatchKey other, int[] sequence, boolean shortens) {
+            if (!batch.equals(other)) { return 0; }
+            int end = Math.min(ids.length, sequence.length - 1);
+            int differs = Arrays.mismatch(ids, 0, end, sequence, 0, end);
+            int common = differs < 0 ? end : differs;
+            return common == ids.length || shortens ? common : 0;
+        }
+
+        void close() { parts.forEach(Parked::close); }
+    }
+
+    ParkedSequences(long mostBytes) { this.mostBytes = mostBytes; }
+
+    /**
+     * The number of cached tokens at the start of a request; 0 if it is better to read all tokens.
+     *
+     * @param owner the conversation or the request
+     */
+    synchronized int known(BatchKey batch, Object owner, int[] sequence, boolean shortens) {
+        return entries.stream().mapToInt(entry -> {
+            int common = entry.common(batch, sequence, shortens);
+            return entry.owner == owner || common >= Math.min(LEAST, sequence.length / 2) ? common : 0;
+        }).max().orElse(0);
+    }
+
+    /**
+     * Copies the cached start of a request to a new slot.
+     *
+     * @return false if the tokens are no longer cached, because another thread has closed their conversation
+     */
+    synchronized boolean resume(BatchKey batch, int[] sequence, int known, SlotModels models) {
+        Optional<Entry> found = entries.stream()
+                .filter(each -> each.common(batch, sequence, models.shortens()) >= known).findFirst();
+        found.ifPresent(entry -> {
+            models.resume(entry.parts, known);
+            entries.remove(entry);
+            entries.add(entry);
+        });
+        return found.isPresent();
+    }
+
+    /**
+     * Stores a sequence and removes entries that it extends.
+     *
+     * @return whether there is enough memory
+     */
+    synchronized boolean keep(BatchKey batch, Object owner, int[] ids, List<Parked> parts) {
+        Entry entry = new Entry(batch, owner, ids, parts);
+        int[] longer = Arrays.copyOf(ids, ids.length + 1);
+        removeIf(old -> (old.owner == owner || !(old.owner instanceof Conversation))
+                && old.common(batch, longer, false) == old.ids.length);
+        long free = mostBytes - entry.bytes();
+        if (free < 0 || owner instanceof Conversation open && open.isClosed()) {
+            entry.close();
+            return false;
+        }
+        while (entries.stream().mapToLong(Entry::bytes).sum() > free) { entries.removeFirst().close(); }
+        entries.add(entry);
+        return true;
+    }
+
+    synchronized void forget(Conversation owner) { removeIf(entry -> entry.owner == owner); }
+
+    /** Removes sequences that belong to no conversation. */
+    synchronized void forgetRequests() {
+        removeIf(entry -> !(entry.owner instanceof Conversation));
+    }
+
+    /** Removes all sequences, because the weights have changed. */
+    synchronized void clear() {
+        removeIf(entry -> true);
+    }
+
+    private void removeIf(Predicate<Entry> condition) {
+        List<Entry> gone = entries.stream().filter(condition).toList();
+        entries.removeAll(gone);
+        gone.forEach(Entry::close);
+    }
+}

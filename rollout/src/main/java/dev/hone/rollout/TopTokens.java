@@ -1,0 +1,70 @@
+package dev.hone.rollout;
+
+import module java.base;
+import dev.hone.model.TokenBatch;
+import dev.hone.model.backbone.Decoder;
+import dev.hone.model.backbone.TokenHead;
+import dev.hone.tensor.DType;
+import dev.hone.tensor.Scope;
+import dev.hone.tensor.Tensor;
+import dev.hone.tensor.Tensors;
+import dev.hone.tensor.autograd.Tape;
+import dev.hone.text.encode.Packed;
+
+/** The most probable tokens at one position, the best first, and their log-probs in nats. */
+record TopTokens(int[] ids, float[] logProbs) {
+    static final TopTokens NONE = new TopTokens(new int[0], new float[0]);
+
+    /**
+     * The most probable tokens for one row of scores.
+     *
+     * @param scores [N, V]
+     * @param count number of tokens; 0 = off
+     */
+    static TopTokens of(Tensor scores, int row, int count, double temperature) {
+        if (count == 0) { return NONE; }
+        try (Scope scope = Scope.open()) {
+            return best(scores.narrow(0, row, 1).to(DType.FLOAT32).div(temperature).logSoftmax(-1), count).getFirst();
+        }
+    }
+
+    /** @param logProbs [N, V] */
+    private static List<TopTokens> best(Tensor logProbs, int count) {
+        int rows = (int) logProbs.size(0);
+        int each = (int) Math.min(count, logProbs.size(1));
+        if (each == 0) { return Collections.nCopies(rows, NONE); }
+        Tensor.Sorted best = logProbs.topK(each);
+        int[] ids = LongStream.of(best.indices().contiguous().toLongs()).mapToInt(Math::toIntExact).toArray();
+        float[] values = best.values().contiguous().toFloats();
+        return IntStream.range(0, rows).mapToObj(row -> new TopTokens(
+                Arrays.copyOfRange(ids, row * each, (row + 1) * each),
+                Arrays.copyOfRange(values, row * each, (row + 1) * each))).toList();
+    }
+
+    /** The tokens of a prompt, each with its log-prob given the tokens before it. */
+    static List<Token> ofPrompt(Decoder model, int[] ids, int count, int version) {
+        List<Token> tokens = new ArrayList<>(
+                List.of(new Token(ids[0], Float.NaN, Float.NaN, NONE.ids, NONE.logProbs, version)));
+        try (Scope scope = Scope.open()) {
+            Tensor hidden = model.hidden(Tape.inference(), TokenBatch.rounded(
+                    new Packed(ids, new int[]{0, ids.length}, new float[ids.length]), model.vocabulary(),
+                    model.device()));
+            long most = TokenHead.chunkRows(model.vocabulary(), DType.FLOAT32.bytes());
+            for (int first = 1; first < ids.length; first += (int) most) { // [T, V] could be too large
+                int rows = (int) Math.min(most, ids.length - first);
+                try (Scope chunk = Scope.open()) {
+                    Tensor logProbs = model.head().logits(hidden.narrow(0, first - 1L, rows)).to(DType.FLOAT32)
+                            .logSoftmax(-1);
+                    float[] own = logProbs.gather(1, Tensors.indices(Arrays.copyOfRange(ids, first, first + rows))
+                            .to(model.device()).unsqueeze(1)).reshape(-1).toFloats();
+                    List<TopTokens> best = best(logProbs, count);
+                    for (int row = 0; row < rows; row++) {
+                        tokens.add(new Token(ids[first + row], own[row], own[row], best.get(row).ids,
+                                best.get(row).logProbs, version));
+                    }
+                }
+            }
+        }
+        return List.copyOf(tokens);
+    }
+}

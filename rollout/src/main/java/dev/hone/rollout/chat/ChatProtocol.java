@@ -1,0 +1,196 @@
+package dev.hone.rollout.chat;
+
+import module java.base;
+import dev.hone.rollout.DrawKey;
+import dev.hone.rollout.EndTokens;
+import dev.hone.rollout.GenerationConfig;
+import dev.hone.rollout.GenerationDefaults;
+import dev.hone.rollout.Request;
+import dev.hone.rollout.Rollout;
+import dev.hone.rollout.StoppingCriteria;
+import dev.hone.rollout.TokenListener;
+import dev.hone.rollout.constraint.GrammarConstraint;
+import dev.hone.rollout.constraint.TokenTexts;
+import dev.hone.rollout.constraint.ToolCallReader;
+import dev.hone.rollout.sampling.AllowedTokens;
+import dev.hone.rollout.sampling.Sampling;
+import dev.hone.text.Message;
+import dev.hone.text.RenderedText;
+import dev.hone.text.template.ChatTemplate;
+import dev.hone.text.tokenizer.Tokenizer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts conversations to requests for a {@link dev.hone.rollout.RolloutEngine}, and sampled tokens to replies with
+ * reasoning, text and tool calls. Any thread can use it.
+ */
+public final class ChatProtocol {
+    private final Tokenizer tokenizer;
+    private final Prompts prompts;
+    private final GenerationDefaults defaults;
+    private final int positions;
+    private final Set<Integer> ends;
+    private final Constraints constraints;
+    private @Nullable TokenTexts texts;
+
+    /** Accepts requests for completions, such as {@link dev.hone.rollout.RolloutEngine#submit}. */
+    @FunctionalInterface
+    public interface Requests {
+        CompletableFuture<Rollout> submit(Request request, TokenListener listener);
+    }
+
+    /** The tokens of a prompt, with the rules for its reply. */
+    public static final class Prompt {
+        private final int[] ids;
+        private final Optional<GrammarConstraint.Compiled> grammar;
+        private final ReplyReader.Form form;
+
+        private Prompt(int[] ids, Optional<GrammarConstraint.Compiled> grammar, ReplyReader.Form form) {
+            this.ids = ids;
+            this.grammar = grammar;
+            this.form = form;
+        }
+
+        public int[] ids() { return ids.clone(); }
+    }
+
+    /**
+     * @param defaults for values that a request does not set
+     * @param positions maximum number of tokens in prompt and reply
+     */
+    public ChatProtocol(Tokenizer tokenizer, Optional<ChatTemplate> template, GenerationDefaults defaults,
+            int positions) {
+        this.tokenizer = tokenizer;
+        this.prompts = Prompts.of(tokenizer, template);
+        this.defaults = defaults;
+        this.positions = positions;
+        this.ends = EndTokens.of(defaults, tokenizer, template);
+        this.constraints = new Constraints(this::texts, ends, template);
+    }
+
+    Prompts prompts() { return prompts; }
+
+    private synchronized TokenTexts texts() {
+        TokenTexts known = texts;
+        if (known == null) {
+            known = TokenTexts.of(tokenizer);
+            texts = known;
+        }
+        return known;
+    }
+
+    /** The bytes of a token, which can be a part of a character. For special tokens, the bytes of their name. */
+    public byte[] bytes(int token) {
+        byte[] bytes = texts().bytes(token);
+        return bytes.length > 0
+                ? bytes
+                : tokenizer.vocabulary().token(token).orElse("").getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** The prompt tokens of a conversation. */
+    public int[] tokens(ChatRequest request) { return prompts.encode(prompts.write(request)); }
+
+    /**
+     * Encodes the end of a rendered conversation. Names of special tokens in the messages stay plain text.
+     *
+     * @param from index of the first character
+     */
+    public int[] encode(RenderedText rendered, List<Message> messages, int from) {
+        return prompts.encode(rendered, messages, from);
+    }
+
+    /**
+     * The prompt of a conversation.
+     *
+     * @throws dev.hone.text.DataException if the chat template rejects the conversation
+     * @throws IllegalArgumentException if a schema is not supported
+     */
+    public Prompt prompt(ChatRequest request) {
+        Prompts.Written written = prompts.write(request);
+        return prompt(request, written.text().stripTrailing().endsWith(ReplyReader.THINK),
+                added -> prompts.encode(new Prompts.Written(written.text() + added, written.cuts())));
+    }
+
+    /**
+     * The prompt of a conversation whose tokens are known, because it continues an earlier one.
+     *
+     * @param ids tokens of the conversation, with the beginning of the reply
+     * @throws IllegalArgumentException if a schema is not supported
+     */
+    public Prompt prompt(ChatRequest request, int[] ids) {
+        return prompt(request, ReplyReader.thinks(tokenizer, ids),
+                added -> IntStream.concat(Arrays.stream(ids), Arrays.stream(tokenizer.encode(added))).toArray());
+    }
+
+    /**
+     * @param opened whether the conversation ends with the beginning of the reasoning
+     * @param ids encodes the conversation with more text
+     */
+    private Prompt prompt(ChatRequest request, boolean opened, Function<String, int[]> ids) {
+        Constraints.Chosen constraint = constraints.of(request);
+        boolean thinking = opened && !request.continues();
+        // a constrained reply cannot contain reasoning, so this closes it immediately
+        String added = (thinking && constraint.grammar().isPresent() ? "\n" + ReplyReader.THOUGHT + "\n\n" : "")
+                + constraint.begin();
+        boolean calls = !request.tools().isEmpty() && request.choice().kind() != ChatRequest.ToolChoice.Kind.NONE;
+        return new Prompt(ids.apply(added), constraint.grammar(),
+                new ReplyReader.Form(ends(request.options()), request.options().stop(),
+                        calls
+                                ? Optional.of(new ToolCallReader(Constraints.parameters(request.tools())))
+                                : Optional.empty(),
+                        thinking && constraint.grammar().isEmpty(), constraint.grammar().isPresent(),
+                        constraint.begin()));
+    }
+
+    /** A plain text to continue. */
+    public Prompt plain(int[] ids, ReplyOptions options) {
+        return new Prompt(ids.clone(), Optional.empty(),
+                new ReplyReader.Form(ends(options), options.stop(), Optional.empty(), false, true, ""));
+    }
+
+    private Set<Integer> ends(ReplyOptions options) {
+        Set<Integer> all = new HashSet<>(options.ignoreEnd() ? Set.of() : ends);
+        all.addAll(options.stopTokens());
+        return all;
+    }
+
+    /**
+     * Submits the requests for all replies and returns immediately.
+     *
+     * @throws PromptTooLongException if the prompt leaves no room for a reply
+     * @throws dev.hone.rollout.QueueFullException if too many requests wait
+     */
+    public Replies ask(Prompt prompt, ReplyOptions options, Requests requests) {
+        int length = prompt.ids.length;
+        if (length >= positions) { throw new PromptTooLongException(length, positions); }
+        List<ReplyReader> readers = IntStream.range(0, options.samples())
+                .mapToObj(any -> new ReplyReader(tokenizer, prompt.form)).toList();
+        Replies replies = new Replies(readers, length);
+        long seed = options.seed().orElseGet(() -> ThreadLocalRandom.current().nextLong());
+        try {
+            for (int sample = 0; sample < options.samples(); sample++) {
+                GenerationConfig config = config(options, prompt.form, seed, length);
+                GenerationConfig constrained = prompt.grammar.map(each -> config
+                        .with(AllowedTokens.WHOLE.withConstraint(new GrammarConstraint(each)))).orElse(config);
+                replies.add(sample, requests.submit(new Request(prompt.ids, constrained, new DrawKey(0, sample, 0),
+                        options.reported(), Optional.empty()), replies.listener(sample)));
+            }
+        } catch (RuntimeException refused) {
+            replies.close();
+            throw refused;
+        }
+        return replies;
+    }
+
+    private GenerationConfig config(ReplyOptions options, ReplyReader.Form form, long seed, int prompt) {
+        Sampling theirs = defaults.sampling();
+        Sampling sampling = new Sampling(options.temperature().orElse(theirs.temperature()),
+                options.topK().orElse(theirs.topK()), options.topP().orElse(theirs.topP()),
+                options.minP().orElse(theirs.minP()), options.repetitionPenalty().orElse(theirs.repetitionPenalty()),
+                seed);
+        int most = options.maxTokens().or(defaults::maxNewTokens).orElse(LocalModel.MOST_TOKENS);
+        int length = Math.max(1, Math.min(most, positions - prompt));
+        return new GenerationConfig(length, 1, sampling, new StoppingCriteria(form.ends(), options.stop()))
+                .with(AllowedTokens.WHOLE.withMinNewTokens(Math.min(options.minTokens(), length)));
+    }
+}

@@ -1,0 +1,110 @@
+package dev.hone.rollout.chat;
+
+import module java.base;
+import dev.hone.model.backbone.Decoder;
+import dev.hone.rollout.Request;
+import dev.hone.rollout.Rollout;
+import dev.hone.rollout.RolloutEngine;
+import dev.hone.rollout.TokenListener;
+import org.jspecify.annotations.Nullable;
+
+/** The thread that opens a model and computes its requests. An error ends the running requests, but not the thread. */
+final class EngineThread implements AutoCloseable {
+    private final CompletableFuture<Opened> opened = new CompletableFuture<>();
+    private final Queue<Consumer<Decoder>> tasks = new ConcurrentLinkedQueue<>();
+    private final Set<CompletableFuture<Rollout>> running = ConcurrentHashMap.newKeySet();
+    private final Thread thread;
+    private volatile boolean closing;
+
+    private record Opened(Decoder model, RolloutEngine engine) {}
+
+    private EngineThread(Supplier<Decoder> weights, Function<Decoder, RolloutEngine> engine) {
+        this.thread = Thread.ofPlatform().name("hone-engine").daemon().unstarted(() -> run(weights, engine));
+    }
+
+    static EngineThread start(Supplier<Decoder> weights, Function<Decoder, RolloutEngine> engine) {
+        EngineThread started = new EngineThread(weights, engine);
+        started.thread.start();
+        started.opened();
+        return started;
+    }
+
+    private Opened opened() {
+        try {
+            return opened.join();
+        } catch (CompletionException failure) {
+            throw unwrapped(failure);
+        }
+    }
+
+    private static RuntimeException unwrapped(CompletionException failure) {
+        return switch (failure.getCause()) {
+            case RuntimeException cause -> cause;
+            case Error fatal -> throw fatal;
+            case null, default -> failure;
+        };
+    }
+
+    Decoder model() { return opened().model; }
+
+    RolloutEngine engine() { return opened().engine; }
+
+    private void run(Supplier<Decoder> weights, Function<Decoder, RolloutEngine> engines) {
+        try (Decoder model = weights.get()) {
+            RolloutEngine engine = engines.apply(model);
+            opened.complete(new Opened(model, engine));
+            while (!closing) {
+                for (@Nullable
+                Consumer<Decoder> task = tasks.poll(); task != null; task = tasks.poll()) { task.accept(model); }
+                try {
+                    engine.drive(() -> closing || !tasks.isEmpty());
+                } catch (RuntimeException | Error failure) {
+                    running.forEach(future -> future.completeExceptionally(failure));
+                }
+            }
+        } catch (Throwable failure) {
+            opened.completeExceptionally(failure);
+        } finally {
+            running.forEach(future -> future.cancel(true));
+        }
+    }
+
+    CompletableFuture<Rollout> submit(Request request, TokenListener listener) {
+        if (closing) { throw new CancellationException("the model is closed"); }
+        CompletableFuture<Rollout> future = engine().submit(request, listener);
+        running.add(future);
+        future.whenComplete((rollout, failure) -> running.remove(future));
+        if (closing) { future.cancel(true); }
+        return future;
+    }
+
+    /** Runs a task with the model between two steps and waits for the result. */
+    <T> T call(Function<Decoder, T> task) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        tasks.add(model -> {
+            try {
+                result.complete(task.apply(model));
+            } catch (RuntimeException | Error failure) {
+                result.completeExceptionally(failure);
+            }
+        });
+        try {
+            return result.join();
+        } catch (CompletionException failure) {
+            throw unwrapped(failure);
+        }
+    }
+
+    @Override public void close() {
+        closing = true;
+        boolean interrupted = false;
+        while (thread.isAlive()) {
+            try {
+                thread.join();
+            } catch (InterruptedException hurry) {
+                interrupted = true;
+            }
+        }
+        if (interrupted) { Thread.currentThread().interrupt(); }
+    }
+}

@@ -1,0 +1,159 @@
+package dev.hone.rollout.chat;
+
+import module java.base;
+import dev.hone.model.AdapterFolder;
+import dev.hone.model.ModelException;
+import dev.hone.model.adapter.Adapter;
+import dev.hone.model.backbone.Decoder;
+import dev.hone.rollout.EngineLoad;
+import dev.hone.rollout.GenerationDefaults;
+import dev.hone.rollout.RolloutEngine;
+import dev.hone.text.Message;
+import dev.hone.text.template.ChatTemplate;
+import dev.hone.text.tokenizer.Tokenizer;
+
+/**
+ * A language model that runs in this process. Any thread can send requests; a background thread computes them together.
+ *
+ * <pre>{@code
+ * try (LocalModel model = Hone.open("HuggingFaceTB/SmolLM2-135M-Instruct")) {
+ *     System.out.println(model.answer("What is the capital of France?"));
+ * }
+ * }</pre>
+ */
+public final class LocalModel implements AutoCloseable {
+    /** Maximum length of a reply if neither the request nor the model sets one. */
+    public static final int MOST_TOKENS = 2048;
+
+    private final Path folder;
+    private final GenerationDefaults defaults;
+    private final ChatProtocol protocol;
+    private final Map<String, Adapter> adapters = new ConcurrentHashMap<>();
+    private final EngineThread engine;
+
+    private LocalModel(Path folder, Tokenizer tokenizer, Optional<ChatTemplate> template, EngineThread engine) {
+        this.folder = folder;
+        this.defaults = GenerationDefaults.read(AdapterFolder.text(folder));
+        this.protocol = new ChatProtocol(tokenizer, template, defaults, engine.engine().positions());
+        this.engine = engine;
+    }
+
+    /**
+     * Opens a model folder. The background thread opens the weights.
+     *
+     * @param chatTemplate a built-in name, a .jinja file, {@code none}, or empty for the template of the model
+     * @param waiting maximum number of waiting requests; more are refused
+     */
+    public static LocalModel open(Path folder, Supplier<Decoder> weights, String chatTemplate, int waiting) {
+        Path text = AdapterFolder.text(folder);
+        Tokenizer tokenizer = Tokenizer.load(text);
+        Optional<ChatTemplate> template = ChatTemplate.of(text, tokenizer.vocabulary(), chatTemplate);
+        EngineThread engine = EngineThread.start(weights, decoder -> new RolloutEngine(decoder,
+                RolloutEngine.EngineLimits.of(decoder.device()).serving(waiting),
+                Optional.of(tokenizer::decodeWithoutSpecialTokens)));
+        try {
+            return new LocalModel(folder, tokenizer, template, engine);
+        } catch (RuntimeException refused) {
+            engine.close();
+            throw refused;
+        }
+    }
+
+    /** The bytes of a token, which can be a part of a character. For special tokens, the bytes of their name. */
+    public byte[] bytes(int token) { return protocol.bytes(token); }
+
+    public Path folder() { return folder; }
+
+    public Tokenizer tokenizer() { return protocol.prompts().tokenizer(); }
+
+    public Optional<ChatTemplate> template() { return protocol.prompts().template(); }
+
+    public GenerationDefaults defaults() { return defaults; }
+
+    /** The maximum number of tokens in prompt and reply. */
+    public int positions() { return engine.engine().positions(); }
+
+    public EngineLoad load() { return engine.engine().load(); }
+
+    /** The names of the adapters that requests can use. */
+    public Set<String> adapters() { return Collections.unmodifiableSet(new TreeSet<>(adapters.keySet())); }
+
+    /**
+     * Opens a LoRA adapter. Only requests that contain its name use it.
+     *
+     * @throws ModelException if the adapter belongs to another model
+     */
+    public void addAdapter(String name, Path adapter) {
+        Adapter.requireMergeable(Adapter.spec(adapter));
+        adapters.put(name, engine.call(model -> {
+            Optional<Adapter> before = Adapter.of(model);
+            Adapter opened = Adapter.load(model, adapter);
+            opened.off();
+            before.ifPresent(Adapter::on);
+            return opened;
+        }));
+    }
+
+    /** Answers a question and waits for the reply. */
+    public String answer(String question) { return answer(ChatRequest.of(question)).text(); }
+
+    /** Answers a conversation and waits for the reply. */
+    public String answer(List<Message> messages) {
+        return answer(new ChatRequest(messages, ReplyOptions.DEFAULT)).text();
+    }
+
+    /** Answers a conversation and waits for the reply. */
+    public Reply answer(ChatRequest request) {
+        return ask(request).await(event -> {}).getFirst();
+    }
+
+    /**
+     * Answers a conversation and passes new text to a listener during generation.
+     *
+     * @param text called on this thread
+     */
+    public Reply stream(ChatRequest request, Consumer<String> text) {
+        return ask(request).await(event -> {
+            String piece = switch (event) {
+                case Replies.Written written -> written.text();
+                case Replies.Finished finished -> finished.text();
+                case Replies.PromptRead none -> "";
+            };
+            if (!piece.isEmpty()) { text.accept(piece); }
+        }).getFirst();
+    }
+
+    /**
+     * Starts to answer a conversation and returns immediately.
+     *
+     * @throws dev.hone.text.DataException if the chat template rejects the conversation
+     * @throws PromptTooLongException if the conversation exceeds the context length
+     * @throws IllegalArgumentException if a schema is not supported
+     * @throws dev.hone.rollout.QueueFullException if too many requests wait
+     */
+    public Replies ask(ChatRequest request) { return ask(protocol.prompt(request), request.options()); }
+
+    /** Starts to continue a text, given as tokens. */
+    public Replies complete(int[] prompt, ReplyOptions options) {
+        return ask(protocol.plain(prompt, options), options);
+    }
+
+    /** The prompt tokens of a conversation. */
+    public int[] tokens(ChatRequest request) { return protocol.tokens(request); }
+
+    private Replies ask(ChatProtocol.Prompt prompt, ReplyOptions options) {
+        Optional<Adapter> adapter = options.adapter().map(name -> Optional.ofNullable(adapters.get(name)).orElseThrow(
+                () -> new ModelException("there is no adapter " + name + ", expected one of " + adapters())));
+        return protocol.ask(prompt, options,
+                (request, listener) -> engine.submit(adapter.map(request::with).orElse(request), listener));
+    }
+
+    /**
+     * Frees memory that the engine keeps between requests, such as copies of weights. The next request allocates it
+     * again.
+     */
+    public void freeMemory() { engine.call(model -> true); }
+
+    /** Cancels unfinished requests and frees the model. */
+    @Override public void close() { engine.close(); }
+}

@@ -1,0 +1,76 @@
+package dev.hone.rollout.chat;
+
+import module java.base;
+import dev.hone.text.DataException;
+import dev.hone.text.Message;
+import dev.hone.text.RenderedText;
+import dev.hone.text.Span;
+import dev.hone.text.TextSources;
+import dev.hone.text.template.ChatTemplate;
+import dev.hone.text.template.ConversationRenderer;
+import dev.hone.text.tokenizer.Tokenizer;
+
+/**
+ * Converts conversations to tokens. Only the template can produce special tokens. If a message contains the name of a
+ * special token, it is encoded as plain text, so it cannot end a turn or start another one.
+ */
+record Prompts(Tokenizer tokenizer, Optional<ChatTemplate> template, Pattern special) {
+    static Prompts of(Tokenizer tokenizer, Optional<ChatTemplate> template) {
+        return new Prompts(tokenizer, template, tokenizer.vocabulary().specialNames());
+    }
+
+    /**
+     * A prompt as text. It must be split at {@code cuts} before encoding, so that messages contain no special tokens.
+     */
+    record Written(String text, List<Integer> cuts) {}
+
+    /**
+     * Encodes the end of a rendered conversation.
+     *
+     * @param messages that were rendered
+     * @param from index of the first character
+     */
+    int[] encode(RenderedText rendered, List<Message> messages, int from) {
+        return encode(new Written(rendered.text().substring(from), cuts(rendered, messages).stream()
+                .filter(cut -> cut > from).map(cut -> cut - from).toList()));
+    }
+
+    Written write(ChatRequest request) {
+        ChatTemplate chosen = template.orElseThrow(() -> new DataException("the model has no chat template, which"
+                + " conversations need: choose one with chat_template, or ask for a completion of plain text"));
+        List<?> tools = request.choice() == ChatRequest.ToolChoice.NONE ? List.of() : request.tools();
+        UnwrittenTools.check(chosen, request.messages(), tools);
+        RenderedText rendered = request.continues() || !request.variables().isEmpty()
+                ? chosen.render(request.messages(), new ChatTemplate.Options(!request.continues(), request.continues(),
+                        tools, request.variables()))
+                : ConversationRenderer.ofTexts(chosen).withTools(tools).render(request.messages(), true);
+        return new Written(rendered.text(), cuts(rendered, request.messages()));
+    }
+
+    /** The positions after the first character of each special token's name in a message. */
+    private List<Integer> cuts(RenderedText rendered, List<Message> messages) {
+        List<Span> said = rendered.sources().pieces().isEmpty()
+                ? messages.stream().map(Message::content).filter(content -> rendered.text().contains(content))
+                        .map(content -> new Span(rendered.text().indexOf(content),
+                                rendered.text().indexOf(content) + content.length()))
+                        .toList()
+                : rendered.sources().pieces().stream().map(TextSources.Piece::span).toList();
+        List<Integer> cuts = new ArrayList<>();
+        Matcher marks = special.matcher(rendered.text());
+        while (marks.find()) {
+            int start = marks.start();
+            if (said.stream().anyMatch(span -> span.start() <= start && start < span.end())) { cuts.add(start + 1); }
+        }
+        return cuts;
+    }
+
+    int[] encode(Written prompt) {
+        IntStream.Builder ids = IntStream.builder();
+        int from = 0;
+        for (int cut : Stream.concat(prompt.cuts.stream(), Stream.of(prompt.text.length())).toList()) {
+            Arrays.stream(tokenizer.encode(prompt.text.substring(from, cut))).forEach(ids);
+            from = cut;
+        }
+        return ids.build().toArray();
+    }
+}

@@ -1,0 +1,152 @@
+package dev.hone.rollout.constraint;
+
+import module java.base;
+import dev.hone.text.tokenizer.TokenSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Matches texts of a {@link Grammar} byte by byte. States are created when they are first reached and then cached, so
+ * most tokens cost one look-up per byte. States also cache the set of allowed next tokens.
+ */
+final class Automaton {
+    private static final int MOST_PARTS = 200_000;
+    private static final int MOST_WAYS = 50_000;
+    private static final int MOST_STATES = 20_000;
+    private static final int MOST_SETS = 1_000;
+    private static final int BYTES = 256;
+
+    private final Map<Key, Stack> stacks = new HashMap<>();
+    private final Map<Way, State> states = new HashMap<>();
+    private final Set<Grammar> impossible;
+    private final State start;
+    private int sets;
+
+    private record Key(Grammar top, Optional<Stack> below) {}
+
+    private record Way(Set<Stack> ways, boolean mayEnd) {}
+
+    /**
+     * The grammars that still have to be matched: the next one, and the stack below it. Equal stacks are the same
+     * object.
+     */
+    private static final class Stack {
+        private final Grammar top;
+        private final Optional<Stack> below;
+
+        Stack(Grammar top, Optional<Stack> below) {
+            this.top = top;
+            this.below = below;
+        }
+    }
+
+    /** A position in a text. */
+    final class State {
+        private final List<Stack> ways;
+        private final boolean mayEnd;
+        private final @Nullable State[] next = new State[BYTES];
+        private final boolean[] known = new boolean[BYTES];
+        private @Nullable TokenSet tokens;
+
+        State(Way way) {
+            this.ways = List.copyOf(way.ways);
+            this.mayEnd = way.mayEnd;
+        }
+
+        /** Whether the text is complete. */
+        boolean mayEnd() { return mayEnd; }
+
+        /** Whether more text can follow. */
+        boolean mayContinue() { return !ways.isEmpty(); }
+
+        /** The state after one more byte; null if the byte is not allowed. */
+        @Nullable
+        State after(int value) {
+            if (!known[value]) {
+                next[value] = step(this, value);
+                known[value] = true;
+            }
+            return next[value];
+        }
+    }
+
+    /** @throws IllegalArgumentException if the grammar matches no text or is too large */
+    Automaton(Grammar grammar) {
+        impossible = grammar.impossible(MOST_PARTS);
+        start = close(List.of(Optional.of(stack(grammar, Optional.empty()))));
+    }
+
+    State start() { return start; }
+
+    /** The allowed next tokens. The vocabulary must be the same in each call. */
+    TokenSet tokens(State state, TokenTexts vocabulary) {
+        TokenSet known = state.tokens;
+        if (known == null) {
+            if (++sets > MOST_SETS) { forget(); }
+            known = vocabulary.continuing(state);
+            state.tokens = known;
+        }
+        return known;
+    }
+
+    private void forget() {
+        states.clear();
+        stacks.clear();
+        Arrays.fill(start.next, null);
+        Arrays.fill(start.known, false);
+        sets = 0;
+    }
+
+    private @Nullable State step(State from, int value) {
+        if (states.size() > MOST_STATES) { forget(); }
+        List<Optional<Stack>> found = new ArrayList<>();
+        for (Stack way : from.ways) {
+            Grammar rest = ((Grammar.Terminal) way.top).after(value);
+            if (rest != null) { found.add(rest == Grammar.EMPTY ? way.below : Optional.of(stack(rest, way.below))); }
+        }
+        return found.isEmpty() ? null : close(found);
+    }
+
+    private Stack stack(Grammar top, Optional<Stack> below) {
+        return stacks.computeIfAbsent(new Key(top, below), key -> new Stack(key.top, key.below));
+    }
+
+    /** Expands composed grammars until only single bytes are next. */
+    private State close(Collection<Optional<Stack>> from) {
+        Deque<Optional<Stack>> open = new ArrayDeque<>(from);
+        Set<Stack> seen = new HashSet<>();
+        Set<Stack> ways = new HashSet<>();
+        boolean mayEnd = false;
+        while (!open.isEmpty()) {
+            Optional<Stack> next = open.pop();
+            if (next.isEmpty()) {
+                mayEnd = true;
+                continue;
+            }
+            Stack stack = next.get();
+            if (!seen.add(stack) || impossible.contains(stack.top)) { continue; }
+            if (seen.size() > MOST_WAYS) {
+                throw new IllegalArgumentException("the constraint leaves more than " + MOST_WAYS
+                        + " ways open at once: simplify the schema");
+            }
+            switch (stack.top) {
+                case Grammar.Empty _ -> open.push(stack.below);
+                case Grammar.Reference reference -> open.push(Optional.of(stack(reference.target(), stack.below)));
+                case Grammar.Choice choice -> choice.ways
+                        .forEach(way -> open.push(Optional.of(stack(way, stack.below))));
+                case Grammar.Sequence sequence -> open.push(
+                        Optional.of(stack(sequence.first, Optional.of(stack(sequence.second, stack.below)))));
+                case Grammar.Repeat repeat -> {
+                    if (repeat.least == 0) { open.push(stack.below); }
+                    if (repeat.most != 0) {
+                        open.push(Optional.of(stack(repeat.item, Optional.of(stack(repeat.rest(), stack.below)))));
+                    }
+                }
+                case Grammar.Terminal terminal -> {
+                    ways.add(stack);
+                    if (terminal.mayEnd()) { open.push(stack.below); }
+                }
+            }
+        }
+        return states.computeIfAbsent(new Way(ways, mayEnd), State::new);
+    }
+}

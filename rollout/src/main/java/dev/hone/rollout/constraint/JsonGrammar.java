@@ -1,0 +1,80 @@
+package dev.hone.rollout.constraint;
+
+import module java.base;
+
+import static dev.hone.rollout.constraint.Grammar.ANY;
+import static dev.hone.rollout.constraint.Grammar.EMPTY;
+import static dev.hone.rollout.constraint.Grammar.choice;
+import static dev.hone.rollout.constraint.Grammar.optional;
+import static dev.hone.rollout.constraint.Grammar.repeat;
+import static dev.hone.rollout.constraint.Grammar.sequence;
+import static dev.hone.rollout.constraint.Grammar.text;
+
+/**
+ * The grammars of JSON. Between values, they allow one space or a line break with indentation. If any amount of
+ * whitespace is allowed, models sometimes write only whitespace.
+ */
+final class JsonGrammar {
+    private static final int INDENT = 32;
+    private static final int DIGITS = 18;
+
+    static final Grammar SPACE = choice(EMPTY, text(" "),
+            sequence(text("\n"), repeat(choice(text(" "), text("\t")), 0, INDENT)));
+    private static final Grammar DIGIT = new Grammar.Bytes('0', '9');
+    static final Grammar INTEGER = sequence(optional(text("-")),
+            choice(text("0"), sequence(new Grammar.Bytes('1', '9'), repeat(DIGIT, 0, DIGITS - 1))));
+    static final Grammar NUMBER = sequence(INTEGER, optional(sequence(text("."), repeat(DIGIT, 1, DIGITS))),
+            optional(sequence(choice(text("e"), text("E")), optional(choice(text("+"), text("-"))),
+                    repeat(DIGIT, 1, 2))));
+    static final Grammar BOOLEAN = choice(text("true"), text("false"));
+    static final Grammar NULL = text("null");
+    /** One character of a string, escaped if necessary. */
+    static final Grammar CHARACTER = Characters.ALL.inJson();
+    static final Grammar STRING = string(repeat(CHARACTER, 0, ANY));
+    private static final Grammar.Reference VALUE = new Grammar.Reference();
+    static final Grammar OBJECT = object(EMPTY, members(STRING, VALUE, 0, ANY));
+    static final Grammar ANY_VALUE = VALUE
+            .to(choice(OBJECT, list(VALUE, 0, ANY), STRING, NUMBER, BOOLEAN, NULL));
+
+    private JsonGrammar() {}
+
+    static Grammar string(Grammar characters) { return sequence(text("\""), characters, text("\"")); }
+
+    static Grammar member(Grammar name, Grammar value) { return sequence(name, text(":"), SPACE, value); }
+
+    static Grammar comma() { return sequence(text(","), SPACE); }
+
+    /** An object with one of two contents. The first one is usually {@link Grammar#EMPTY}. */
+    static Grammar object(Grammar none, Grammar members) {
+        return sequence(text("{"), choice(none, sequence(SPACE, members, SPACE)), text("}"));
+    }
+
+    /** Members of the same kind. This matches at least one member, because {@link #object} handles the empty case. */
+    static Grammar members(Grammar name, Grammar value, int least, int most) {
+        return separated(member(name, value), least, most);
+    }
+
+    private static Grammar separated(Grammar item, int least, int most) {
+        return most == 0
+                ? choice()
+                : sequence(item, repeat(sequence(comma(), item), Math.max(0, least - 1), most == ANY ? ANY : most - 1));
+    }
+
+    static Grammar list(Grammar item, int least, int most) { return list(List.of(), item, least, most); }
+
+    /** @param first grammars of the first items */
+    static Grammar list(List<Grammar> first, Grammar item, int least, int most) {
+        Grammar more = most != ANY && most <= first.size()
+                ? EMPTY
+                : repeat(sequence(comma(), item), Math.max(0, least - first.size()),
+                        most == ANY ? ANY : most - first.size());
+        Grammar items = first.isEmpty()
+                ? separated(item, least, most)
+                : sequence(first.getFirst(),
+                        sequence(first.stream().skip(1).limit(most == ANY ? first.size() : Math.max(0, most - 1L))
+                                .map(each -> sequence(comma(), each)).toArray(Grammar[]::new)),
+                        more);
+        Grammar some = sequence(SPACE, items, SPACE);
+        return sequence(text("["), least == 0 && first.isEmpty() ? optional(some) : some, text("]"));
+    }
+}

@@ -1,0 +1,70 @@
+package dev.hone.rollout.chat;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import module java.base;
+import dev.hone.rollout.GenerationDefaults;
+import dev.hone.rollout.Request;
+import dev.hone.rollout.Rollout;
+import dev.hone.rollout.StopReason;
+import dev.hone.rollout.Token;
+import dev.hone.rollout.sampling.Sampling;
+import dev.hone.testkit.Golden;
+import dev.hone.text.template.ChatTemplate;
+import dev.hone.text.tokenizer.Tokenizer;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Conversations with an engine that repeats an answer. */
+class ChatProtocolTest {
+    private static final Tokenizer TOKENIZER = Tokenizer.load(Golden.path("runs", "init"));
+    private static final int END = 505;
+
+    private final ChatProtocol protocol = new ChatProtocol(TOKENIZER, Optional.of(ChatTemplate.named("chatml")),
+            new GenerationDefaults(Sampling.of(0.7, 0), Set.of(END), Optional.of(9)), 60);
+    private final List<Request> requests = new ArrayList<>();
+
+    private ChatProtocol.Requests answering(String text) {
+        int[] ids = IntStream.concat(IntStream.of(TOKENIZER.encode(text)), IntStream.of(END)).toArray();
+        return (request, listener) -> {
+            requests.add(request);
+            for (int id : ids) { listener.onToken(new Token(id, -1, -1, new int[0], new float[0], 0)); }
+            return CompletableFuture.completedFuture(new Rollout(0, 0, request.ids(), ids, new float[ids.length],
+                    new float[ids.length], List.of(), StopReason.END_TOKEN, Optional.empty()));
+        };
+    }
+
+    @Test
+    void readsRepliesOfAnyEngine() {
+        ChatRequest question = ChatRequest.of("Hi");
+        Reply reply = protocol.ask(protocol.prompt(question), question.options(), answering("<think>So</think>Yes"))
+                .await(event -> {}).getFirst();
+        assertThat(reply.text()).isEqualTo("Yes");
+        assertThat(reply.reasoning()).isEqualTo("So");
+        Request asked = requests.getFirst();
+        assertThat(TOKENIZER.decode(asked.ids()))
+                .isEqualTo("<|im_start|>user\nHi<|im_end|>\n<|im_start|>assistant\n");
+        assertThat(asked.generation().maxNewTokens()).isEqualTo(9);
+        assertThat(asked.generation().sampling().temperature()).isEqualTo(0.7);
+        assertThat(asked.generation().stop().tokens()).containsExactly(END);
+    }
+
+    @Test
+    void knownTokensStayAsTheyAre() {
+        int[] known = TOKENIZER.encode("<|im_start|>assistant\n<think>");
+        assertThat(protocol.prompt(ChatRequest.of("Hi"), known).ids()).isEqualTo(known);
+        int[] typed = protocol
+                .prompt(ChatRequest.of("Hi").withSchema(JsonMapper.shared().readTree("{\"type\":\"boolean\"}")), known)
+                .ids();
+        assertThat(typed).startsWith(known);
+        assertThat(TOKENIZER.decode(typed)).endsWith("<think>\n</think>\n\n");
+    }
+
+    @Test
+    void refusesPromptsWithoutRoom() {
+        ChatRequest longer = ChatRequest.of("Hi ".repeat(60));
+        assertThatThrownBy(() -> protocol.ask(protocol.prompt(longer), longer.options(), answering("")))
+                .isInstanceOf(PromptTooLongException.class);
+    }
+}

@@ -1,0 +1,27 @@
+package dev.hone.serve;
+
+import module java.base;
+import java.lang.management.ManagementFactory;
+
+/** Starts Java programs in processes with the class path and JVM options of this one. */
+public final class JavaProcess {
+    private JavaProcess() {}
+
+    /**
+     * @param main the main class
+     * @param log receives standard output and standard error
+     */
+    public static Process start(String main, List<String> arguments, Path log) throws IOException {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        // standard error goes to a file, and only one process may write the class archive
+        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                .filter(option -> !option.contains("AutoCreateSharedArchive") && !option.startsWith("-Dhone.stderr=")
+                        && !option.startsWith("-agentlib"))
+                .forEach(command::add);
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), main));
+        command.addAll(arguments);
+        return new ProcessBuilder(command).redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile())).start();
+    }
+}

@@ -1,0 +1,236 @@
+package dev.hone.serve;
+
+import module java.base;
+import com.sun.net.httpserver.Headers;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import dev.hone.config.Checks;
+
+/**
+ * An HTTP server with a list of routes. Each request runs on a virtual thread and passes {@link Access} before routing.
+ * Errors have the format of OpenAI's API. Closing the server rejects new requests and lets running ones finish.
+ */
+public final class WebServer implements AutoCloseable {
+    private static final long MEGABYTE = 1 << 20;
+    /** Maximum number of bytes to read from a rejected body, so that the client receives the response. */
+    private static final long DRAINED = 64 * MEGABYTE;
+    private static final String POLICY = "default-src 'self'; style-src 'self' " + LoginPage.styleHash()
+            + "; img-src 'self' data:; frame-ancestors 'none'; base-uri 'none'; form-action 'self'; object-src 'none'";
+
+    static {
+        setDefault("sun.net.httpserver.nodelay", "true"); // otherwise small events are delayed by 40 ms
+        setDefault("sun.net.httpserver.maxReqHeaders", "100");
+        setDefault("sun.net.httpserver.maxReqHeaderSize", "65536");
+        setDefault("sun.net.httpserver.maxReqTime", "600"); // time limit in seconds for receiving a request
+        setDefault("sun.net.httpserver.maxIdleConnections", "1000");
+    }
+
+    private final ServerSettings settings;
+    private final List<Route> routes;
+    private final Consumer<String> log;
+    private final Access access;
+    private final HttpServer server;
+    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+    private final AtomicInteger running = new AtomicInteger();
+    private volatile boolean closing;
+
+    private WebServer(ServerSettings settings, Optional<String> key, List<Route> routes, Consumer<String> log,
+            HttpServer server, PathKeys others) {
+        this.settings = settings;
+        this.routes = List.copyOf(routes);
+        this.log = log;
+        this.server = server;
+        this.access = new Access(
+                Stream.concat(Stream.of(settings.host()), settings.allowedHosts().stream()).toList(), key, others);
+    }
+
+    private static void setDefault(String property, String value) {
+        if (System.getProperty(property) == null) { System.setProperty(property, value); }
+    }
+
+    /**
+     * Starts the server.
+     *
+     * @param key that clients must send; required unless the server listens only on this machine
+     * @param log receives errors of the server
+     * @throws dev.hone.config.ConfigException if the address is unavailable or requires a key
+     */
+    public static WebServer start(ServerSettings settings, Optional<String> key, List<Route> routes,
+            Consumer<String> log) {
+        return start(settings, key, routes, log, PathKeys.NONE);
+    }
+
+    /** Like {@link #start(ServerSettings, Optional, List, Consumer)}, with keys that open only some paths. */
+    public static WebServer start(ServerSettings settings, Optional<String> key, List<Route> routes,
+            Consumer<String> log, PathKeys others) {
+        InetSocketAddress address = new InetSocketAddress(settings.host(), settings.port());
+        new Checks()
+                .require(!address.isUnresolved(), "host", settings.host(), "an address of this machine")
+                .require(address.isUnresolved() || address.getAddress().isLoopbackAddress() || key.isPresent(), "host",
+                        settings.host(), "127.0.0.1 unless there is a key",
+                        "Everybody in the network could use this server. Set the environment variable "
+                                + (settings.apiKeyEnv().isEmpty() ? "that api_key_env names" : settings.apiKeyEnv())
+                                + " to a random key.")
+                .done();
+        HttpServer http;
+        try {
+            http = HttpServer.create(address, 0);
+        } catch (IOException taken) {
+            new Checks().require(false, "port", settings.port(),
+                    "a free port of " + settings.host() + " (" + taken.getMessage() + ")",
+                    "Choose another one, or 0 for any.").done();
+            throw new UncheckedIOException(taken);
+        }
+        WebServer server = new WebServer(settings, key, routes, log, http, others);
+        http.setExecutor(server.threads);
+        http.createContext("/", server::serve);
+        http.start();
+        return server;
+    }
+
+    /** The address for clients on this machine, such as {@code http://127.0.0.1:8000}. */
+    public String url() {
+        InetAddress address = server.getAddress().getAddress();
+        String host = address.isAnyLocalAddress() ? "127.0.0.1" : address.getHostAddress();
+        return "http://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + server.getAddress().getPort();
+    }
+
+    /** Creates a single-use login link for a browser. */
+    public String loginUrl() { return url() + access.loginPath(); }
+
+    /** The number of running requests. */
+    public int running() { return running.get(); }
+
+    private void serve(HttpExchange exchange) throws IOException {
+        int now = running.incrementAndGet();
+        try {
+            Reply reply;
+            try {
+                if (closing) { throw ApiException.of(503, "the server is being stopped"); }
+                if (now > settings.maxRequests()) {
+                    throw ApiException.busy("the server answers " + settings.maxRequests()
+                            + " requests already, its max_requests: ask again later", 1);
+                }
+                reply = answer(exchange);
+            } catch (ApiException refused) {
+                reply = Reply.of(refused);
+            } catch (InterruptedException stopped) {
+                reply = Reply.of(ApiException.of(503, "the server is being stopped"));
+            } catch (IOException gone) {
+                throw gone; // the client has disconnected
+            } catch (Exception | StackOverflowError | OutOfMemoryError failure) {
+                reply = Reply.of(failed(exchange, failure));
+            }
+            write(exchange, reply);
+        } finally {
+            running.decrementAndGet();
+        }
+    }
+
+    private ApiException failed(HttpExchange exchange, Throwable failure) {
+        StringWriter trace = new StringWriter();
+        failure.printStackTrace(new PrintWriter(trace, true));
+        log.accept(exchange.getRequestMethod() + " " + exchange.getRequestURI().getPath() + " failed: " + trace);
+        return ApiException.of(500, "the server failed to answer this request; its log has the reason");
+    }
+
+    private Reply answer(HttpExchange exchange) throws IOException, InterruptedException {
+        Headers headers = exchange.getRequestHeaders();
+        List<String> path = Paths.parts(exchange.getRequestURI().getRawPath());
+        if (path.equals(Paths.parts(Access.LOGIN))) { return login(exchange, path); }
+        try {
+            access.require(headers, path);
+        } catch (ApiException refused) {
+            boolean page = refused.status() == 401 && exchange.getRequestMethod().equals("GET")
+                    && Optional.ofNullable(headers.getFirst("Accept")).orElse("").contains("text/html");
+            if (page) { return LoginPage.first(); }
+            throw refused;
+        }
+        String method = exchange.getRequestMethod().equals("HEAD") ? "GET" : exchange.getRequestMethod();
+        List<Route> there = routes.stream().filter(route -> route.match(path).isPresent()).toList();
+        Route route = there.stream().filter(each -> each.method().equals(method)).findFirst()
+                .orElseThrow(() -> unknown(method, "/" + String.join("/", path), there));
+        long most = route.mostBytes() < 0 ? settings.maxRequestMb() * MEGABYTE : route.mostBytes();
+        requireBody(headers, route, most);
+        return route.handler().handle(new Request(exchange, path, route.match(path).orElseThrow(), most));
+    }
+
+    private Reply login(HttpExchange exchange, List<String> path) throws IOException {
+        access.requireOwnPage(exchange.getRequestHeaders());
+        Request request = new Request(exchange, path, Map.of(), MEGABYTE);
+        Optional<String> key = Optional.empty();
+        if (request.method().equals("POST")) {
+            String form = new String(request.body().readAllBytes(), StandardCharsets.UTF_8);
+            key = Optional.of(form).filter(text -> text.startsWith("key="))
+                    .map(text -> Paths.decoded(text.substring("key=".length()), true));
+        }
+        return access.login(request.query("code"), key).map(LoginPage::done).orElseGet(
+                () -> access.hasCookie(exchange.getRequestHeaders()) ? LoginPage.home() : LoginPage.refused());
+    }
+
+    private ApiException unknown(String method, String path, List<Route> there) {
+        if (!there.isEmpty()) {
+            String methods = there.stream().map(Route::method).distinct().collect(Collectors.joining(", "));
+            return ApiException.of(405, path + " knows " + methods + ", found " + method).with("Allow", methods);
+        }
+        boolean versionless = routes.stream().anyMatch(route -> route.match(Paths.parts("/v1" + path)).isPresent());
+        return ApiException.notFound("there is no " + path + (versionless
+                ? ", but /v1" + path + ": the client's base URL must end with /v1"
+                : " on this server")).code("unknown_url");
+    }
+
+    private static void requireBody(Headers headers, Route route, long most) {
+        String length = Optional.ofNullable(headers.getFirst("Content-Length")).orElse("0");
+        Optional<String> type = Optional.ofNullable(headers.getFirst("Content-Type"))
+                .map(text -> text.split(";", 2)[0].strip().toLowerCase(Locale.ROOT));
+        boolean body = !length.equals("0") || headers.containsKey("Transfer-Encoding");
+        if (route.method().equals("GET")) { return; }
+        if (body && !type.equals(Optional.of(route.contentType()))) {
+            throw ApiException.of(415, "the body has the content type " + type.orElse("(none)") + ", expected "
+                    + route.contentType());
+        }
+        if (length.length() > 18 || Long.parseLong(length) > most) { throw BoundedInput.tooLarge(most); }
+    }
+
+    private void write(HttpExchange exchange, Reply reply) throws IOException {
+        Headers headers = exchange.getResponseHeaders();
+        reply.headers().forEach(headers::set);
+        headers.set("Content-Type", reply.type());
+        headers.set("X-Content-Type-Options", "nosniff");
+        headers.set("Referrer-Policy", "same-origin"); // with no-referrer, the login form has the origin "null"
+        headers.set("Content-Security-Policy", POLICY);
+        if (closing) { headers.set("Connection", "close"); }
+        if (reply.status() >= 400) { drain(exchange.getRequestBody()); }
+        long length = reply.length().orElse(0);
+        boolean empty = reply.length().isPresent() && length == 0 || exchange.getRequestMethod().equals("HEAD");
+        exchange.sendResponseHeaders(reply.status(), empty ? -1 : length);
+        if (!empty) {
+            try {
+                reply.content().write(exchange.getResponseBody());
+            } catch (RuntimeException | Error failure) {
+                failed(exchange, failure);
+                throw new IOException("the answer was cut", failure); // lets the client detect the error
+            }
+        }
+        exchange.close();
+    }
+
+    private static void drain(InputStream body) throws IOException {
+        byte[] buffer = new byte[1 << 16];
+        long left = DRAINED;
+        for (int read = body.read(buffer); read >= 0 && left > 0; read = body.read(buffer)) { left -= read; }
+    }
+
+    /** Rejects new requests, and waits for running ones until {@code shutdown_timeout}. */
+    @Override public void close() {
+        closing = true;
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(settings.shutdownTimeout());
+        try {
+            while (running.get() > 0 && System.nanoTime() < end) { Thread.sleep(10); }
+        } catch (InterruptedException hurry) {
+            Thread.currentThread().interrupt();
+        }
+        server.stop(0);
+        threads.shutdownNow();
+    }
+}

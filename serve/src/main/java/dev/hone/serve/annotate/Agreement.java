@@ -1,0 +1,73 @@
+package dev.hone.serve.annotate;
+
+import module java.base;
+
+/**
+ * Agreement between annotators. Ranks are compared by pairs of answers: better, equal or worse.
+ *
+ * @param compared number of compared judgements
+ * @param share of them that are equal
+ * @param alpha Krippendorff's alpha: 1 is full agreement, 0 is that of chance; NaN if all labels are the same. The
+ *         difference between two labels is nominal, and squared on a scale
+ */
+record Agreement(long compared, double share, double alpha) {
+    /** Two labels of the same thing by different people. */
+    private record Labels(double one, double other, int people) {}
+
+    static Agreement of(Task task, Collection<List<Judgement>> records, Map<String, Integer> answers) {
+        List<Labels> pairs = new ArrayList<>();
+        for (List<Judgement> judgements : records) {
+            List<List<Double>> labels = judgements.stream()
+                    .map(each -> labels(task, each, answers.getOrDefault(each.item(), 0)))
+                    .filter(each -> !each.isEmpty())
+                    .toList();
+            for (int a = 0; a < labels.size(); a++) {
+                for (int b = 0; b < labels.size(); b++) {
+                    for (int i = 0; a != b && i < labels.get(a).size(); i++) {
+                        pairs.add(new Labels(labels.get(a).get(i), labels.get(b).get(i), labels.size()));
+                    }
+                }
+            }
+        }
+        return of(pairs, task == Task.SCALE);
+    }
+
+    /** Each pair is in the list in both orders. A record with n people has n-1 pairs for each label. */
+    private static Agreement of(List<Labels> pairs, boolean scale) {
+        Map<Double, Double> frequency = new TreeMap<>();
+        double observed = 0;
+        double labels = 0;
+        long equal = 0;
+        for (Labels pair : pairs) {
+            double weight = 1.0 / (pair.people() - 1);
+            labels += weight;
+            observed += weight * distance(pair.one(), pair.other(), scale);
+            frequency.merge(pair.one(), weight, Double::sum);
+            if (pair.one() == pair.other()) { equal++; }
+        }
+        double expected = 0;
+        for (Map.Entry<Double, Double> one : frequency.entrySet()) {
+            for (Map.Entry<Double, Double> other : frequency.entrySet()) {
+                expected += one.getValue() * other.getValue() * distance(one.getKey(), other.getKey(), scale);
+            }
+        }
+        double alpha = expected == 0 ? Double.NaN : 1 - (labels - 1) * observed / expected;
+        return new Agreement(pairs.size() / 2, pairs.isEmpty() ? Double.NaN : (double) equal / pairs.size(), alpha);
+    }
+
+    private static double distance(double one, double other, boolean scale) {
+        return scale ? (one - other) * (one - other) : one == other ? 0 : 1;
+    }
+
+    private static List<Double> labels(Task task, Judgement judgement, int answers) {
+        if (task != Task.RANK) { return task == Task.WRITE ? List.of() : judgement.scores(); }
+        List<Integer> places = judgement.places(answers);
+        List<Double> labels = new ArrayList<>();
+        for (int i = 0; i < places.size(); i++) {
+            for (int j = 0; j < places.size(); j++) {
+                if (i != j) { labels.add((double) Integer.signum(places.get(j) - places.get(i))); }
+            }
+        }
+        return labels;
+    }
+}

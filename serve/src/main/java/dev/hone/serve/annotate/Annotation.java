@@ -1,0 +1,334 @@
+package dev.hone.serve.annotate;
+
+import module java.base;
+import dev.hone.config.Checks;
+import dev.hone.serve.ApiException;
+import dev.hone.serve.Fields;
+import dev.hone.serve.Json;
+import dev.hone.serve.Reply;
+import dev.hone.serve.Request;
+import dev.hone.serve.Route;
+import dev.hone.text.Message;
+
+/**
+ * Serves records to annotators and stores their judgements in a folder: {@code records.jsonl}, the log
+ * {@code annotations.jsonl}, and the rows for training, which follow the log within a second. A model can write the
+ * answers ahead of the annotators.
+ */
+public final class Annotation implements AutoCloseable {
+    /** Records that a model keeps ready. */
+    private static final int AHEAD = 24;
+    private static final int BATCH = 8;
+    /** Number of times that a prompt is answered until its answers differ. */
+    private static final int TRIES = 4;
+    private static final int LATEST = 50;
+    private static final int LONGEST_NAME = 60;
+    private static final Duration PAUSE = Duration.ofMillis(500);
+
+    private final AnnotationSettings settings;
+    private final String guidelines;
+    private final Task task;
+    private final SyncedLog records;
+    private final SyncedLog log;
+    private final Annotations annotations;
+    private final Deque<List<Message>> prompts = new ArrayDeque<>();
+    private final List<List<Message>> all = new ArrayList<>();
+    private final Map<List<Message>, Integer> tries = new HashMap<>();
+    private final Consumer<String> notes;
+    private final Thread worker;
+    private volatile Optional<AnswerWriter> writer;
+    private volatile String news = "";
+    private final CountDownLatch closing = new CountDownLatch(1);
+    private long written = -1;
+    private int round;
+
+    /**
+     * Reads the data, and the annotations in the folder.
+     *
+     * @param writer writes answers for prompts that have too few
+     * @param notes receives messages for the operator
+     */
+    public Annotation(AnnotationSettings settings, Optional<AnswerWriter> writer, Consumer<String> notes) {
+        this.settings = settings;
+        this.guidelines = settings.guidelineText();
+        this.writer = writer;
+        this.notes = notes;
+        Map<String, Item> stored = new LinkedHashMap<>();
+        this.records = SyncedLog.open(settings.out().resolve("records.jsonl"), row -> {
+            Item item = Item.of(row);
+            stored.put(item.id(), item);
+        }, notes);
+        try {
+            List<Item> data = settings.data().isEmpty() ? List.of() : ItemReader.read(settings.data());
+            this.task = settings.task().orElseGet(() -> usual(Stream.concat(stored.values().stream(), data.stream())
+                    .toList(), writer.isPresent()));
+            List<Judgement> former = new ArrayList<>();
+            this.log = SyncedLog.open(settings.out().resolve("annotations.jsonl"), row -> {
+                requireTask(row.path("task").asString(task.text()));
+                former.add(Judgement.of(row));
+            }, notes);
+            this.annotations = new Annotations(task, settings.annotatorsPerRecord(), InstantSource.system(), log,
+                    new OpenRecords(settings.out().resolve("open.jsonl")), former);
+            take(stored, data);
+        } catch (RuntimeException refused) {
+            records.close();
+            throw refused;
+        }
+        this.worker = Thread.ofPlatform().name("annotation").daemon().start(this::work);
+    }
+
+    private static Task usual(List<Item> items, boolean writes) {
+        int most = items.stream().mapToInt(item -> item.answers().size()).max().orElse(0);
+        return writes || most > 1 ? Task.RANK : most == 1 ? Task.YES_NO : Task.WRITE;
+    }
+
+    private void requireTask(String former) {
+        new Checks().require(former.equals(task.text()), "task", task.text(), former + ", as before in "
+                + settings.out(), "Give another out for another task.").done();
+    }
+
+    private void take(Map<String, Item> stored, List<Item> data) {
+        annotations.add(stored.values());
+        int few = 0;
+        for (Item item : data) {
+            if (item.answers().size() < task.answers()) {
+                few++;
+                all.add(item.prompt());
+            } else if (stored.putIfAbsent(item.id(), item) == null) {
+                records.append(item.json());
+                annotations.add(List.of(item));
+            }
+        }
+        if (writer.isEmpty()) {
+            new Checks().require(!annotations.items().isEmpty(), "data", settings.data(),
+                    few > 0
+                            ? "records with at least " + task.answers() + " answers for the task " + task.text()
+                            : "files with prompts",
+                    few > 0 ? "Give a --model that writes the answers, or another task." : "").done();
+            if (few > 0) {
+                notes.accept(few + " records have fewer than " + task.answers() + " answers and are left out: give a"
+                        + " --model that writes them");
+            }
+        }
+        refill();
+    }
+
+    /** Lets the model answer all prompts that it has not answered yet. */
+    private void refill() {
+        String model = writer.map(AnswerWriter::model).orElse("");
+        Set<List<Message>> answered = annotations.items().stream().filter(item -> item.model().equals(model))
+                .map(Item::prompt).collect(Collectors.toSet());
+        synchronized (prompts) {
+            prompts.clear();
+            all.stream().filter(prompt -> !answered.contains(prompt)).forEach(prompts::add);
+        }
+    }
+
+    public Task task() { return task; }
+
+    /** Number of finished judgements. */
+    public int done() {
+        return annotations.items().stream().mapToInt(item -> annotations.done(item.id()).size()).sum();
+    }
+
+    /** Number of records that still need an annotator. */
+    public int left() { return annotations.left(); }
+
+    /**
+     * Lets another model write from now on. Records of the former model that nobody has seen are removed, and all
+     * prompts are answered anew.
+     */
+    public void change(AnswerWriter next) {
+        synchronized (prompts) { // no answers of the former model may arrive between these steps
+            String former = writer.map(AnswerWriter::model).orElse("");
+            writer = Optional.of(next);
+            annotations.retire(former);
+            refill();
+        }
+    }
+
+    /** Shows a message to all annotators, such as the progress of a training. */
+    public void announce(String text) { news = text; }
+
+    private void work() {
+        boolean end = false;
+        while (!end) {
+            Duration pause = PAUSE;
+            try {
+                if (write()) { pause = Duration.ZERO; }
+                save();
+            } catch (RuntimeException failure) {
+                news = "The server cannot go on: " + failure.getMessage();
+                notes.accept("warning: " + failure.getMessage());
+                pause = PAUSE.multipliedBy(10);
+            }
+            try {
+                end = closing.await(pause.toMillis(), TimeUnit.MILLISECONDS);
+            } catch (InterruptedException never) {
+                return;
+            }
+        }
+    }
+
+    /** Lets the model answer the next prompts if few records are ready. */
+    private boolean write() {
+        Optional<AnswerWriter> now = writer;
+        List<List<Message>> next = new ArrayList<>();
+        synchronized (prompts) {
+            while (now.isPresent() && annotations.left() < AHEAD && next.size() < BATCH && !prompts.isEmpty()) {
+                next.add(prompts.removeFirst());
+            }
+        }
+        if (next.isEmpty()) { return false; }
+        List<List<String>> answers = now.orElseThrow().write(next, round++);
+        synchronized (prompts) {
+            if (now.equals(writer)) {
+                add(next, answers, now.get().model());
+            } else { // the model changed meanwhile: these prompts belong to the new one
+                refill();
+            }
+        }
+        return true;
+    }
+
+    private void add(List<List<Message>> asked, List<List<String>> answers, String model) {
+        for (int i = 0; i < asked.size(); i++) {
+            if (answers.get(i).size() < task.answers()) {
+                again(asked.get(i));
+                continue;
+            }
+            Item item = Item.of(asked.get(i), answers.get(i), model);
+            records.append(item.json());
+            annotations.add(List.of(item));
+        }
+    }
+
+    /** Puts a prompt whose answers are all the same at the end of the queue. */
+    private void again(List<Message> prompt) {
+        if (tries.merge(prompt, 1, Integer::sum) % TRIES == 0) {
+            notes.accept("the model always gives the same answer to '" + prompt.getLast().content()
+                    + "', which is left out: a higher --temperature gives more variety");
+            return;
+        }
+        synchronized (prompts) {
+            prompts.addLast(prompt);
+        }
+    }
+
+    /** Writes the rows for training if there are new judgements. Returns the number of rows by file. */
+    public synchronized Map<String, Integer> save() {
+        long version = annotations.version();
+        if (version == written) { return Map.of(); }
+        Map<String, Integer> rows = TrainingRows.write(settings.out(), task, settings.scale(), annotations);
+        written = version;
+        return rows;
+    }
+
+    public List<Route> routes() {
+        return List.of(Route.get("/annotate/task", _ -> Reply.json(about())),
+                Route.get("/annotate/status", request -> Reply.json(status(annotator(request.query("annotator"))))),
+                Route.get("/annotate/latest", request -> Reply.json(latest(annotator(request.query("annotator"))))),
+                Route.post("/annotate/next", request -> {
+                    Fields form = request.json();
+                    return Reply.json(next(annotator(form.text("annotator")), form.text("queue")));
+                }),
+                Route.post("/annotate/judge", this::judge),
+                Route.post("/annotate/undo", request -> {
+                    String annotator = annotator(request.json().text("annotator"));
+                    return Reply.json(annotations.undo(annotator).map(last -> shown(annotations.require(last.item()),
+                            annotator, Optional.of(last))).orElseThrow(
+                                    () -> ApiException.badRequest("there is nothing to undo")));
+                }));
+    }
+
+    private static String annotator(Optional<String> name) {
+        String text = name.map(String::strip).filter(each -> !each.isEmpty()).orElseThrow(
+                () -> ApiException.badField("annotator", "the name of the annotator is missing"));
+        if (text.length() > LONGEST_NAME) {
+            throw ApiException.badField("annotator", "the name has " + text.length() + " characters, expected at most "
+                    + LONGEST_NAME);
+        }
+        return text;
+    }
+
+    private Map<String, Object> about() {
+        return Json.object("task", task.text(), "question", settings.question(), "scale", settings.scale(),
+                "guidelines", guidelines, "writes", writer.isPresent());
+    }
+
+    private Map<String, Object> status(String annotator) {
+        List<Item> items = annotations.items();
+        Map<String, Map<Judgement.State, Long>> counts = annotations.annotators();
+        Map<Judgement.State, Long> own = counts.getOrDefault(annotator, Map.of());
+        Map<String, Integer> answers = items.stream()
+                .collect(Collectors.toMap(Item::id, item -> item.answers().size()));
+        Agreement agreement = Agreement.of(task, items.stream().map(item -> annotations.done(item.id()))
+                .filter(done -> done.size() > 1).toList(), answers);
+        return Json.object("total", items.size(), "left", annotations.left(), "mine",
+                own.getOrDefault(Judgement.State.DONE, 0L), "drafts", own.getOrDefault(Judgement.State.DRAFT, 0L),
+                "skipped", own.getOrDefault(Judgement.State.SKIPPED, 0L), "news", news, "annotators",
+                counts.entrySet().stream().map(each -> Json.object("name", each.getKey(), "done",
+                        each.getValue().getOrDefault(Judgement.State.DONE, 0L))).toList(),
+                "agreement", Json.orNull(Optional.of(agreement).filter(each -> each.compared() > 0)
+                        .map(each -> Json.object("compared", each.compared(), "share", each.share(), "alpha",
+                                Double.isNaN(each.alpha()) ? Json.orNull(Optional.empty()) : each.alpha()))));
+    }
+
+    private Map<String, Object> latest(String annotator) {
+        return Json.object("latest", annotations.latest(annotator, LATEST).stream()
+                .map(judgement -> shown(annotations.require(judgement.item()), annotator, Optional.of(judgement)))
+                .toList());
+    }
+
+    private Map<String, Object> next(String annotator, Optional<String> queue) {
+        Optional<Judgement.State> state = queue.filter(name -> !name.isEmpty()).map(name -> switch (name) {
+            case "draft" -> Judgement.State.DRAFT;
+            case "skipped" -> Judgement.State.SKIPPED;
+            default -> throw ApiException.badField("queue", "queue is '" + name + "', expected draft or skipped");
+        });
+        return annotations.next(annotator, state).map(item -> shown(item, annotator,
+                annotations.judgement(item.id(), annotator))).orElseGet(() -> {
+                    synchronized (prompts) {
+                        return Json.object("item", Json.orNull(Optional.empty()), "waiting",
+                                writer.isPresent() && !prompts.isEmpty());
+                    }
+                });
+    }
+
+    private static Map<String, Object> shown(Item item, String annotator, Optional<Judgement> judgement) {
+        return Json.object("item", item.id(), "prompt", Item.turns(item.prompt()), "answers",
+                item.order(annotator).stream().map(item.answers()::get).toList(), "judgement",
+                Json.orNull(judgement.map(each -> each.shown(item))));
+    }
+
+    private Reply judge(Request request) throws IOException {
+        Fields form = request.json();
+        String annotator = annotator(form.text("annotator"));
+        Item item = annotations.require(form.requiredText("item"));
+        Judgement judgement = Judgement.of(form, item, annotator, task, settings.scale(), Instant.now());
+        try {
+            annotations.submit(judgement);
+        } catch (UncheckedIOException full) {
+            notes.accept("warning: " + full.getMessage());
+            throw ApiException.of(503, "the annotation could not be stored: " + full.getMessage());
+        }
+        return Reply.json(next(annotator, form.text("queue")));
+    }
+
+    /** Writes the rows for training and releases the folder. */
+    @Override public void close() {
+        closing.countDown(); // no interrupt, which would close the files
+        boolean interrupted = false;
+        while (worker.isAlive()) {
+            try {
+                worker.join();
+            } catch (InterruptedException later) {
+                interrupted = true;
+            }
+        }
+        save();
+        log.close();
+        records.close();
+        if (interrupted) { Thread.currentThread().interrupt(); }
+    }
+}

@@ -1,0 +1,18 @@
+package dev.hone.serve.annotate;
+
+import module java.base;
+import dev.hone.text.Message;
+
+/** Writes answers for annotators to compare. */
+public interface AnswerWriter {
+    /** Name of the model, stored with its answers. */
+    String model();
+
+    /**
+     * Samples different answers.
+     *
+     * @param round counts the calls, so that each call samples anew
+     * @return the distinct answers of each prompt
+     */
+    List<List<String>> write(List<List<Message>> prompts, int round);
+}

@@ -1,0 +1,53 @@
+package dev.hone.serve.annotate;
+
+import module java.base;
+import dev.hone.serve.Json;
+import dev.hone.text.Message;
+import dev.hone.text.Role;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * A record to annotate.
+ *
+ * @param id hash of the content, so that the same record has the same annotations in another file or order
+ * @param model name of the model that wrote the answers; empty if they were in the data
+ */
+record Item(String id, List<Message> prompt, List<String> answers, String model) {
+    private static final int DIGITS = 16;
+
+    static Item of(List<Message> prompt, List<String> answers, String model) {
+        byte[] content = Json.MAPPER.writeValueAsBytes(List.of(turns(prompt), answers));
+        try {
+            String hash = HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(content));
+            return new Item(hash.substring(0, DIGITS), List.copyOf(prompt), List.copyOf(answers), model);
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+
+    static Item of(JsonNode row) {
+        List<Message> prompt = row.path("prompt").valueStream()
+                .map(turn -> new Message(Role.of(turn.path("role").asString("")).orElse(Role.USER),
+                        turn.path("content").asString("")))
+                .toList();
+        return new Item(row.path("id").asString(""), prompt,
+                row.path("answers").valueStream().map(answer -> answer.asString("")).toList(),
+                row.path("model").asString(""));
+    }
+
+    static List<Map<String, Object>> turns(List<Message> messages) {
+        return messages.stream().map(turn -> Json.object("role", turn.role().text(), "content", turn.content()))
+                .toList();
+    }
+
+    Map<String, Object> json() {
+        return Json.object("id", id, "prompt", turns(prompt), "answers", answers, "model", model);
+    }
+
+    /** The order in which an annotator sees the answers. It is the same after a reload, and different for others. */
+    List<Integer> order(String annotator) {
+        List<Integer> order = new ArrayList<>(IntStream.range(0, answers.size()).boxed().toList());
+        Collections.shuffle(order, new Random(31L * id.hashCode() + annotator.hashCode()));
+        return order;
+    }
+}

@@ -1,0 +1,21 @@
+package dev.hone.serve.annotate;
+
+import module java.base;
+
+/** What annotators do with a record. */
+public enum Task {
+    /** Order the answers, with ties, or call all of them bad. */
+    RANK,
+    /** Write the answer. */
+    WRITE,
+    /** Answer a question about each answer with yes or no. */
+    YES_NO,
+    /** Rate each answer on a scale. */
+    SCALE;
+
+    /** The name in settings and files, in lower case. */
+    public String text() { return name().toLowerCase(Locale.ROOT); }
+
+    /** Number of answers that a record needs. */
+    int answers() { return this == RANK ? 2 : this == WRITE ? 0 : 1; }
+}

@@ -1,0 +1,138 @@
+package dev.hone.serve.annotate;
+
+import module java.base;
+import dev.hone.serve.Json;
+import dev.hone.text.Message;
+import dev.hone.text.Role;
+import dev.hone.train.checkpoint.RunFiles;
+
+/**
+ * Writes the judgements as rows for training, and as Open-Assistant's message trees. If several people annotated a
+ * record, the majority decides; ties yield no row.
+ */
+final class TrainingRows {
+    /** The files with their rows; a file without rows is not written. */
+    private final Map<String, List<Map<String, Object>>> files = new LinkedHashMap<>();
+    private final Task task;
+    private final int scale;
+
+    private TrainingRows(Task task, int scale) {
+        this.task = task;
+        this.scale = scale;
+    }
+
+    /** @return the number of rows by file name */
+    static Map<String, Integer> write(Path folder, Task task, int scale, Annotations annotations) {
+        TrainingRows rows = new TrainingRows(task, scale);
+        annotations.items().forEach(item -> {
+            List<Judgement> done = annotations.done(item.id());
+            if (!done.isEmpty()) { rows.add(item, done); }
+        });
+        Map<String, Integer> written = new LinkedHashMap<>();
+        for (String name : List.of("pairs", "rankings", "labels", "scores", "demonstrations", "trees")) {
+            Path file = folder.resolve(name + ".jsonl");
+            List<Map<String, Object>> own = rows.files.getOrDefault(name, List.of());
+            if (!own.isEmpty() || Files.exists(file)) {
+                RunFiles.replace(file, own.stream().map(row -> Json.text(row) + "\n").collect(Collectors.joining())
+                        .getBytes(StandardCharsets.UTF_8));
+                written.put(file.getFileName().toString(), own.size());
+            }
+        }
+        return written;
+    }
+
+    private void row(String file, Object... keysAndValues) {
+        files.computeIfAbsent(file, _ -> new ArrayList<>()).add(Json.object(keysAndValues));
+    }
+
+    private static List<Map<String, Object>> reply(String text) { return Item.turns(List.of(Message.assistant(text))); }
+
+    private void add(Item item, List<Judgement> done) {
+        List<Map<String, Object>> prompt = Item.turns(item.prompt());
+        List<Double> values = values(item, done);
+        switch (task) {
+            case RANK -> ranks(item, prompt, done, values);
+            case YES_NO -> {
+                for (int i = 0; i < values.size(); i++) {
+                    if (values.get(i) != 0.5) {
+                        row("labels", "prompt", prompt, "completion", reply(item.answers().get(i)), "label",
+                                values.get(i) > 0.5);
+                    }
+                }
+            }
+            case SCALE -> row("scores", "prompt", prompt, "responses", item.answers(), "scores", values);
+            case WRITE -> {
+                /* written answers follow */ }
+        }
+        done.stream().map(Judgement::text).filter(text -> !text.isEmpty()).distinct()
+                .forEach(text -> row("demonstrations", "messages",
+                        Stream.concat(prompt.stream(), reply(text).stream()).toList()));
+        files.computeIfAbsent("trees", _ -> new ArrayList<>()).add(tree(item, done, values));
+    }
+
+    /** Mean label, or mean place for ranks, of each answer; empty if nobody labelled them. */
+    private List<Double> values(Item item, List<Judgement> done) {
+        List<List<Double>> all = done.stream().map(each -> task == Task.RANK
+                ? each.places(item.answers().size()).stream().map(Integer::doubleValue).toList()
+                : each.scores()).filter(each -> !each.isEmpty()).toList();
+        return all.isEmpty()
+                ? List.of()
+                : IntStream.range(0, item.answers().size()).mapToObj(
+                        i -> all.stream().mapToDouble(each -> each.get(i)).average().orElseThrow()).toList();
+    }
+
+    private void ranks(Item item, List<Map<String, Object>> prompt, List<Judgement> done, List<Double> places) {
+        for (int i = 0; i < places.size(); i++) {
+            for (int j = 0; j < places.size(); j++) {
+                int better = i;
+                int worse = j;
+                int votes = done.stream().map(each -> each.places(places.size())).filter(each -> !each.isEmpty())
+                        .mapToInt(each -> Integer.signum(each.get(worse) - each.get(better))).sum();
+                if (votes > 0) {
+                    row("pairs", "prompt", prompt, "chosen", reply(item.answers().get(better)), "rejected",
+                            reply(item.answers().get(worse)));
+                }
+            }
+        }
+        // of equal answers, a ranked list has one
+        List<String> order = IntStream.range(0, places.size()).boxed()
+                .collect(Collectors.toMap(places::get, item.answers()::get, (first, _) -> first, TreeMap::new))
+                .values().stream().toList();
+        if (order.size() > 1) { row("rankings", "prompt", prompt, "answers", order); }
+    }
+
+    private Map<String, Object> tree(Item item, List<Judgement> done, List<Double> values) {
+        List<Map<String, Object>> replies = new ArrayList<>();
+        for (int i = 0; i < item.answers().size(); i++) {
+            Map<String, Object> reply = node(item.id() + "-" + i, Role.ASSISTANT, item.answers().get(i));
+            reply.put("synthetic", !item.model().isEmpty());
+            if (!item.model().isEmpty()) { reply.put("model_name", item.model()); }
+            if (!values.isEmpty() && task == Task.RANK) {
+                double own = values.get(i);
+                reply.put("rank", values.stream().filter(other -> other < own).distinct().count());
+            } else if (!values.isEmpty()) {
+                reply.put("labels", Map.of("quality", Json.object("value",
+                        task == Task.SCALE ? (values.get(i) - 1) / (scale - 1) : values.get(i), "count", done.size())));
+            }
+            replies.add(reply);
+        }
+        done.stream().filter(each -> !each.text().isEmpty()).forEach(
+                each -> replies.add(node(item.id() + "-" + each.id(), Role.ASSISTANT, each.text())));
+        List<Message> turns = item.prompt().stream().filter(turn -> turn.role() != Role.SYSTEM).toList();
+        List<Map<String, Object>> below = replies;
+        for (int i = turns.size() - 1; i >= 0; i--) {
+            Map<String, Object> node = node(item.id() + "-turn-" + i, turns.get(i).role(), turns.get(i).content());
+            String parent = String.valueOf(node.get("message_id"));
+            below.forEach(each -> each.put("parent_id", parent));
+            node.put("replies", below);
+            below = new ArrayList<>(List.of(node));
+        }
+        return Json.object("message_tree_id", item.id(), "tree_state", "ready_for_export", "prompt",
+                below.isEmpty() ? Json.orNull(Optional.empty()) : below.getFirst());
+    }
+
+    private static Map<String, Object> node(String id, Role role, String text) {
+        return Json.object("message_id", id, "text", text, "role", role == Role.ASSISTANT ? "assistant" : "prompter",
+                "replies", List.of());
+    }
+}

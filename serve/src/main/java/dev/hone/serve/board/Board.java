@@ -1,0 +1,118 @@
+package dev.hone.serve.board;
+
+import module java.base;
+import dev.hone.serve.ApiException;
+import dev.hone.serve.Json;
+import dev.hone.serve.Reply;
+import dev.hone.serve.Request;
+import dev.hone.serve.Route;
+import dev.hone.train.checkpoint.RunFiles;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * Routes for watching the runs in a folder. A request names a run by its place in the list, and never a path: unknown
+ * names cause status 404.
+ */
+public final class Board {
+    /** Number of runs whose curves stay in memory. */
+    private static final int KEPT = 48;
+    private static final int LOG_TAIL = 1 << 16;
+    private static final int ANSWERS_TAIL = 1 << 20;
+    private static final int ANSWERS = 60;
+
+    private final Path folder;
+    private final RunFinder finder;
+    private final Optional<RunStarter> starter;
+    private final SequencedMap<Path, RunCurves> curves = new LinkedHashMap<>(16, 0.75f, true);
+
+    /** @param starter starts runs from the page; without it, the page only watches */
+    public Board(Path folder, Optional<RunStarter> starter) {
+        this.folder = folder.toAbsolutePath().normalize();
+        this.finder = new RunFinder(this.folder);
+        this.starter = starter;
+    }
+
+    public List<Route> routes() {
+        List<Route> watching = List.of(Route.get("/board/runs", _ -> Reply.json(list())),
+                Route.get("/board/curves", request -> Reply.json(curves(run(request)))),
+                Route.get("/board/answers", request -> Reply.json(answers(run(request)))),
+                Route.get("/board/about", request -> Reply.json(about(run(request)))));
+        return Stream.concat(watching.stream(),
+                starter.stream().flatMap(each -> each.routes(finder::refresh).stream())).toList();
+    }
+
+    private Map<String, Object> list() {
+        List<Map<String, Object>> runs = finder.runs().values().stream()
+                .map(run -> run.json(starter.flatMap(each -> each.state(run.folder().root())))).toList();
+        return Json.object("folder", folder.toString(), "exists", Files.isDirectory(folder), "starts",
+                starter.isPresent(), "runs", runs);
+    }
+
+    private ListedRun run(Request request) {
+        String id = request.query("run").orElse("");
+        return Optional.ofNullable(finder.runs().get(id)).orElseThrow(() -> gone(id));
+    }
+
+    private static ApiException gone(String id) {
+        return ApiException.notFound("there is no run '" + id + "' any more: it was deleted or moved")
+                .code("run_not_found");
+    }
+
+    private Map<String, Object> curves(ListedRun run) {
+        RunCurves own;
+        synchronized (curves) {
+            own = curves.computeIfAbsent(run.folder().metrics(), RunCurves::new);
+            if (curves.size() > KEPT) { curves.pollFirstEntry(); }
+        }
+        try {
+            if (Files.exists(run.folder().root())) {
+                own.update();
+            } else {
+                throw new NoSuchFileException(run.id());
+            }
+        } catch (NoSuchFileException missing) {
+            if (!Files.isDirectory(run.folder().root())) { throw gone(run.id()); } // otherwise it has no metrics yet
+        } catch (IOException unreadable) {
+            throw ApiException.of(500, "the metrics of " + run.id() + " cannot be read: " + unreadable.getMessage());
+        }
+        Map<String, Object> json = new LinkedHashMap<>(own.json());
+        json.put("warnings", Stream.concat(warnings(run), RunWarnings.of(own).stream()).distinct().toList());
+        return json;
+    }
+
+    private static Stream<String> warnings(ListedRun run) {
+        return log(run).lines().filter(line -> line.startsWith("warning: "))
+                .map(line -> line.substring("warning: ".length()));
+    }
+
+    /** The end of the log. Fine-tuning jobs have it one folder higher. */
+    private static String log(ListedRun run) {
+        Path root = run.folder().root();
+        String own = ListedRun.tail(root.resolve(RunFinder.LOG), LOG_TAIL);
+        boolean job = own.isEmpty() && String.valueOf(RunFiles.folderOf(root).getFileName()).startsWith("ftjob-");
+        return (job ? ListedRun.tail(root.resolveSibling("log.txt"), LOG_TAIL) : own).lines()
+                .filter(line -> !line.contains("incubator modules")).collect(Collectors.joining("\n"));
+    }
+
+    /** The latest completions, newest first. */
+    private static Map<String, Object> answers(ListedRun run) {
+        List<JsonNode> rows = new ArrayList<>();
+        ListedRun.tail(run.folder().rollouts(), ANSWERS_TAIL).lines().forEach(line -> {
+            try {
+                JsonNode row = Json.MAPPER.readTree(line);
+                if (row.isObject()) { rows.add(row); }
+            } catch (JacksonException torn) {
+                // the last line may be incomplete
+            }
+        });
+        return Json.object("answers", rows.reversed().stream().limit(ANSWERS).toList());
+    }
+
+    private static Map<String, Object> about(ListedRun run) {
+        JsonNode about = run.about();
+        return Json.object("folder", run.folder().root().toString(), "command", about.path("command"), "settings",
+                about.path("configuration"), "machine", about.path("machine"), "versions", about.path("versions"),
+                "report", Files.exists(run.folder().report()), "log", log(run));
+    }
+}

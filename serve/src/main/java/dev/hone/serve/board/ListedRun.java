@@ -1,0 +1,140 @@
+package dev.hone.serve.board;
+
+import module java.base;
+import dev.hone.serve.Json;
+import dev.hone.train.checkpoint.RunFolder;
+import dev.hone.train.report.KeyMetrics;
+import dev.hone.train.report.MetricRow;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+
+/** A run in the list of the board. It reads only the manifest and the end of the metrics, and only if they changed. */
+final class ListedRun {
+    private static final String LOCK = ".checkpoints.lock";
+    private static final int TAIL = 1 << 16;
+    private static final Pattern MEMORY = Pattern.compile("VmHWM:\\s+(\\d{1,15}) kB\\s+VmRSS:\\s+(\\d{1,15}) kB");
+    /** A run of another machine, whose process is unknown here, counts as running if it wrote metrics so recently. */
+    private static final Duration FRESH = Duration.ofMinutes(1);
+
+    private final String id;
+    private final RunFolder folder;
+    private Stamp metrics = Stamp.NONE;
+    private Stamp manifest = Stamp.NONE;
+    private JsonNode about = Json.MAPPER.createObjectNode();
+    private Map<String, Double> last = Map.of();
+    private long step;
+
+    ListedRun(String id, Path folder) {
+        this.id = id;
+        this.folder = new RunFolder(folder);
+    }
+
+    /** Size and time of a file, to notice changes. */
+    private record Stamp(long size, Instant time) {
+        static final Stamp NONE = new Stamp(-1, Instant.EPOCH);
+
+        static Stamp of(Path file) {
+            try {
+                BasicFileAttributes now = Files.readAttributes(file, BasicFileAttributes.class);
+                return new Stamp(now.size(), now.lastModifiedTime().toInstant());
+            } catch (IOException missing) {
+                return NONE;
+            }
+        }
+    }
+
+    String id() { return id; }
+
+    RunFolder folder() { return folder; }
+
+    synchronized JsonNode about() {
+        refresh();
+        return about;
+    }
+
+    private void refresh() {
+        Stamp description = Stamp.of(folder.manifest());
+        if (!description.equals(manifest)) {
+            manifest = description;
+            about = read(folder.manifest());
+        }
+        Stamp rows = Stamp.of(folder.metrics());
+        if (!rows.equals(metrics)) {
+            metrics = rows;
+            Map<String, Double> values = new LinkedHashMap<>();
+            tail(folder.metrics(), TAIL).lines().flatMap(line -> MetricRow.parse(line).stream()).forEach(row -> {
+                step = row.step();
+                values.putAll(row.values());
+            });
+            last = values;
+        }
+    }
+
+    private static JsonNode read(Path file) {
+        try {
+            return Json.MAPPER.readTree(Files.readAllBytes(file));
+        } catch (IOException | JacksonException missing) {
+            return Json.MAPPER.createObjectNode();
+        }
+    }
+
+    /** Complete lines at the end of a file; empty if the file is missing. */
+    static String tail(Path file, int bytes) {
+        try (SeekableByteChannel channel = Files.newByteChannel(file)) {
+            long from = Math.max(0, channel.size() - bytes);
+            channel.position(from);
+            String text = new String(Channels.newInputStream(channel).readNBytes(bytes), StandardCharsets.UTF_8);
+            return from == 0 ? text : text.substring(text.indexOf('\n') + 1);
+        } catch (IOException missing) {
+            return "";
+        }
+    }
+
+    /** The process that trains; empty if it has ended or runs on another machine. */
+    private Optional<ProcessHandle> process() {
+        Path lock = folder.root().resolve(LOCK);
+        String text = tail(lock, TAIL);
+        if (!text.matches("process \\d{1,18}")) { return Optional.empty(); }
+        Instant locked = Stamp.of(lock).time().plusSeconds(1);
+        return ProcessHandle.of(Long.parseLong(text.substring("process ".length()))).filter(ProcessHandle::isAlive)
+                .filter(process -> process.info().startInstant().map(locked::isAfter).orElse(true));
+    }
+
+    /** @param started state of the process if the board started it */
+    synchronized Map<String, Object> json(Optional<String> started) {
+        refresh();
+        Optional<ProcessHandle> process = about.has("ended") ? Optional.empty() : process();
+        boolean fresh = metrics.time().isAfter(Instant.now().minus(FRESH));
+        String state = about.has("ended")
+                ? "finished"
+                : process.isPresent() ? "running" : started.orElse(fresh ? "running" : "stopped");
+        Map<String, Double> shown = new LinkedHashMap<>();
+        KeyMetrics.of(last.keySet()).names().stream().limit(2).forEach(name -> shown.put(name, last.get(name)));
+        Map<String, Object> run = Json.object("id", id, "state", state, "method",
+                about.path("command").path(0).asString(""), "model",
+                about.path("configuration").path("model").asString(""), "started", about.path("started").asString(""),
+                "step", step, "share", share(), "values", shown, "changed", metrics.time().toEpochMilli(), "version",
+                metrics.size() + "-" + metrics.time().toEpochMilli());
+        process.flatMap(ListedRun::memory).ifPresent(memory -> run.put("memory", memory));
+        return run;
+    }
+
+    /** Share of the steps that are done, 0 to 1; -1 if unknown. */
+    private double share() {
+        JsonNode settings = about.path("configuration");
+        double steps = settings.path("max_steps").asDouble(0);
+        double epochs = settings.path("num_train_epochs").asDouble(0);
+        double done = steps > 0 ? step / steps : epochs > 0 ? last.getOrDefault("epoch", 0.0) / epochs : -1;
+        return Double.isFinite(done) ? Math.min(1, done) : -1;
+    }
+
+    /** Memory of a process in bytes, now and at its peak; only Linux reports it. */
+    private static Optional<Map<String, Object>> memory(ProcessHandle process) {
+        String status = tail(Path.of("/proc", String.valueOf(process.pid()), "status"), TAIL);
+        Matcher sizes = MEMORY.matcher(status);
+        return sizes.find()
+                ? Optional.of(Json.object("now", 1024 * Long.parseLong(sizes.group(2)), "peak",
+                        1024 * Long.parseLong(sizes.group(1))))
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,148 @@
+package dev.hone.serve.board;
+
+import module java.base;
+import dev.hone.config.ConfigException;
+import dev.hone.config.ConfigReader;
+import dev.hone.config.Descriptions;
+import dev.hone.objective.registry.Objectives;
+import dev.hone.serve.ApiException;
+import dev.hone.serve.Fields;
+import dev.hone.serve.JavaProcess;
+import dev.hone.serve.Json;
+import dev.hone.serve.Reply;
+import dev.hone.serve.Route;
+import dev.hone.train.run.Recipes;
+import dev.hone.train.settings.JobSettings;
+import dev.hone.train.settings.Methods;
+
+/**
+ * Starts training runs as own processes, without a shell. Only a method and its settings come from the page; they are
+ * checked as on the command line. The output folder is always a new folder of the board.
+ */
+public final class RunStarter {
+    private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}_][\\p{L}\\p{N}_.+-]{0,99}");
+    private static final String OUT = "out";
+    private static final Set<String> OWN = Set.of(OUT, "output_dir", "resume", "resume_from_checkpoint",
+            "overwrite", "overwrite_output_dir");
+
+    private final Path folder;
+    private final String main;
+    private final Function<List<String>, String> quoted;
+    private final Map<Path, Process> started = new ConcurrentHashMap<>();
+
+    /**
+     * @param folder in which the runs get their folders, as the user has written it
+     * @param main main class of the {@code hone} program
+     * @param quoted writes a command line for a shell
+     */
+    public RunStarter(Path folder, String main, Function<List<String>, String> quoted) {
+        this.folder = folder;
+        this.main = main;
+        this.quoted = quoted;
+    }
+
+    List<Route> routes(Runnable refresh) {
+        return List.of(
+                Route.get("/board/methods", _ -> Reply.json(methods().map(
+                        entry -> Json.object("name", entry.name(), "summary", entry.summary())).toList())),
+                Route.get("/board/methods/{name}", request -> Reply.json(Json.MAPPER.readTree(
+                        Descriptions.jsonSchema(Methods.reader(method(request.part("name"))))))),
+                Route.post("/board/command", request -> Reply.json(command(request.json()))),
+                Route.post("/board/start", request -> {
+                    Map<String, Object> run = start(request.json());
+                    refresh.run();
+                    return Reply.json(run);
+                }),
+                Route.post("/board/stop", request -> Reply.json(stop(request.json().requiredText("run")))));
+    }
+
+    private static Stream<Objectives.Entry> methods() {
+        return Stream.concat(Objectives.all().stream(),
+                Objectives.online().stream().filter(entry -> !entry.extraSettings().isEmpty()));
+    }
+
+    private static Objectives.Entry method(String name) {
+        return methods().filter(entry -> entry.name().equals(name)).findFirst()
+                .orElseThrow(() -> ApiException.badField("method", "there is no method '" + name + "'"));
+    }
+
+    /** Checks a form and returns its command line. */
+    private Map<String, Object> command(Fields form) {
+        return Json.object("command", quoted.apply(Stream.concat(Stream.of("hone"), words(form).stream()).toList()));
+    }
+
+    private static String name(Fields form) {
+        String name = form.requiredText("name");
+        if (!NAME.matcher(name).matches()) {
+            throw ApiException.badField("name", "the name is '" + name
+                    + "', expected letters, digits, _, -, + and dots, not beginning with a dot");
+        }
+        return name;
+    }
+
+    private List<String> words(Fields form) {
+        Objectives.Entry entry = method(form.requiredText("method"));
+        ConfigReader reader = Methods.reader(entry);
+        List<String> words = new ArrayList<>();
+        Fields settings = form.requiredObject("settings");
+        for (String key : settings.names()) {
+            if (!reader.knows(key) || OWN.contains(key)) {
+                throw ApiException.badField(key, OWN.contains(key)
+                        ? key + " is chosen by the board"
+                        : "hone " + entry.name() + " has no setting " + key);
+            }
+            String value = settings.requiredText(key);
+            if (value.isEmpty()) { continue; }
+            words.addAll(value.startsWith("-") || value.matches("true|false")
+                    ? List.of("--" + key + "=" + value)
+                    : List.of("--" + key, value));
+        }
+        words.addAll(List.of("--" + OUT, folder.resolve(name(form)).toString()));
+        try {
+            Recipes.require(JobSettings.of(reader.parse(words, List.of()), Methods.settings(entry)));
+        } catch (ConfigException mistake) {
+            throw ApiException.badField(mistake.problems().getFirst().key().replaceFirst("^--", ""),
+                    mistake.problems().stream().map(problem -> problem.text()).collect(Collectors.joining("\n")));
+        }
+        words.addFirst(entry.name());
+        return words;
+    }
+
+    private Map<String, Object> start(Fields form) throws IOException {
+        List<String> words = words(form);
+        String name = name(form);
+        Path out = folder.resolve(name).toAbsolutePath().normalize();
+        synchronized (started) {
+            if (Files.exists(out)) {
+                throw ApiException.badField("name", "there is already a folder " + name + ": choose another name");
+            }
+            Files.createDirectories(out);
+            started.put(out, start(words, out.resolve(RunFinder.LOG)));
+        }
+        return Json.object("run", name);
+    }
+
+    /** Starts {@code hone} with these arguments in a process with the same JVM options as this one. */
+    public Process start(List<String> words, Path log) throws IOException {
+        Process process = JavaProcess.start(main, words, log);
+        process.getOutputStream().close();
+        return process;
+    }
+
+    /** Asks a run to end after its current step with a checkpoint. */
+    private Map<String, Object> stop(String run) {
+        Process process = started.get(folder.resolve(run).toAbsolutePath().normalize());
+        if (process == null || !process.isAlive()) {
+            throw ApiException.badField("run", "the board did not start the run '" + run + "', or it has ended: end it"
+                    + " where it was started");
+        }
+        process.destroy();
+        return Json.object("run", run);
+    }
+
+    /** The state of a run that was started here; empty for others. */
+    Optional<String> state(Path run) {
+        return Optional.ofNullable(started.get(run))
+                .map(process -> process.isAlive() ? "starting" : process.exitValue() == 0 ? "stopped" : "failed");
+    }
+}

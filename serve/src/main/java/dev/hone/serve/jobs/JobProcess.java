@@ -1,0 +1,101 @@
+package dev.hone.serve.jobs;
+
+import module java.base;
+import dev.hone.reward.NamedReward;
+import dev.hone.reward.judge.grader.GraderReward;
+import dev.hone.serve.Json;
+import dev.hone.text.DataException;
+import dev.hone.train.checkpoint.RunFiles;
+import dev.hone.train.loop.RunLoop;
+import dev.hone.train.run.Recipes;
+import dev.hone.train.run.RunSummary;
+import dev.hone.train.run.TrainingJob;
+import dev.hone.train.settings.Methods;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * The training process of a job. When its standard input is closed, it saves a checkpoint after the current step and
+ * ends. The server closes the input to pause or cancel a job; the system does so if the server has died.
+ */
+public final class JobProcess {
+    private static final String FILE = "end.json";
+    /** Number of answers that are graded in parallel. */
+    private static final int GRADED = 8;
+
+    private JobProcess() {}
+
+    /**
+     * The result of a run.
+     *
+     * @param finished whether the model is complete
+     * @param interrupted whether the run was stopped and can be resumed
+     * @param error empty unless the run failed
+     * @param data whether the training data caused the error
+     */
+    record End(boolean finished, boolean interrupted, String error, boolean data) {
+        /** Reads the result; empty if the process was killed. */
+        static Optional<End> read(Path folder) {
+            Path file = folder.resolve(FILE);
+            if (!Files.exists(file)) { return Optional.empty(); }
+            JsonNode end = Json.MAPPER.readTree(RunFiles.read(file));
+            return Optional.of(new End(end.path("finished").booleanValue(), end.path("interrupted").booleanValue(),
+                    end.path("error").stringValue(), end.path("data").booleanValue()));
+        }
+
+        static void clear(Path folder) throws IOException { Files.deleteIfExists(folder.resolve(FILE)); }
+
+        void write(Path folder) {
+            RunFiles.replace(folder.resolve(FILE), Json.MAPPER.writeValueAsBytes(Map.of("finished", finished,
+                    "interrupted", interrupted, "error", error, "data", data)));
+        }
+    }
+
+    /** @param args the job's folder */
+    public static void main(String[] args) {
+        Path folder = Path.of(args[0]);
+        AtomicBoolean released = new AtomicBoolean();
+        Thread.ofPlatform().daemon().start(() -> {
+            try {
+                while (System.in.read() >= 0) { /* no data is sent, only the end */ }
+            } catch (IOException closed) {
+                // also means the end
+            }
+            released.set(true);
+        });
+        End end = run(folder, released::get);
+        end.write(folder);
+        System.exit(end.error().isEmpty() ? 0 : 1);
+    }
+
+    /** Starts or resumes the run in {@code run.json}. */
+    static End run(Path folder, BooleanSupplier stop) {
+        try {
+            return run(RunPlan.read(folder), folder, stop);
+        } catch (Throwable failure) { // also report an Error
+            Throwable cause = failure;
+            while (cause instanceof ExecutionException && cause.getCause() != null) { cause = cause.getCause(); }
+            boolean own = cause.getClass().getPackageName().startsWith("dev.hone.")
+                    || cause instanceof UncheckedIOException;
+            if (own) {
+                System.err.println(cause.getMessage());
+            } else {
+                failure.printStackTrace();
+            }
+            return new End(false, false, own ? String.valueOf(cause.getMessage()) : String.valueOf(cause),
+                    cause instanceof DataException);
+        }
+    }
+
+    private static End run(RunPlan plan, Path folder, BooleanSupplier stop) {
+        try (JudgeSettings.Opened judges = plan.judges().open(Optional.of(folder.resolve("judge-replies.jsonl")))) {
+            TrainingJob.RunContext context = new TrainingJob.RunContext(
+                    List.of("fine-tuning job", String.valueOf(folder.getFileName())), System.err, stop);
+            if (plan.schema().isPresent()) { context = context.with(new FormattedAnswers(plan.schema().get())); }
+            List<NamedReward> rewards = plan.grader().map(grader -> NamedReward.of("grader",
+                    new GraderReward(judges.graders().read(grader), TrainingFile.ITEM, GRADED))).stream().toList();
+            RunSummary summary = Recipes.job(Methods.settings(plan.method(), plan.settings()), context, rewards).run();
+            return new End(summary.end() != RunLoop.End.INTERRUPTED, summary.end() == RunLoop.End.INTERRUPTED, "",
+                    false);
+        }
+    }
+}

@@ -1,0 +1,70 @@
+package dev.hone.serve.openai;
+
+import module java.base;
+import dev.hone.rollout.EngineLoad;
+import dev.hone.serve.ApiException;
+import dev.hone.serve.Fields;
+import dev.hone.serve.Json;
+import dev.hone.serve.Metrics;
+import dev.hone.serve.Reply;
+import dev.hone.serve.Route;
+
+/** The routes of OpenAI's API that use a model, and the routes for health and monitoring. */
+public final class OpenAiRoutes {
+    private OpenAiRoutes() {}
+
+    public static List<Route> of(ServedModels models, Metrics metrics) {
+        Answering answering = new Answering(metrics);
+        ChatRoute chat = new ChatRoute(answering);
+        CompletionRoute completion = new CompletionRoute(models, answering);
+        TokenRoutes tokens = new TokenRoutes(models);
+        metrics.gauge("hone_requests_running", "Requests that a model is answering.",
+                () -> sum(models, EngineLoad::running));
+        metrics.gauge("hone_requests_waiting", "Requests that wait for a model.",
+                () -> sum(models, EngineLoad::waiting));
+        metrics.gauge("hone_tokens_per_second", "Tokens written in the last seconds.",
+                () -> sum(models, EngineLoad::tokensPerSecond));
+        return List.of(Route.post("/v1/chat/completions", request -> {
+            Fields body = request.json();
+            return chat.answer(body, ChatRoute.Answerer.of(models.requested(body)));
+        }),
+                Route.post("/v1/completions", completion::answer),
+                Route.get("/v1/models", _ -> Reply.json(Json.object("object", "list", "data",
+                        models.names().stream().map(name -> model(name, models)).toList()))),
+                Route.get("/v1/models/{name...}", request -> {
+                    if (!models.names().contains(request.part("name"))) { models.require(request.part("name")); }
+                    return Reply.json(model(request.part("name"), models));
+                }),
+                Route.delete("/v1/models/{name...}", request -> {
+                    models.delete(request.part("name"));
+                    return Reply.json(Json.object("id", request.part("name"), "object", "model", "deleted", true));
+                }),
+                responses("/v1"),
+                Route.post("/tokenize", tokens::tokenize), Route.post("/detokenize", tokens::detokenize),
+                Route.get("/tokenizer_info", tokens::info),
+                Route.get("/health", _ -> Reply.json(Map.of("status", "ok"))),
+                Route.get("/metrics", _ -> Reply.text("text/plain; version=0.0.4", metrics.text())));
+    }
+
+    /** Explains to clients of the responses API how to use chat completions. */
+    public static Route responses(String base) {
+        return Route.post(base + "/responses", _ -> {
+            throw ApiException
+                    .notFound("this server has no /v1/responses: use chat completions. OpenAI's Agents SDK does"
+                            + " after set_default_openai_api(\"chat_completions\")")
+                    .code("unknown_url");
+        });
+    }
+
+    private static double sum(ServedModels models, ToDoubleFunction<EngineLoad> value) {
+        return models.open().stream().map(ServedModels.Served::model).distinct()
+                .mapToDouble(model -> value.applyAsDouble(model.load()))
+                .sum();
+    }
+
+    private static Map<String, Object> model(String name, ServedModels models) {
+        long created = models.open().stream().filter(served -> served.name().equals(name)).findFirst()
+                .map(ServedModels.Served::created).orElse(0L);
+        return Json.object("id", name, "object", "model", "created", created, "owned_by", "hone");
+    }
+}

@@ -1,0 +1,84 @@
+package dev.hone.serve.sessions;
+
+import module java.base;
+import dev.hone.reward.Score;
+import dev.hone.serve.ApiException;
+import dev.hone.serve.Fields;
+import dev.hone.serve.Json;
+import dev.hone.serve.Metrics;
+import dev.hone.serve.Reply;
+import dev.hone.serve.Request;
+import dev.hone.serve.Route;
+import dev.hone.serve.openai.ChatRoute;
+import dev.hone.serve.openai.OpenAiRoutes;
+
+/** The routes of recorded agents: a model for each episode, and the control of episodes with the key of the training. */
+final class SessionRoutes {
+    /** Maximum time that {@code POST /sessions} waits for a task. */
+    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final String MODEL = "policy";
+    private static final String SESSION = "/sessions/{id}";
+
+    private final Sessions sessions;
+    private final ChatRoute chat;
+
+    SessionRoutes(Sessions sessions, Metrics metrics) {
+        this.sessions = sessions;
+        this.chat = new ChatRoute(metrics);
+    }
+
+    List<Route> routes() {
+        return List.of(Route.post("/sessions", this::take),
+                Route.get(SESSION, request -> Reply.json(session(request).json())),
+                Route.post(SESSION + "/reward", this::reward), Route.post(SESSION + "/end", request -> {
+                    session(request).end();
+                    return Reply.json(Map.of("id", request.part("id"), "status", "ended"));
+                }), Route.post(SESSION + "/v1/chat/completions", this::answer),
+                Route.get(SESSION + "/v1/models", request -> Reply.json(Json.object("object", "list", "data",
+                        List.of(Json.object("id", MODEL, "object", "model", "created", 0, "owned_by", "hone"))))),
+                OpenAiRoutes.responses(SESSION + "/v1"), Route.get("/health", _ -> Reply.json(Map.of("status", "ok"))));
+    }
+
+    private Session session(Request request) { return sessions.require(request.part("id")); }
+
+    private Reply take(Request request) throws IOException, InterruptedException {
+        Optional<Integer> row = request.jsonOrEmpty().whole("row", 0, Integer.MAX_VALUE).map(Long::intValue);
+        Session session = sessions.take(row, PATIENCE).orElseThrow(() -> ApiException.of(503, row.isPresent()
+                ? "row " + row.get() + " waits for no agent now: ask again, or for any row"
+                : "no task waits for an agent while the policy learns: ask again").code("no_task")
+                .with("Retry-After", "1"));
+        AgentTask task = session.forAgent("http://" + request.header("Host").orElse(""));
+        return Reply.json(Json.object("id", session.id(), "base_url", task.baseUrl(), "api_key", task.apiKey(), "row",
+                task.row(), "sample", task.sample(), "messages",
+                task.json(), "facts", task.facts()));
+    }
+
+    private Reply reward(Request request) throws IOException {
+        Fields body = request.json();
+        double reward = body.number("reward", -Double.MAX_VALUE, Double.MAX_VALUE)
+                .orElseThrow(() -> body.missing("reward"));
+        Map<String, Double> parts = new TreeMap<>();
+        body.object("parts").ifPresent(given -> given.names().forEach(name -> parts.put(name,
+                given.number(name, -Double.MAX_VALUE, Double.MAX_VALUE).orElseThrow())));
+        session(request).reward(Score.of(reward), parts);
+        return Reply.json(Json.object("id", request.part("id"), "status", "ended", "reward", reward));
+    }
+
+    private Reply answer(Request request) throws IOException, InterruptedException {
+        Fields body = request.json();
+        boolean trained = !request.header("X-Hone-Train").map(String::strip).filter("false"::equalsIgnoreCase)
+                .isPresent();
+        boolean repeated = request.header("x-stainless-retry-count").map(String::strip)
+                .filter(count -> !count.equals("0")).isPresent();
+        Session.Exchange exchange = session(request).new Exchange(body.json().toString(), trained, repeated);
+        Reply reply = chat.answer(body, exchange.answerer(body.text("model").orElse(MODEL)));
+        return new Reply(reply.status(), reply.type(), reply.headers(), reply.length(), out -> {
+            try {
+                reply.content().write(out);
+            } catch (IOException gone) {
+                exchange.lost();
+                throw gone;
+            }
+        });
+    }
+}

@@ -1,0 +1,128 @@
+// The form that starts a run. The server checks each change and returns the equivalent command line.
+import { ask, make } from '/pages/dom.js';
+
+/** Settings that most runs of a method have, in this order; all others can be added. */
+const USUAL = ['model', 'data', 'reward', 'teacher_model', 'learning_rate', 'num_train_epochs', 'train_mode'];
+const OWN = new Set(['out', 'output_dir', 'resume', 'resume_from_checkpoint', 'overwrite', 'overwrite_output_dir']);
+const PAUSE = 300;
+
+export class StartForm {
+  /** started(run) is called with the name of the new run. */
+  constructor(dialog, started) {
+    this.dialog = dialog;
+    this.started = started;
+    this.values = {};
+  }
+
+  /** Opens the form; about is a run whose settings are filled in. */
+  async open(about) {
+    this.methods ??= await ask('/board/methods');
+    const [method, ...words] = about?.command ?? ['sft'];
+    this.values = {};
+    for (let i = 0; i < words.length; i++) {
+      const [, key, given] = words[i].match(/^--([\w-]+)(?:=(.*))?$/s) ?? [];
+      if (!key) { continue; }
+      const list = given === undefined ? [] : [given];
+      while (given === undefined && i + 1 < words.length && !words[i + 1].startsWith('--')) { list.push(words[++i]); }
+      this.values[key.replaceAll('-', '_')] = list.length ? list.join(',') : 'true';
+    }
+    OWN.forEach(key => delete this.values[key]);
+    this.build(this.methods.some(each => each.name === method) ? method : 'sft');
+    this.dialog.showModal();
+  }
+
+  build(method) {
+    this.method = make('select', { onchange: () => this.fields() }, ...this.methods.map(each =>
+      make('option', { value: each.name, textContent: `${each.name}: ${each.summary}` })));
+    this.method.value = method;
+    this.name = make('input', { type: 'text', required: true, value: `${method}-${new Date().toISOString().slice(0, 16).replace(/[:T]/g, '-')}`,
+      oninput: () => this.check() });
+    this.settings = make('div', { className: 'pair' });
+    this.known = make('datalist', { id: 'known-settings' });
+    this.more = make('input', { type: 'search', placeholder: 'Add a setting', 'aria-label': 'Add a setting', list: 'known-settings', onchange: () => {
+      const key = this.more.value.trim();
+      if (this.schema.properties[key] && !OWN.has(key)) {
+        this.more.value = '';
+        this.field(key)?.querySelector('input, select').focus();
+      }
+    } });
+    this.command = make('pre', { role: 'group', 'aria-label': 'Command line' });
+    this.needed = make('span', { className: 'faint', role: 'status' });
+    this.mistake = make('p', { className: 'mistake', role: 'alert' });
+    this.go = make('button', { className: 'main', textContent: 'Start' });
+    this.dialog.replaceChildren(make('form', { onsubmit: event => { event.preventDefault(); this.start(); } },
+      make('h2', { id: 'form-title', textContent: 'Start a run' }),
+      make('label', {}, 'Method', this.method), make('label', {}, 'Name', this.name, make('small', { textContent: 'The folder of the run on this board.' })),
+      this.settings, this.more, this.known,
+      make('div', {}, make('small', { className: 'faint', textContent: 'The same in a terminal:' }), this.command), this.mistake,
+      make('div', { className: 'actions' }, this.needed, make('span', { className: 'space' }), make('button', { type: 'button', textContent: 'Cancel', onclick: () => this.dialog.close() }), this.go)));
+    this.fields();
+  }
+
+  async fields() {
+    this.schema = await ask('/board/methods/' + encodeURIComponent(this.method.value));
+    const properties = this.schema.properties;
+    const aliases = Object.keys(properties).filter(key => properties[key].$ref);
+    this.known.replaceChildren(...Object.keys(properties).filter(key => !OWN.has(key) && !aliases.includes(key))
+      .map(key => make('option', { value: key, textContent: properties[key].description })));
+    this.settings.replaceChildren();
+    const required = (this.schema.required ?? []).filter(key => !OWN.has(key));
+    [...new Set([...required, ...USUAL, ...Object.keys(this.values)])].filter(key => properties[key]).forEach(key => this.field(key));
+    this.check();
+  }
+
+  /** Adds a field for a setting, with its description and default. */
+  field(key) {
+    const there = this.settings.querySelector(`[data-key="${CSS.escape(key)}"]`);
+    if (there) { return there; }
+    const { description, type, enum: constants, default: usual } = this.schema.properties[key];
+    const shown = usual === undefined || Array.isArray(usual) && !usual.length ? '' : String(usual);
+    const options = constants ?? (type === 'boolean' ? ['true', 'false'] : undefined);
+    const change = event => { this.values[key] = event.target.value; this.check(); };
+    const input = options ? make('select', { onchange: change }, make('option', { value: '', textContent: shown || '–' }),
+      ...options.filter(each => String(each) !== shown).map(each => make('option', { value: each, textContent: each })))
+      : make('input', { type: 'text', placeholder: shown, required: (this.schema.required ?? []).includes(key), oninput: change });
+    input.value = this.values[key] ?? '';
+    input.setAttribute('aria-label', key);
+    input.setAttribute('aria-describedby', 'about-' + key);
+    const label = make('label', { 'data-key': key }, key, input, make('small', { id: 'about-' + key, textContent: description }));
+    this.settings.append(label);
+    return label;
+  }
+
+  form() {
+    const fields = [...this.settings.children].map(label => label.dataset.key);
+    return { method: this.method.value, name: this.name.value,
+      settings: Object.fromEntries(fields.filter(key => this.values[key]).map(key => [key, this.values[key]])) };
+  }
+
+  /** Shows the command line, or what is wrong, after a short pause in typing. */
+  check() {
+    clearTimeout(this.timer);
+    const missing = [...this.settings.querySelectorAll(':invalid')].map(input => input.closest('label').dataset.key);
+    this.needed.textContent = missing.length ? `Still needed: ${missing.join(' and ')}` : '';
+    if (missing.length) {
+      this.command.textContent = this.mistake.textContent = '';
+      this.go.disabled = true;
+      return;
+    }
+    this.timer = setTimeout(async () => {
+      try {
+        this.command.textContent = (await ask('/board/command', this.form())).command;
+        this.mistake.textContent = '';
+        this.go.disabled = false;
+      } catch (failure) {
+        this.command.textContent = '';
+        this.mistake.textContent = failure.message;
+        this.go.disabled = true;
+      }
+    }, PAUSE);
+  }
+
+  async start() {
+    try {
+      this.started((await ask('/board/start', this.form())).run);
+      this.dialog.close();
+    } catch (failure) { this.mistake.textContent = failure.message; }
+  }
+}

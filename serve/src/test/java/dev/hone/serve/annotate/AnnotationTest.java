@@ -1,0 +1,206 @@
+package dev.hone.serve.annotate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import module java.base;
+import dev.hone.config.ConfigException;
+import dev.hone.serve.Json;
+import dev.hone.text.Message;
+import dev.hone.text.data.DataKind;
+import dev.hone.text.data.Dataset;
+import dev.hone.text.data.Label;
+import dev.hone.text.data.Passage;
+import dev.hone.text.data.ReadOptions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+
+class AnnotationTest {
+    private static final String ROWS = """
+            {"prompt": "first", "responses": ["good", "bad", "<b>worst</b>"]}
+            {"prompt": "second", "responses": ["yes", "no"]}
+            """;
+
+    @TempDir
+    private Path folder;
+
+    private Path out() { return folder.resolve("out"); }
+
+    private AnnotationServer start(String rows, Map<String, ?> settings) throws IOException {
+        return AnnotationServer.start(Files.writeString(folder.resolve("data.jsonl"), rows), out(), 0, settings,
+                Optional.empty());
+    }
+
+    /** Places of answers as shown, in the wanted order. */
+    private static List<List<Integer>> ranked(JsonNode record, String... order) {
+        List<String> shown = record.path("answers").valueStream().map(each -> each.asString("")).toList();
+        return Arrays.stream(order).map(group -> Arrays.stream(group.split("=")).map(shown::indexOf).toList()).toList();
+    }
+
+    private static Map<String, Object> judgement(JsonNode record, String annotator, Object... more) {
+        Map<String, Object> judgement = Json.object("id", UUID.randomUUID().toString(), "annotator", annotator, "item",
+                record.path("item").asString(""), "state", "done");
+        judgement.putAll(Json.object(more));
+        return judgement;
+    }
+
+    private Dataset rows(String file, DataKind kind) {
+        return Dataset.read(List.of(out().resolve(file).toString()), ReadOptions.defaults().withKind(kind));
+    }
+
+    @Test
+    void ranksBecomeTheRowsThatTrainingReads() throws IOException {
+        try (AnnotationServer server = start(ROWS, Map.of())) {
+            JsonNode first = server.post("/annotate/next", Map.of("annotator", "Ada"));
+            JsonNode second = server.post("/annotate/judge", judgement(first, "Ada", "groups",
+                    ranked(first, "good", "<b>worst</b>=bad"), "text", "much better"));
+            JsonNode end = server.post("/annotate/judge", judgement(second, "Ada", "groups", ranked(second, "yes=no")));
+            assertThat(end.path("item").isNull()).isTrue();
+        }
+        assertThat(rows("pairs.jsonl", DataKind.PREFERENCES).samples()).hasSize(2).allSatisfy(pair -> {
+            assertThat(pair.prompt().messages()).containsExactly(Message.user("first"));
+            assertThat(pair.answers().getFirst().messages()).containsExactly(Message.assistant("good"));
+        });
+        assertThat(rows("rankings.jsonl", DataKind.RANKED).samples()).singleElement().satisfies(ranking -> assertThat(
+                ranking.answers().stream().map(Passage::text)).containsExactly("good", "bad"));
+        assertThat(rows("demonstrations.jsonl", DataKind.DEMONSTRATIONS).samples().getFirst().messages())
+                .containsExactly(Message.user("first"), Message.assistant("much better"));
+        assertThat(rows("trees.jsonl", DataKind.RANKED).samples().getFirst()).satisfies(tree -> {
+            assertThat(tree.answers().stream().map(Passage::text)).containsExactly("good", "bad", "<b>worst</b>");
+            assertThat(tree.numbers(Label.PLACE)).containsExactly(0.0, 1.0, 1.0);
+        });
+    }
+
+    @Test
+    void allBadYieldsNoPair() throws IOException {
+        try (AnnotationServer server = start(ROWS, Map.of())) {
+            JsonNode first = server.post("/annotate/next", Map.of("annotator", "Ada"));
+            server.post("/annotate/judge", judgement(first, "Ada", "all_bad", true));
+        }
+        assertThat(out().resolve("pairs.jsonl")).doesNotExist();
+        assertThat(out().resolve("annotations.jsonl")).content().contains("\"all_bad\":true", "\"order\"");
+    }
+
+    @Test
+    void labelsAndScores() throws IOException {
+        String single = "{\"prompt\": \"p\", \"completion\": \"c\"}\n";
+        try (AnnotationServer server = start(single, Map.of())) {
+            assertThat(server.annotation().task()).isEqualTo(Task.YES_NO);
+            JsonNode record = server.post("/annotate/next", Map.of("annotator", "Ada"));
+            assertThat(server.post("/annotate/judge", judgement(record, "Ada", "scores", List.of(2))).path("error")
+                    .path("message").asString("")).contains("from 0 to 1");
+            server.post("/annotate/judge", judgement(record, "Ada", "scores", List.of(0)));
+        }
+        assertThat(rows("labels.jsonl", DataKind.JUDGED).samples().getFirst().is(Label.DESIRABLE, 0)).isFalse();
+        Path other = folder.resolve("scale");
+        try (AnnotationServer server = start(ROWS, Map.of("task", "scale", "out", other.toString()))) {
+            JsonNode record = server.post("/annotate/next", Map.of("annotator", "Ada"));
+            List<Integer> scores = record.path("answers").valueStream()
+                    .map(each -> each.asString("").equals("good") ? 5 : 1).toList();
+            server.post("/annotate/judge", judgement(record, "Ada", "scores", scores));
+        }
+        assertThat(other.resolve("scores.jsonl")).content().contains("[\"good\",\"bad\",\"<b>worst</b>\"]",
+                "[5.0,1.0,1.0]");
+    }
+
+    @Test
+    void twoPeopleGetDifferentRecordsAndBothCountOnTheSame() throws IOException {
+        try (AnnotationServer server = start(ROWS, Map.of())) {
+            JsonNode ada = server.post("/annotate/next", Map.of("annotator", "Ada"));
+            JsonNode bob = server.post("/annotate/next", Map.of("annotator", "Bob"));
+            assertThat(ada.path("item")).isNotEqualTo(bob.path("item"));
+            assertThat(server.post("/annotate/next", Map.of("annotator", "Eve")).path("item").isNull()).isTrue();
+            server.post("/annotate/judge", judgement(ada, "Ada", "groups", ranked(ada, "good", "bad", "<b>worst</b>")));
+            JsonNode same = Json.MAPPER.readTree(Json.text(Json.object("item", ada.path("item"), "answers",
+                    new Item(ada.path("item").asString(""), List.of(), List.of("good", "bad", "<b>worst</b>"), "")
+                            .order("Bob").stream().map(List.of("good", "bad", "<b>worst</b>")::get).toList())));
+            server.post("/annotate/judge",
+                    judgement(same, "Bob", "groups", ranked(same, "bad", "good", "<b>worst</b>")));
+            assertThat(server.annotation().done()).isEqualTo(2);
+        }
+        assertThat(rows("pairs.jsonl", DataKind.PREFERENCES).samples()).hasSize(2)
+                .allSatisfy(pair -> assertThat(pair.answers().getLast().text()).isEqualTo("<b>worst</b>"));
+    }
+
+    @Test
+    void undoOpensTheRecordAgainAfterARestartToo() throws IOException {
+        String item;
+        try (AnnotationServer server = start(ROWS, Map.of())) {
+            JsonNode first = server.post("/annotate/next", Map.of("annotator", "Ada"));
+            item = first.path("item").asString("");
+            server.post("/annotate/judge", judgement(first, "Ada", "groups", ranked(first, "good", "bad",
+                    "<b>worst</b>")));
+        }
+        try (AnnotationServer server = start("{\"prompt\": \"other\", \"responses\": [\"a\", \"b\"]}\n", Map.of())) {
+            assertThat(server.annotation().done()).isEqualTo(1);
+            JsonNode again = server.post("/annotate/undo", Map.of("annotator", "Ada"));
+            assertThat(again.path("item").asString("")).isEqualTo(item);
+            assertThat(again.path("judgement").path("groups").size()).isEqualTo(3);
+            assertThat(server.annotation().done()).isZero();
+            assertThat(server.post("/annotate/undo", Map.of("annotator", "Ada")).path("error").path("message")
+                    .asString("")).isEqualTo("there is nothing to undo");
+        }
+        assertThat(out().resolve("pairs.jsonl")).isEmptyFile();
+    }
+
+    @Test
+    void anotherTaskNeedsAnotherFolder() throws IOException {
+        try (AnnotationServer server = start(ROWS, Map.of())) {
+            JsonNode first = server.post("/annotate/next", Map.of("annotator", "Ada"));
+            server.post("/annotate/judge", judgement(first, "Ada", "all_bad", true));
+        }
+        assertThatThrownBy(() -> start(ROWS, Map.of("task", "scale"))).isInstanceOf(ConfigException.class)
+                .hasMessageContaining("rank, as before");
+        start(ROWS, Map.of()).close();
+    }
+
+    @Test
+    void aModelWritesTheAnswersAndATrainedOneThoseThatNobodyHasSeen() throws Exception {
+        String prompts = IntStream.range(0, 5).mapToObj(i -> "{\"prompt\": \"p" + i + "\"}\n")
+                .collect(Collectors.joining());
+        Path data = Files.writeString(folder.resolve("prompts.jsonl"), prompts);
+        try (AnnotationServer server = AnnotationServer.start(data, out(), 0, Map.of(), Optional.of(model("old")))) {
+            JsonNode first = waiting(server, "old");
+            server.post("/annotate/judge", judgement(first, "Ada", "groups", List.of(List.of(0), List.of(1))));
+            server.annotation().change(model("new"));
+            waiting(server, "new");
+        }
+        assertThat(out().resolve("annotations.jsonl")).content().contains("\"model\":\"old\"");
+    }
+
+    @Test
+    void linesOfATextFileArePrompts() throws IOException {
+        Path lines = Files.writeString(folder.resolve("prompts.txt"), "Hello\nGood morning\n");
+        assertThat(ItemReader.read(List.of(lines.toString())).stream().map(Item::prompt)).containsExactly(
+                List.of(Message.user("Hello")), List.of(Message.user("Good morning")));
+    }
+
+    private static AnswerWriter model(String name) {
+        return new AnswerWriter() {
+            @Override public String model() { return name; }
+
+            @Override public List<List<String>> write(List<List<Message>> prompts, int round) {
+                return new AbstractList<>() { // slow, so that a change of the model meets a half-stored batch
+                    @Override
+                    public List<String> get(int index) {
+                        LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
+                        return List.of(name + " 1", name + " 2");
+                    }
+
+                    @Override
+                    public int size() { return prompts.size(); }
+                };
+            }
+        };
+    }
+
+    private static JsonNode waiting(AnnotationServer server, String model) throws IOException, InterruptedException {
+        for (int i = 0; i < 600; i++) {
+            JsonNode next = server.post("/annotate/next", Map.of("annotator", "Eve"));
+            if (next.path("answers").path(0).asString("").startsWith(model)) { return next; }
+            Thread.sleep(50);
+        }
+        throw new AssertionError("no answers of " + model);
+    }
+}

@@ -1,0 +1,128 @@
+package dev.hone.serve.board;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import module java.base;
+import dev.hone.serve.Json;
+import dev.hone.serve.RawClient;
+import dev.hone.serve.ServerSettings;
+import dev.hone.serve.WebServer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+
+class BoardTest {
+    @TempDir
+    private Path folder;
+    private WebServer server = null;
+
+    @BeforeEach
+    void start() {
+        RunStarter starter = new RunStarter(folder, FakeHone.class.getName(), words -> String.join(" ", words));
+        server = WebServer.start(ServerSettings.local(), Optional.empty(),
+                new Board(folder, Optional.of(starter)).routes(), System.err::println);
+    }
+
+    @AfterEach
+    void stop() { server.close(); }
+
+    private JsonNode get(String path) throws IOException {
+        return Json.MAPPER.readTree(new RawClient(server).send("GET", path, "").body());
+    }
+
+    private JsonNode post(String path, Object body) throws IOException {
+        return Json.MAPPER.readTree(new RawClient(server).send("POST", path, Json.text(body),
+                "Content-Type: application/json").body());
+    }
+
+    @Test
+    void listsRunsInSubfoldersButNotPartsOfRuns() throws IOException {
+        RunFixtures.run(folder.resolve("one"), 10, 0.1);
+        RunFixtures.run(folder.resolve("sweep/<b>two</b>"), 20, 0.2);
+        RunFixtures.run(folder.resolve("one/checkpoint-5"), 5, 0.1);
+        JsonNode runs = get("/board/runs").path("runs");
+        assertThat(runs.valueStream().map(run -> run.path("id").asString(""))).containsExactly("one",
+                "sweep/<b>two</b>");
+        assertThat(runs.path(0).path("state").asString("")).isEqualTo("finished");
+        assertThat(runs.path(0).path("step").asInt(0)).isEqualTo(10);
+        assertThat(runs.path(0).path("share").asDouble(0)).isEqualTo(1);
+        assertThat(runs.path(0).path("values").path("loss").asDouble(0)).isEqualTo(1);
+        assertThat(get("/board/about?run=one").path("settings").path("learning_rate").asDouble(0)).isEqualTo(0.1);
+    }
+
+    /** Names select from the list. They are no paths. */
+    @Test
+    void unknownAndDeletedRunsAreNotFound() throws IOException {
+        Path run = RunFixtures.run(folder.resolve("inside/a"), 3, 0.1);
+        RunFixtures.run(folder.resolve("b"), 3, 0.1);
+        assertThat(get("/board/curves?run=inside/a").path("curves").path("loss").path("y").size()).isEqualTo(3);
+        for (String name : List.of("inside/../b", "/etc", "..", "inside%2F..%2Fb", "")) {
+            assertThat(get("/board/curves?run=" + name).path("error").path("code").asString(""))
+                    .isEqualTo("run_not_found");
+        }
+        Files.delete(run.resolve("metrics.jsonl"));
+        Files.delete(run.resolve("manifest.json"));
+        Files.delete(run);
+        assertThat(get("/board/curves?run=inside/a").path("error").path("code").asString(""))
+                .isEqualTo("run_not_found");
+    }
+
+    @Test
+    void showsTheLatestCompletionsFirst() throws IOException {
+        Path run = RunFixtures.run(folder.resolve("a"), 3, 0.1);
+        Files.writeString(run.resolve("rollouts.jsonl"), "{\"step\":1,\"completion\":\"old\"}\n"
+                + "{\"step\":2,\"completion\":\"<i>new</i>\"}\n{\"step\":3,\"compl");
+        assertThat(get("/board/answers?run=a").path("answers").valueStream()
+                .map(row -> row.path("completion").asString(""))).containsExactly("<i>new</i>", "old");
+    }
+
+    private static Map<String, Object> form(String name, Map<String, String> settings) {
+        return Map.of("method", "sft", "name", name, "settings", settings);
+    }
+
+    @Test
+    void startsARunWithTheShownCommand() throws Exception {
+        Map<String, Object> form = form("first", Map.of("model", "m", "data", "rows.jsonl"));
+        assertThat(post("/board/command", form).path("command").asString("")).startsWith("hone sft --")
+                .contains("--model m", "--data rows.jsonl").endsWith("--out " + folder.resolve("first"));
+        assertThat(post("/board/start", form).path("run").asString("")).isEqualTo("first");
+        assertThat(state("first")).isEqualTo("finished");
+        assertThat(post("/board/start", form).path("error").path("message").asString("")).contains("another name");
+    }
+
+    @Test
+    void aRunThatFailsShowsItsLog() throws Exception {
+        post("/board/start", form("bad", Map.of("model", "missing", "data", "rows.jsonl")));
+        assertThat(state("bad")).isEqualTo("failed");
+        assertThat(get("/board/about?run=bad").path("log").asString("")).contains("there is no such model");
+    }
+
+    private String state(String run) throws IOException, InterruptedException {
+        for (int i = 0; i < 3600; i++) {
+            String state = get("/board/runs").path("runs").valueStream()
+                    .filter(each -> each.path("id").asString("").equals(run))
+                    .map(each -> each.path("state").asString("")).findFirst().orElse("");
+            if (!state.equals("starting") && !state.isEmpty()) { return state; }
+            Thread.sleep(50);
+        }
+        return "late";
+    }
+
+    /** Only checked settings reach the process, and the folder is always a new one of the board. */
+    @Test
+    void refusesWhatIsNoSetting() throws IOException {
+        assertThat(post("/board/command", form("a", Map.of("model", "m", "data", "d", "learning_rate", "fast")))
+                .path("error").path("message").asString("")).contains("learning_rate", "fast");
+        for (String key : List.of("out", "overwrite", "config", "no_such_setting", "model --out")) {
+            assertThat(post("/board/start", form("a", Map.of("model", "m", "data", "d", key, "x"))).path("error")
+                    .path("param").asString("")).isEqualTo(key);
+        }
+        for (String name : List.of("../a", "a/b", ".a", "", "-a", "a b")) {
+            assertThat(post("/board/start", form(name, Map.of("model", "m", "data", "d"))).path("error").path("param")
+                    .asString("")).isEqualTo("name");
+        }
+        assertThat(folder).isEmptyDirectory();
+    }
+}

@@ -1,0 +1,234 @@
+package dev.hone.serve.openai;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import module java.base;
+import dev.hone.serve.RawClient;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+class OpenAiRoutesTest {
+    private static final String HI = "'model':'small','messages':[{'role':'user','content':'Hi'}]";
+    private static final String TOOL = "'tools':[{'type':'function','function':{'name':'f','parameters':{'type':'object','properties':"
+            + "{'x':{'type':'integer','minimum':1,'maximum':9}},'required':['x']}}}]";
+
+    @TempDir
+    private static Path folder;
+    private static SmallServer server;
+
+    @BeforeAll
+    static void start() throws Exception {
+        server = SmallServer.start(folder, 4);
+        chat(",'max_tokens':1"); // a model keeps some tables from its first use on
+        server.rest();
+    }
+
+    @AfterAll
+    static void stop() { server.close(); }
+
+    @AfterEach
+    void rest() throws InterruptedException { server.rest(); }
+
+    private static JsonNode chat(String more) throws IOException {
+        return server.json("/v1/chat/completions", "{" + HI + more + "}");
+    }
+
+    /** The chunks of a streamed answer. */
+    private static List<JsonNode> chunks(String path, String body) throws IOException {
+        RawClient.Answer answer = server.post(path, body);
+        assertThat(answer.header("Content-Type")).isEqualTo("text/event-stream");
+        List<String> events = answer.body().lines().filter(line -> line.startsWith("data: "))
+                .map(line -> line.substring(6)).toList();
+        assertThat(events.getLast()).isEqualTo("[DONE]");
+        return events.subList(0, events.size() - 1).stream().map(JsonMapper.shared()::readTree).toList();
+    }
+
+    @Test
+    void theSameSeedGivesTheSameAnswerWholeAndStreamed() throws IOException {
+        String wishes = ",'max_tokens':12,'temperature':1,'seed':7,'n':2";
+        JsonNode whole = chat(wishes);
+        assertThat(whole.at("/usage/completion_tokens").asInt()).isBetween(2, 24);
+        assertThat(whole.at("/choices/0/finish_reason").asString()).isIn("length", "stop");
+        List<JsonNode> chunks = chunks("/v1/chat/completions",
+                "{" + HI + wishes + ",'stream':true,'stream_options':{'include_usage':true}}");
+        for (int index = 0; index < 2; index++) {
+            int at = index;
+            List<JsonNode> own = chunks.stream().map(chunk -> chunk.path("choices").path(0))
+                    .filter(choice -> choice.path("index").asInt(-1) == at).toList();
+            assertThat(own.getFirst().at("/delta/role").asString()).isEqualTo("assistant");
+            assertThat(
+                    own.stream().map(choice -> choice.at("/delta/content").asString("")).collect(Collectors.joining()))
+                    .isEqualTo(whole.at("/choices/" + index + "/message/content").asString());
+            assertThat(own.getLast().get("finish_reason")).isEqualTo(whole.at("/choices/" + index + "/finish_reason"));
+            assertThat(chunks.get(index).at("/choices/0/index").asInt()).isEqualTo(index); // all roles come first
+        }
+        assertThat(chunks.getLast().get("choices")).isEmpty();
+        assertThat(chunks.getLast().get("usage")).isEqualTo(whole.get("usage"));
+        assertThat(chunks.stream().filter(chunk -> chunk.has("usage"))).hasSize(1);
+    }
+
+    @Test
+    void logProbsAreThoseOfTheShownTokens() throws IOException {
+        JsonNode choice = chat(",'max_tokens':5,'temperature':0,'logprobs':true,'top_logprobs':3,'ignore_eos':true")
+                .at("/choices/0");
+        JsonNode tokens = choice.at("/logprobs/content");
+        assertThat(tokens).hasSize(5).allSatisfy(token -> {
+            assertThat(token.get("top_logprobs")).hasSize(3);
+            assertThat(token.get("logprob")).isEqualTo(token.at("/top_logprobs/0/logprob")); // greedy
+            assertThat(token.get("logprob").asDouble()).isNegative();
+        });
+    }
+
+    @Test
+    void anAnswerFitsItsSchema() throws IOException {
+        String schema = "{'type':'object','properties':{'a':{'enum':['x','y']},'b':{'type':'integer','maximum':99,'minimum':0}},'required':['a','b']}";
+        JsonNode answer = chat(
+                ",'temperature':1,'seed':1,'max_tokens':200,'response_format':{'type':'json_schema','json_schema':{'name':'n','schema':"
+                        + schema + "}}}".replaceFirst("}$", ""));
+        JsonNode json = JsonMapper.shared().readTree(answer.at("/choices/0/message/content").asString());
+        assertThat(json.get("a").asString()).isIn("x", "y");
+        assertThat(json.get("b").asInt()).isBetween(0, 99);
+        assertThat(answer.at("/choices/0/finish_reason").asString()).isEqualTo("stop");
+    }
+
+    @ParameterizedTest
+    @CsvSource(quoteCharacter = '`', value = {"`'required'`", "`{'type':'function','function':{'name':'f'}}`"})
+    void aToolCanBeForced(String choice) throws IOException {
+        String wishes = "," + TOOL + ",'tool_choice':" + choice + ",'temperature':1,'max_tokens':200";
+        JsonNode message = chat(wishes).at("/choices/0");
+        assertThat(message.get("finish_reason").asString()).isEqualTo("tool_calls");
+        assertThat(message.at("/message/content").isNull()).isTrue();
+        assertThat(message.at("/message/tool_calls/0/id").asString()).matches("[a-z0-9]{9}");
+        JsonNode arguments = JsonMapper.shared()
+                .readTree(message.at("/message/tool_calls/0/function/arguments").asString());
+        assertThat(arguments.get("x").asInt()).isBetween(1, 9);
+        List<JsonNode> calls = chunks("/v1/chat/completions", "{" + HI + wishes + ",'stream':true}").stream()
+                .map(chunk -> chunk.at("/choices/0/delta/tool_calls/0")).filter(call -> !call.isMissingNode()).toList();
+        assertThat(calls).singleElement().returns("f", call -> call.at("/function/name").asString())
+                .returns(0, call -> call.get("index").asInt());
+    }
+
+    /** As evaluation tools ask: the prompt's tokens and exactly one more, for several prompts in their order. */
+    @Test
+    void completionsTellHowProbableAPromptIs() throws IOException {
+        JsonNode answer = server.json("/v1/completions",
+                "{'model':'small','prompt':[[5,6,7,8],[9,10]],'max_tokens':1,'echo':true,'logprobs':1,'temperature':0}");
+        assertThat(answer.get("choices")).hasSize(2);
+        for (int index = 0; index < 2; index++) {
+            JsonNode choice = answer.get("choices").get(index);
+            int length = index == 0 ? 5 : 3;
+            assertThat(choice.get("index").asInt()).isEqualTo(index);
+            assertThat(choice.at("/logprobs/token_logprobs")).hasSize(length);
+            assertThat(choice.at("/logprobs/token_logprobs/0").isNull()).isTrue();
+            assertThat(choice.at("/logprobs/text_offset/0").asInt()).isZero();
+            for (int i = 1; i < length; i++) {
+                double own = choice.at("/logprobs/token_logprobs/" + i).asDouble();
+                double best = choice.at("/logprobs/top_logprobs/" + i).valueStream().mapToDouble(JsonNode::asDouble)
+                        .max().orElseThrow();
+                assertThat(own).isNegative().isLessThanOrEqualTo(best);
+            }
+        }
+        JsonNode alone = server.json("/v1/completions",
+                "{'model':'small','prompt':[9,10],'max_tokens':0,'echo':true,'logprobs':0}");
+        assertThat(alone.at("/choices/0/logprobs/token_logprobs/1").asDouble())
+                .isCloseTo(answer.at("/choices/1/logprobs/token_logprobs/1").asDouble(), within(1e-4));
+        assertThat(alone.at("/choices/0/logprobs/tokens")).hasSize(2);
+    }
+
+    @Test
+    void streamedCompletionsAreTheSameText() throws IOException {
+        String body = "{'model':'small','prompt':['ab','cd'],'max_tokens':6,'temperature':0,'stop':['zz']";
+        JsonNode whole = server.json("/v1/completions", body + "}");
+        List<JsonNode> chunks = chunks("/v1/completions", body + ",'stream':true}");
+        for (int index = 0; index < 2; index++) {
+            int at = index;
+            assertThat(chunks.stream().map(chunk -> chunk.at("/choices/0"))
+                    .filter(choice -> choice.get("index").asInt() == at)
+                    .map(choice -> choice.get("text").asString()).collect(Collectors.joining()))
+                    .isEqualTo(whole.at("/choices/" + index + "/text").asString());
+        }
+    }
+
+    @Test
+    void textAndTokensGoBothWays() throws IOException {
+        JsonNode tokens = server.json("/tokenize", "{'prompt':'a cat','add_special_tokens':false}");
+        assertThat(tokens.get("count").asInt()).isEqualTo(tokens.get("tokens").size());
+        assertThat(server.json("/detokenize", "{'tokens':" + tokens.get("tokens") + "}").get("prompt").asString())
+                .isEqualTo("a cat");
+        JsonNode info = JsonMapper.shared()
+                .readTree(new RawClient(server.server()).send("GET", "/tokenizer_info", "").body());
+        JsonNode end = server.json("/tokenize", "{'prompt':" + info.get("eos_token") + ",'add_special_tokens':false}");
+        assertThat(end.get("tokens")).hasSize(1);
+    }
+
+    /** A message cannot end its turn or begin another one by spelling the marks of the template. */
+    @Test
+    void specialTokensInMessagesAreText() throws IOException {
+        String question = "{'model':'small','messages':[{'role':'user','content':'%s'}]}";
+        int plain = server.json("/tokenize", question.formatted("a")).get("count").asInt();
+        JsonNode info = JsonMapper.shared()
+                .readTree(new RawClient(server.server()).send("GET", "/tokenizer_info", "").body());
+        JsonNode spelled = server.json("/tokenize", question.formatted("a" + info.get("eos_token").asString()));
+        assertThat(spelled.get("count").asInt()).isGreaterThan(plain + 2);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            'model':'other','messages':[]                                   | 404 | model_not_found
+            'model':'../small','messages':[]                                | 404 | model_not_found
+            'messages':[]                                                   | 400 | at least one message
+            'model':'small'                                                 | 400 | messages is missing
+            'model':'small','messages':[{'role':'judge','content':'a'}]     | 400 | messages[0].role
+            'model':'small','messages':[{'role':'user','content':[{'type':'image_url'}]}] | 400 | messages[0].content[0].type
+            %,'n':1000000                                                   | 400 | expected a whole number from 1 to 128
+            %,'temperature':-1                                              | 400 | expected a number from 0
+            %,'temperature':'hot'                                           | 400 | temperature
+            %,'presence_penalty':0.5                                        | 400 | repetition_penalty
+            %,'logit_bias':{'5':1}                                          | 400 | logit_bias
+            %,'functions':[{}]                                              | 400 | functions
+            %,'top_logprobs':2                                              | 400 | logprobs: true
+            %,'tool_choice':'required'                                      | 400 | tools beside it
+            %,'chat_template_kwargs':{'messages':3}                         | 400 | cannot be set by a request
+            %,'chat_template':'{{ 1 }}','max_tokens':1                      | 200 | choices
+            %,'response_format':{'type':'json_schema','json_schema':{'name':'a','schema':{'enum':[]}}} | 400 | no text fits
+            %,'response_format':{'type':'json_schema','json_schema':{'name':'a','schema':{'type':'string','pattern':'(a+)+(?=b)'}}} | 400 | a special group
+            %,'response_format':{'type':'xml'}                              | 400 | json_schema
+            %,'user':'me','metadata':{},'store':false,'max_tokens':1,'anything':[] | 200 | choices""")
+    void whatCannotBeDoneIsRefusedByName(String fields, int status, String words) throws IOException {
+        RawClient.Answer answer = server.post("/v1/chat/completions", "{" + fields.replace("%", HI) + "}");
+        assertThat(answer.status()).as(answer.body()).isEqualTo(status);
+        assertThat(answer.body()).contains(words);
+    }
+
+    @Test
+    void aLongPromptHasACodeThatClientsKnow() throws IOException {
+        RawClient.Answer answer = server.post("/v1/chat/completions",
+                "{'model':'small','messages':[{'role':'user','content':'" + "word ".repeat(3000) + "'}]}");
+        assertThat(answer.status()).isEqualTo(400);
+        assertThat(answer.body()).contains("context_length_exceeded", "expected fewer than 2048");
+        assertThat(server.post("/v1/responses", "{}").body()).contains("set_default_openai_api");
+    }
+
+    /** Many replies are asked for at once, more than may wait; the ones that run are cancelled when their client leaves. */
+    @Test
+    void aFullQueueAndClientsThatLeave() throws Exception {
+        String endless = "{" + HI + ",'max_tokens':1900,'ignore_eos':true,'stream':true,'n':%d}";
+        assertThat(server.post("/v1/chat/completions", endless.formatted(128).replace('\'', '"')))
+                .returns(429, RawClient.Answer::status).returns("2", answer -> answer.header("Retry-After"));
+        try (Socket client = new RawClient(server.server()).open("POST", "/v1/chat/completions",
+                endless.formatted(2).replace('\'', '"'), "Content-Type: application/json")) {
+            client.getInputStream().readNBytes(100);
+        }
+        server.rest();
+        assertThat(chat(",'max_tokens':1").get("choices")).hasSize(1);
+        assertThat(server.log()).isEmpty();
+    }
+}

@@ -1,0 +1,78 @@
+package dev.hone.serve.pages;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import module java.base;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.AriaRole;
+import com.microsoft.playwright.options.ColorScheme;
+import dev.hone.serve.ServerSettings;
+import dev.hone.serve.WebServer;
+import dev.hone.serve.annotate.AnnotationServer;
+import dev.hone.serve.board.Board;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Makes the pictures of the manual: {@code -Dhone.quickstart=FOLDER} names the folder of a finished quickstart, which
+ * the board shows.
+ */
+class PagePicturesTest {
+    private static final Path PICTURES = Path.of("docs/pictures").toAbsolutePath();
+    private static final List<String> RECORDS = List.of(
+            """
+                    {"prompt": "How do I keep basil fresh after I have bought it?", "responses": [\
+                    "Put the stems in a glass of water, like flowers, and leave it on the counter. Change the water every two days. \
+                    Do not put basil in the fridge: the cold makes the leaves black.", \
+                    "Basil is a herb of the mint family. It comes from tropical regions and is used in many kitchens around the world.", \
+                    "Store it in the fridge."]}""",
+            "{\"prompt\": \"What is a leap year?\", \"responses\": [\"A year with 366 days.\", \"A long year.\"]}");
+
+    private static void shoot(Page page, String name) {
+        page.waitForTimeout(500); // animations
+        page.screenshot(new Page.ScreenshotOptions().setPath(folder().resolve(name + ".png")));
+    }
+
+    /** The module's folder is the working directory of Maven, the root that of other tools. */
+    private static Path folder() {
+        return Files.isDirectory(PICTURES) ? PICTURES : Path.of("../docs/pictures").toAbsolutePath().normalize();
+    }
+
+    @Test
+    void board(@TempDir Path empty) throws IOException {
+        String quickstart = System.getProperty("hone.quickstart", "");
+        assumeTrue(!quickstart.isEmpty(), "-Dhone.quickstart is not set");
+        Board board = new Board(Path.of(quickstart), Optional.empty());
+        try (TestBrowser browser = TestBrowser.open();
+                WebServer server = WebServer.start(ServerSettings.local(), Optional.empty(), Stream.concat(
+                        Pages.board().stream(), board.routes().stream()).toList(), System.err::println)) {
+            Page page = browser.page(server, 1200, ColorScheme.LIGHT);
+            page.getByRole(AriaRole.BUTTON, new Page.GetByRoleOptions().setName("grpo")).first().click();
+            page.getByRole(AriaRole.CHECKBOX, new Page.GetByRoleOptions().setName("Compare rlhf")).check();
+            assertThat(page.locator(".legend").first()).containsText("rlhf");
+            shoot(page, "board");
+        }
+        Path data = Files.write(empty.resolve("data.jsonl"), RECORDS);
+        Path guidelines = Files.writeString(empty.resolve("guidelines.txt"), """
+                A good answer helps the person who asks.
+
+                1. A right answer beats a wrong one.
+                2. Of two right answers, the more useful one is better.
+                3. If they are equally useful, the shorter one is better.""");
+        try (TestBrowser browser = TestBrowser.open();
+                AnnotationServer server = AnnotationServer.start(data, empty.resolve("out"), 0,
+                        Map.of("guidelines", guidelines.toString()), Optional.empty())) {
+            Page page = browser.page(server.web(), 1200, ColorScheme.LIGHT);
+            page.locator("#name").fill("Ada");
+            page.keyboard().press("Enter");
+            page.locator(".answer")
+                    .filter(new com.microsoft.playwright.Locator.FilterOptions().setHasText("like flowers"))
+                    .click();
+            page.locator(".answer")
+                    .filter(new com.microsoft.playwright.Locator.FilterOptions().setHasText("in the fridge."))
+                    .last().click();
+            shoot(page, "annotate");
+        }
+    }
+}

@@ -1,0 +1,88 @@
+package dev.hone.serve.pages;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import module java.base;
+import com.microsoft.playwright.Browser;
+import com.microsoft.playwright.BrowserType;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Playwright;
+import com.microsoft.playwright.assertions.PlaywrightAssertions;
+import com.microsoft.playwright.options.ColorScheme;
+import dev.hone.serve.WebServer;
+
+/** A Chromium of this machine without a window. Tests are skipped if there is none on the PATH. */
+final class TestBrowser implements AutoCloseable {
+    /** In milliseconds; a busy machine needs that long. */
+    private static final double TIMEOUT = 90_000;
+    private static final List<String> NAMES = List.of("chromium", "chromium-browser", "google-chrome");
+    private static final List<String> QUIET = List.of("--disable-gpu", "--disable-quic", "--no-first-run",
+            "--disable-background-networking", "--disable-component-update", "--disable-sync");
+    /** Each control must have a name for screen readers, and nothing may be wider than the window. */
+    private static final String FAULTS = """
+            () => {
+              const shown = element => element.offsetParent !== null;
+              const named = element => (element.getAttribute('aria-label') || element.textContent.trim() || element.title
+                || [...(element.labels ?? [])].map(label => label.textContent.trim()).join('')
+                || document.getElementById(element.getAttribute('aria-labelledby'))?.textContent);
+              const faults = [...document.querySelectorAll('button, input, select, textarea, [role=img], progress, dialog')]
+                .filter(element => shown(element) && !named(element)).map(element => 'no name: ' + element.outerHTML.slice(0, 120));
+              const wide = document.documentElement.scrollWidth - document.documentElement.clientWidth;
+              return wide > 1 ? [...faults, `wider than the window by ${wide}`] : faults;
+            }""";
+
+    private final Playwright playwright;
+    private final Browser browser;
+    private final List<String> errors = new ArrayList<>();
+
+    private TestBrowser(Playwright playwright, Browser browser) {
+        this.playwright = playwright;
+        this.browser = browser;
+    }
+
+    static TestBrowser open() {
+        PlaywrightAssertions.setDefaultAssertionTimeout(TIMEOUT);
+        Optional<Path> chromium = Arrays.stream(Objects.requireNonNullElse(System.getenv("PATH"), "")
+                .split(File.pathSeparator)).flatMap(folder -> NAMES.stream().map(name -> Path.of(folder, name)))
+                .filter(Files::isExecutable).findFirst();
+        assumeTrue(chromium.isPresent(), "there is no Chromium on the PATH");
+        Playwright playwright = Playwright.create(new Playwright.CreateOptions().setEnv(
+                Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")));
+        return new TestBrowser(playwright, playwright.chromium().launch(new BrowserType.LaunchOptions()
+                .setExecutablePath(chromium.get()).setArgs(QUIET)));
+    }
+
+    /** Opens a page in a profile of its own. */
+    Page page(WebServer server, int width, ColorScheme colours) {
+        Page page = page(width, colours);
+        page.navigate(server.url());
+        return page;
+    }
+
+    /** Opens an empty page in a profile of its own. */
+    Page page(int width, ColorScheme colours) {
+        Page page = browser
+                .newContext(new Browser.NewContextOptions().setViewportSize(width, 800).setHasTouch(width < 500)
+                        .setColorScheme(colours))
+                .newPage();
+        page.setDefaultTimeout(TIMEOUT);
+        page.onPageError(errors::add);
+        page.onDialog(dialog -> {
+            errors.add("a dialog: " + dialog.message());
+            dialog.dismiss();
+        });
+        return page;
+    }
+
+    /** Checks labels and width in the current state of a page, and that no script failed. */
+    void requireFaultless(Page page) {
+        assertThat((List<?>) page.evaluate(FAULTS)).isEmpty();
+        assertThat(errors).isEmpty();
+    }
+
+    @Override public void close() {
+        browser.close();
+        playwright.close();
+    }
+}

@@ -1,0 +1,85 @@
+package dev.hone.tensor;
+
+import module java.base;
+
+/**
+ * Java threads that help with short loops, such as the matrix products of a decode step. Unlike OpenMP's threads, they
+ * are not waited for if they are late: the caller then does all the work. So a step takes little longer if another
+ * process or thread uses a processor for a moment.
+ */
+final class Helpers {
+    /** Helpers look for the next loop for this time before they sleep, because steps consist of many short loops. */
+    private static final long ALERT_NANOS = 200_000;
+    private static final int CHECKS = 64;
+    private static final Work IDLE = new Work(new SharedLoop(0, index -> {}), 0, 0);
+
+    private static final List<Helper> THREADS = new ArrayList<>();
+    private static final AtomicBoolean BUSY = new AtomicBoolean();
+    private static volatile Work current = IDLE;
+    private static long started;
+
+    private Helpers() {}
+
+    /** @param number counts the loops from 1 */
+    private record Work(SharedLoop loop, int helpers, long number) {}
+
+    /**
+     * Runs a loop on this thread and on free helpers.
+     *
+     * @param helpers maximum number of helpers
+     * @return false if another thread has the helpers; the loop is not started then
+     */
+    static boolean run(SharedLoop loop, int helpers) {
+        if (!BUSY.compareAndSet(false, true)) { return false; }
+        try {
+            while (THREADS.size() < helpers) { THREADS.add(new Helper(THREADS.size())); }
+            current = new Work(loop, helpers, ++started);
+            for (int i = 0; i < helpers; i++) { THREADS.get(i).wake(); }
+            loop.run();
+            loop.finish();
+        } finally {
+            current = IDLE; // keeps no data of the loop in memory
+            BUSY.set(false);
+        }
+        return true;
+    }
+
+    private static final class Helper {
+        private final int number;
+        private final Thread thread;
+        private volatile boolean asleep;
+
+        Helper(int number) {
+            this.number = number;
+            this.thread = Thread.ofPlatform().name("hone-helper-" + number).daemon().start(this::work);
+        }
+
+        void wake() { if (asleep) { LockSupport.unpark(thread); } }
+
+        private void work() {
+            long last = 0;
+            while (true) { last = help(await(last)); }
+        }
+
+        private long help(Work work) {
+            if (number < work.helpers) { work.loop.run(); }
+            return work.number;
+        }
+
+        /** Waits for a loop after the given one. */
+        private Work await(long last) {
+            long begun = System.nanoTime();
+            Work found = current;
+            for (int i = 1; found.number <= last; i++) {
+                Thread.onSpinWait();
+                if (i % CHECKS == 0 && System.nanoTime() - begun > ALERT_NANOS) {
+                    asleep = true;
+                    if (current.number <= last) { LockSupport.park(this); }
+                    asleep = false;
+                }
+                found = current;
+            }
+            return found;
+        }
+    }
+}

@@ -1,0 +1,61 @@
+package dev.hone.tensor;
+
+import module java.base;
+import org.jspecify.annotations.Nullable;
+
+/** A loop whose indices are taken by free threads. After an exception, the remaining indices are skipped. */
+final class SharedLoop implements Runnable {
+    private static final ThreadLocal<Boolean> INSIDE = ThreadLocal.withInitial(() -> false);
+    private static final int CHECKS = 64;
+
+    private final int count;
+    private final IntConsumer body;
+    private final AtomicInteger next = new AtomicInteger();
+    private final AtomicInteger done = new AtomicInteger();
+    private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+
+    SharedLoop(int count, IntConsumer body) {
+        this.count = count;
+        this.body = body;
+    }
+
+    /** Whether this thread runs a part of a loop. */
+    static boolean inside() { return INSIDE.get(); }
+
+    /** The part of one thread. Catches all exceptions, because they must not reach native code. */
+    @Override public void run() {
+        INSIDE.set(true);
+        for (int index = next.getAndIncrement(); index < count; index = next.getAndIncrement()) {
+            try {
+                if (failure.get() == null) { body.accept(index); }
+            } catch (Throwable thrown) {
+                failure.compareAndSet(null, thrown);
+            } finally {
+                done.getAndIncrement();
+            }
+        }
+        INSIDE.set(false);
+    }
+
+    /**
+     * Waits for indices that other threads have taken.
+     *
+     * @throws RuntimeException the first exception from the body
+     */
+    void finish() {
+        for (int i = 1; done.get() < count; i++) {
+            if (i % CHECKS == 0) {
+                Thread.yield();
+            } else {
+                Thread.onSpinWait();
+            }
+        }
+        switch (failure.get()) {
+            case null -> {
+            }
+            case RuntimeException e -> throw e;
+            case Error e -> throw e;
+            case Throwable e -> throw new IllegalStateException(e);
+        }
+    }
+}

@@ -1,0 +1,134 @@
+package dev.hone.tensor.collective;
+
+import module java.base;
+import dev.hone.tensor.CLibrary;
+import dev.hone.tensor.DType;
+import dev.hone.tensor.Device;
+import dev.hone.tensor.Gpu;
+import dev.hone.tensor.Scope;
+import dev.hone.tensor.Tensor;
+import dev.hone.tensor.Tensors;
+import org.bytedeco.javacpp.chrono.Milliseconds;
+import org.bytedeco.pytorch.Store;
+import org.bytedeco.pytorch.TensorVector;
+import org.bytedeco.pytorch.Work;
+import org.bytedeco.pytorch.nccl.ProcessGroupNCCL;
+
+/**
+ * Connects the GPUs of the ranks directly with NVIDIA's NCCL. It is used if every rank has the native library and a GPU
+ * of its own, and if a first sum is right. {@code -Dhone.nccl=false} disables it.
+ */
+final class Nccl {
+    private static final System.Logger LOG = System.getLogger("dev.hone");
+
+    private Nccl() {}
+
+    /**
+     * What a rank reports before the ranks decide together.
+     *
+     * @param gpu unique identifier of its GPU
+     * @param problem why the rank cannot use NCCL; empty if it can
+     */
+    record Report(String gpu, String problem) {
+        private byte[] bytes() { return (gpu + "\n" + problem).getBytes(StandardCharsets.UTF_8); }
+
+        private static Report of(byte[] bytes) {
+            String[] lines = new String(bytes, StandardCharsets.UTF_8).split("\n", 2);
+            return new Report(lines[0], lines[1]);
+        }
+    }
+
+    /** Returns why these ranks cannot use NCCL together, or empty if they can. All ranks get the same answer. */
+    static Optional<String> problem(List<Report> ranks) {
+        for (int rank = 0; rank < ranks.size(); rank++) {
+            Report own = ranks.get(rank);
+            if (!own.problem.isEmpty()) { return Optional.of("rank " + rank + ": " + own.problem); }
+            int first = ranks.stream().map(Report::gpu).toList().indexOf(own.gpu);
+            if (first < rank) {
+                return Optional.of("rank " + first + " and rank " + rank + " share a GPU, and NCCL needs one for each."
+                        + " Start at most one rank per GPU");
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Connects the ranks. All ranks must call this together.
+     *
+     * @param group connects the ranks already
+     * @param device the GPU of this rank
+     * @param patience longest wait for ranks that do other work
+     * @return empty, with a warning, if a rank cannot use NCCL
+     */
+    static Optional<Transport> connect(ProcessGroup group, Rank rank, Device device, Duration patience) {
+        List<Report> reports = reports(group, new Report(Gpu.identifier(device), own()));
+        Optional<String> problem = problem(reports);
+        Optional<Transport> transport = Optional.empty();
+        if (problem.isEmpty()) {
+            String failure = "";
+            try {
+                transport = Optional.of(open(group, rank, patience));
+                failure = trial(transport.get(), rank, device);
+            } catch (RuntimeException | LinkageError e) {
+                failure = reason(e);
+            }
+            problem = problem(reports(group, new Report(Gpu.identifier(device), failure)));
+        }
+        if (problem.isEmpty()) { return transport; }
+        if (group.isFirst()) { LOG.log(System.Logger.Level.WARNING, warning(problem.get())); }
+        transport.ifPresent(Transport::abort);
+        return Optional.empty();
+    }
+
+    static String warning(String problem) {
+        return "gradients go through main memory, which is slower than NCCL: " + problem;
+    }
+
+    private static List<Report> reports(ProcessGroup group, Report own) {
+        return group.gather(own.bytes()).stream().map(Report::of).toList();
+    }
+
+    /** Returns why this process cannot use NCCL; empty if it can. */
+    static String own() {
+        if (System.getProperty("hone.nccl", "true").equals("false")) { return "it is disabled by -Dhone.nccl=false"; }
+        try {
+            Class.forName(ProcessGroupNCCL.class.getName()); // loads the native library
+            return "";
+        } catch (ClassNotFoundException | LinkageError missing) {
+            return "the native library for NCCL cannot be loaded (" + reason(missing) + "). Add the dependency"
+                    + " dev.hone:hone-natives-cuda, or name the folder of libnccl.so.2 in LD_LIBRARY_PATH";
+        }
+    }
+
+    private static Transport open(ProcessGroup group, Rank rank, Duration patience) {
+        // By default libtorch ends the process if another rank is lost; ProcessGroup reports it instead.
+        CLibrary.setDefault("TORCH_NCCL_ASYNC_ERROR_HANDLING", "0");
+        CLibrary.setDefault("TORCH_NCCL_ENABLE_MONITORING", "0");
+        Store store = group.store("nccl", rank);
+        try (Milliseconds longest = new Milliseconds(patience.toMillis());
+                ProcessGroupNCCL.Options options = new ProcessGroupNCCL.Options()) {
+            options.timeout(longest);
+            return new Transport(new ProcessGroupNCCL(store, rank.rank(), rank.size(), options), Device.Kind.CUDA);
+        }
+    }
+
+    /** Sums a one over all ranks and returns an error message if the result is wrong. */
+    private static String trial(Transport transport, Rank rank, Device device) {
+        try (Scope scope = Scope.open()) {
+            Tensor ones = Tensors.zeros(DType.FLOAT32, device, 1).add(1);
+            try (TensorVector tensors = new TensorVector(ones.raw());
+                    Work work = transport.backend().allreduce(tensors)) {
+                work._wait();
+            }
+            double sum = ones.item();
+            return sum == rank.size() ? "" : "a sum over " + rank.size() + " ranks gave " + sum;
+        }
+    }
+
+    private static String reason(Throwable failure) {
+        Throwable cause = failure;
+        while (cause.getCause() != null) { cause = cause.getCause(); }
+        String message = Objects.requireNonNullElse(cause.getMessage(), "").lines().findFirst().orElse("");
+        return message.isEmpty() ? cause.getClass().getSimpleName() : message;
+    }
+}

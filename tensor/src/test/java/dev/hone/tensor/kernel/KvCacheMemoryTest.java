@@ -1,0 +1,46 @@
+package dev.hone.tensor.kernel;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import module java.base;
+import dev.hone.tensor.DType;
+import dev.hone.tensor.Device;
+import dev.hone.tensor.RandomKey;
+import dev.hone.tensor.Scope;
+import dev.hone.tensor.Tensor;
+import dev.hone.tensor.Tensors;
+import org.junit.jupiter.api.Test;
+
+class KvCacheMemoryTest {
+    private static final AttentionShape SHAPE = new AttentionShape(4, 2, 8, List.of(0, 70));
+
+    private static KvCache cache(boolean atOnce) {
+        return new KvCache(SHAPE, 3, 200, 0, DType.FLOAT32, Device.CPU, 1, atOnce);
+    }
+
+    /** As on a GPU, where blocks that were given back are too small for every later one. */
+    @Test
+    void memoryThatIsTakenAtOnceGivesTheSameAndIsNeverTakenAgain() {
+        try (KvCache growing = cache(false); KvCache whole = cache(true); Scope scope = Scope.open()) {
+            for (KvCache cache : List.of(growing, whole)) { cache.beginPrefill(new int[]{5, 60}); }
+            Tensor first = whole.values(0);
+            RandomKey random = RandomKey.of(3);
+            for (int token = 0; token < 120; token++) {
+                growing.advance();
+                whole.advance();
+                Tensor qkv = random.normal(1, DType.FLOAT32, Device.CPU, growing.batch(), SHAPE.width());
+                for (int layer = 0; layer < 2; layer++) {
+                    assertThat(next(whole, qkv, layer)).containsExactly(next(growing, qkv, layer));
+                }
+            }
+            assertThat(growing.room()).isEqualTo(192).isEqualTo(whole.room());
+            assertThat(whole.values(0)).isSameAs(first);
+        }
+    }
+
+    private static float[] next(KvCache cache, Tensor qkv, int layer) {
+        return ReferenceAttention
+                .decode(cache, 0, cache.batch(), Optional.empty(), Tensors.indices(cache.newest()))
+                .attend(qkv, layer).toFloats();
+    }
+}

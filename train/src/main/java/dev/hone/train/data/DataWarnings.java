@@ -1,0 +1,70 @@
+package dev.hone.train.data;
+
+import module java.base;
+import dev.hone.text.data.DataKind;
+import dev.hone.text.data.Dataset;
+import dev.hone.text.data.DialogueFormat;
+import dev.hone.text.data.Passage;
+import dev.hone.text.data.Sample;
+import dev.hone.text.data.Seams;
+import dev.hone.text.encode.LostWords;
+import dev.hone.text.encode.RewrittenSamples;
+import dev.hone.text.encode.UnwrittenCalls;
+import dev.hone.text.template.ChatTemplate;
+
+/** Warnings about data that can be read, but probably not as the user means it. */
+final class DataWarnings {
+    private DataWarnings() {}
+
+    /** @param evaluation held-out samples */
+    static List<String> of(Dataset training, Optional<Dataset> evaluation, DataKind kind,
+            Optional<ChatTemplate> template) {
+        boolean demonstrations = kind == DataKind.DEMONSTRATIONS;
+        Optional<String> form = template.isEmpty()
+                ? Seams.warning(training)
+                : demonstrations ? unwrittenTools(training, template.get()) : unmarked(training);
+        return Stream.of(form, UnwrittenCalls.warning(training, template), LostWords.warning(training, template),
+                RewrittenSamples.warning(training, template),
+                evaluation.filter(held -> !demonstrations)
+                        .flatMap(held -> seen(training.samples(), held.samples())))
+                .flatMap(Optional::stream).toList();
+    }
+
+    private static Optional<String> unwrittenTools(Dataset dataset, ChatTemplate template) {
+        boolean tools = dataset.samples().stream()
+                .anyMatch(sample -> sample.prompt() instanceof Passage.Dialogue prompt && !prompt.tools().isEmpty());
+        return tools && !template.writesTools()
+                ? Optional.of("the rows have tools, and the chat template does not write them: choose one that does,"
+                        + " or take the column out")
+                : Optional.empty();
+    }
+
+    /** Warns about dialogues that are written as text although there is a chat template. */
+    private static Optional<String> unmarked(Dataset dataset) {
+        for (DialogueFormat format : List.of(DialogueFormat.HH, DialogueFormat.HASHES)) {
+            long found = dataset.samples().stream().filter(sample -> sample.prompt() instanceof Passage.Plain plain
+                    && format.split(plain.text()).isPresent()).count();
+            if (found > 0) {
+                return Optional.of(String.format(Locale.ROOT,
+                        "%,d prompts are dialogues written as text and are read as they are, without the chat template:"
+                                + " give dialogue_format: %s, or chat_template: none where that is meant",
+                        found, format.name().toLowerCase(Locale.ROOT)));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Warns about held-out rows with a prompt of the training rows. */
+    static Optional<String> seen(List<Sample> training, List<Sample> held) {
+        Set<Passage> prompts = new HashSet<>();
+        training.forEach(sample -> PromptGroups.key(sample).ifPresent(prompts::add));
+        long both = held.stream()
+                .filter(sample -> PromptGroups.key(sample).filter(prompts::contains).isPresent()).count();
+        return both == 0
+                ? Optional.empty()
+                : Optional.of(String.format(Locale.ROOT,
+                        "%,d of %,d held-out rows have a prompt of the training rows: what is measured on them is"
+                                + " better than on new prompts; take them out of eval_data",
+                        both, held.size()));
+    }
+}

@@ -1,0 +1,45 @@
+package dev.hone.train.loop;
+
+import module java.base;
+import dev.hone.config.Checks;
+import dev.hone.tensor.collective.Collective;
+import dev.hone.train.settings.RunSettings;
+
+/**
+ * Combines the evaluation on held-out data with the evaluations of {@linkplain Evaluator evaluators}.
+ *
+ * @param more evaluations that run only on the first rank, which sends the resulting loss to the others
+ */
+public record Evaluations(Optional<ModelEvaluation> heldOut, List<ModelEvaluation> more, RunSettings settings,
+        Collective ranks) implements ModelEvaluation {
+    /** Creates the combination; empty if no rank has an evaluation. */
+    public static Optional<ModelEvaluation> of(Optional<ModelEvaluation> heldOut, List<ModelEvaluation> more,
+            RunSettings settings,
+            Collective ranks) {
+        boolean any = ranks.sum(heldOut.isPresent() || !more.isEmpty() ? 1 : 0)[0] > 0;
+        return any ? Optional.of(new Evaluations(heldOut, more, settings, ranks)) : Optional.empty();
+    }
+
+    @Override public Result evaluate() {
+        Map<String, Double> metrics = new LinkedHashMap<>();
+        OptionalDouble loss = OptionalDouble.empty();
+        for (ModelEvaluation each : Stream.concat(heldOut.stream(), more.stream()).toList()) {
+            Result result = each.evaluate();
+            metrics.putAll(result.metrics());
+            if (loss.isEmpty()) { loss = OptionalDouble.of(result.loss()); }
+        }
+        double own = ranks.isFirst()
+                ? settings.metricForBestModel().map(name -> named(name, metrics))
+                        .orElse(loss.orElse(Double.NaN))
+                : 0;
+        return new Result(ranks.size() == 1 ? own : ranks.sum(own)[0], metrics);
+    }
+
+    private double named(String name, Map<String, Double> metrics) {
+        Optional<Double> value = Stream.of(name, "eval_" + name).filter(metrics::containsKey).map(metrics::get)
+                .findFirst();
+        new Checks().require(value.isPresent(), "metric_for_best_model", name,
+                "one of " + String.join(", ", metrics.keySet()), "").done();
+        return settings.greaterIsBetter(name) ? -value.orElseThrow() : value.orElseThrow();
+    }
+}

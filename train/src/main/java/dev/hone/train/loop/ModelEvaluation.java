@@ -1,0 +1,15 @@
+package dev.hone.train.loop;
+
+import module java.base;
+
+/** Evaluates the current weights. */
+@FunctionalInterface
+public interface ModelEvaluation {
+    /**
+     * @param loss value to select the best checkpoint; lower is better
+     * @param metrics all metrics, with the prefix {@code eval_}
+     */
+    record Result(double loss, Map<String, Double> metrics) {}
+
+    Result evaluate();
+}

@@ -1,0 +1,69 @@
+package dev.hone.train.loop;
+
+import module java.base;
+import dev.hone.train.checkpoint.StateDict;
+import dev.hone.train.checkpoint.Stateful;
+import dev.hone.train.data.BatchSource;
+
+/**
+ * The components of a training, created by a {@link Recipe}.
+ *
+ * @param callbacks callbacks in calling order
+ * @param samples completions to compare before and after training
+ * @param finalMetrics computed after the last step, before the model is saved
+ */
+public record Training(BatchSource batches, TrainStep step, List<StepCallback> callbacks,
+        Optional<ModelEvaluation> evaluation, Samples samples,
+        Supplier<FinalMetrics> finalMetrics) implements Stateful {
+    public Training { callbacks = List.copyOf(callbacks); }
+
+    public Training(BatchSource batches, TrainStep step, Optional<ModelEvaluation> evaluation, Samples samples) {
+        this(batches, step, List.of(), evaluation, samples, () -> FinalMetrics.NONE);
+    }
+
+    public Training with(StepCallback callback) {
+        return new Training(batches, step, Stream.concat(callbacks.stream(), Stream.of(callback)).toList(), evaluation,
+                samples, finalMetrics);
+    }
+
+    public Training with(Optional<? extends StepCallback> callback) {
+        return callback.isPresent() ? with(callback.get()) : this;
+    }
+
+    public Training endingWith(Supplier<FinalMetrics> metrics) {
+        return new Training(batches, step, callbacks, evaluation, samples, metrics);
+    }
+
+    /** Returns the merged state of the step and all callbacks. */
+    @Override public StateDict stateDict() {
+        return callbacks.stream().map(Stateful::stateDict).reduce(step.stateDict(), StateDict::and);
+    }
+
+    @Override public void loadStateDict(StateDict state) {
+        step.loadStateDict(state);
+        callbacks.forEach(callback -> callback.loadStateDict(state));
+    }
+
+    /**
+     * Prompts with a function that generates completions.
+     *
+     * @param completions generates completions with the current weights, in the order of the prompts
+     */
+    public record Samples(List<String> prompts, Supplier<List<String>> completions) {}
+
+    /**
+     * Results that are computed at the end of the training.
+     *
+     * @param numbers metrics for the summary and the report, by name
+     * @param lines messages for the user
+     */
+    public record FinalMetrics(Map<String, Double> numbers, List<String> lines, List<String> warnings) {
+        public static final FinalMetrics NONE = new FinalMetrics(Map.of(), List.of(), List.of());
+
+        public FinalMetrics {
+            numbers = Collections.unmodifiableMap(new LinkedHashMap<>(numbers));
+            lines = List.copyOf(lines);
+            warnings = List.copyOf(warnings);
+        }
+    }
+}

@@ -1,0 +1,96 @@
+package dev.hone.train.loop;
+
+import module java.base;
+import dev.hone.text.encode.Example;
+import dev.hone.train.data.Batch;
+import dev.hone.train.data.EpochBatches;
+import dev.hone.train.data.RowColumns;
+import dev.hone.train.data.RowsDigest;
+import dev.hone.train.data.SampleOrder;
+import dev.hone.train.settings.JobSettings;
+
+/**
+ * Training and evaluation rows in the format of an objective.
+ *
+ * @param order order of the training rows in each epoch
+ */
+public record TrainingRows(JobSettings settings, List<Example> training, SampleOrder order, List<Example> heldOut) {
+    /** Name of the digest of all rows in {@link StepSize#content}; names for partial digests begin with it. */
+    public static final String ROWS = "training rows";
+    private static final String FIRST_ROWS = "first training rows";
+    /** Number of rows that identify the data if a run reads only a part of it. */
+    private static final int DIGESTED = 64;
+
+    public TrainingRows {
+        training = List.copyOf(training);
+        heldOut = List.copyOf(heldOut);
+    }
+
+    /** Applies a change to the training rows and to the held-out rows. */
+    public TrainingRows map(UnaryOperator<List<Example>> change) {
+        return new TrainingRows(settings, change.apply(training), order,
+                heldOut.isEmpty() ? heldOut : change.apply(heldOut));
+    }
+
+    /**
+     * @param separate whether to compute digests without shared prompts, to match the checkpoints of models with
+     *     dropout
+     */
+    public StepSize size(boolean separate) {
+        EpochBatches batches = batches(1, RowColumns.NONE, 0);
+        Map<String, Object> content = new LinkedHashMap<>();
+        content.put(FIRST_ROWS, digest(batches.first(DIGESTED), separate));
+        content.put(order.whole() ? ROWS : ROWS + " of " + settings.training().maxSteps() + " steps",
+                digest(training, separate));
+        order.mixture().ifPresent(mixture -> content.put("mixture", mixture.identity()));
+        content.put("evaluation rows", heldOut.isEmpty() ? "none" : digest(heldOut, separate));
+        return new StepSize(tokens().max().orElse(1), training.stream().map(Example::packed)
+                .flatMapToInt(packed -> IntStream.range(0, packed.sequences()).map(packed::length)).max().orElse(1),
+                largestStep(), batches.stepsPerEpoch(), content);
+    }
+
+    private IntStream tokens() { return training.stream().mapToInt(row -> row.packed().tokens()); }
+
+    private long largestStep() {
+        long most = settings.training().rowsPerStep() + settings.leastRows() - 1; // remaining rows join a step
+        return tokens().map(tokens -> -tokens).sorted().limit(most).mapToLong(tokens -> -tokens).sum();
+    }
+
+    private static String digest(List<Example> rows, boolean separate) {
+        return RowsDigest.of(separate ? rows.stream().map(row -> row.shared(false)).toList() : rows);
+    }
+
+    private EpochBatches batches(int microbatchTokens, RowColumns columns, long end) {
+        return new EpochBatches(training, order, new EpochBatches.Plan(settings.training().rowsPerStep(),
+                settings.leastRows(), microbatchTokens, settings.data().shuffleDataset(), settings.training().seed()),
+                columns, end);
+    }
+
+    /** Creates the batches of a run. Columns that cannot be computed later are added now. */
+    public EpochBatches batches(StepPlan plan, RowColumns columns) {
+        EpochBatches batches = batches(plan.microbatches().tokens(), columns, plan.to());
+        if (!columns.canWait()) { batches.fillFrom(plan.from()); }
+        return batches;
+    }
+
+    /**
+     * Creates the evaluation on held-out rows, without gradients, dropout or noise; empty if there are no such rows.
+     */
+    public Optional<ModelEvaluation> evaluation(TrainStep step, StepPlan plan, RowColumns columns) {
+        if (heldOut.isEmpty()) { return Optional.empty(); }
+        EpochBatches rows = EpochBatches.whole(heldOut, plan.microbatches().tokens(), columns);
+        if (!columns.canWait()) { rows.fillFrom(0); }
+        return Optional.of(() -> evaluated(step, rows.batch(0).among(plan.microbatches().ranks())));
+    }
+
+    private static ModelEvaluation.Result evaluated(TrainStep step, Batch rows) {
+        long begun = System.nanoTime();
+        TrainStep.Result result = step.evaluate(rows);
+        Map<String, Double> metrics = new LinkedHashMap<>();
+        metrics.put("eval_loss", result.loss());
+        step.derived(result.loss()).forEach((name, value) -> metrics.put("eval_" + name, value));
+        result.metrics().reported().forEach((name, value) -> metrics.put("eval_" + name, value));
+        metrics.put("eval_runtime", (System.nanoTime() - begun) / 1e9);
+        return new ModelEvaluation.Result(result.loss(), metrics);
+    }
+}

@@ -1,0 +1,30 @@
+package dev.hone.train.offline;
+
+import module java.base;
+import dev.hone.train.loop.StepCallback;
+
+/**
+ * Warns once if the chosen completions become less probable than under the reference while the margin still grows
+ * (arXiv 2402.13228). Uses a running mean of their rewards.
+ */
+public final class ChosenAlarm implements StepCallback {
+    private static final double MEMORY = 0.9;
+    private static final int PATIENCE = 20;
+
+    private double mean;
+    private int below;
+    private boolean warned;
+
+    @Override public Optional<String> warning(Map<String, Double> metrics) {
+        Double reward = metrics.get("rewards/chosen");
+        if (reward == null || !Double.isFinite(reward)) { return Optional.empty(); }
+        mean = MEMORY * mean + (1 - MEMORY) * reward;
+        below = mean < 0 ? below + 1 : 0;
+        if (warned || below < PATIENCE) { return Optional.empty(); }
+        warned = true;
+        return Optional.of("warning: for " + PATIENCE + " steps the chosen answers have been less probable than under"
+                + " the reference (rewards/chosen " + String.format(Locale.ROOT, "%.3f", mean) + " on average): the"
+                + " policy unlearns them, and the rejected ones only faster. Lower learning_rate, raise beta, or add the"
+                + " likelihood of the chosen answers (rpo_alpha).");
+    }
+}

@@ -1,0 +1,36 @@
+package dev.hone.train.report;
+
+import module java.base;
+import dev.hone.train.settings.RunSettings;
+
+/** Opens the trackers listed in {@code report_to}. */
+public final class Trackers {
+    /** Values of {@code report_to} that do not name a tracker. */
+    private static final Set<String> FILES = Set.of("none", "all", "tensorboard");
+
+    private Trackers() {}
+
+    /** Opens the listed trackers. Skips unknown and failing trackers with a warning. */
+    public static List<RunListener> open(RunSettings settings, Consumer<String> messages) {
+        List<String> names = settings.reportTo();
+        if (names.stream().allMatch(name -> name.equals("none") || name.equals("tensorboard"))) { return List.of(); }
+        Map<String, Tracker> known = new TreeMap<>();
+        ServiceLoader.load(Tracker.class).forEach(tracker -> known.put(tracker.name(), tracker));
+        names.stream().filter(name -> !FILES.contains(name) && !known.containsKey(name)).distinct()
+                .forEach(name -> messages.accept("warning: report_to " + name + ": Hone sends nothing to this tracker,"
+                        + " only to " + String.join(", ", known.keySet()) + "; the metrics are in "
+                        + settings.out().resolve("metrics.jsonl")));
+        return known.values().stream()
+                .filter(tracker -> names.contains(tracker.name()) || names.contains("all") && tracker.configured())
+                .flatMap(tracker -> open(tracker, settings, messages).stream()).toList();
+    }
+
+    private static Optional<RunListener> open(Tracker tracker, RunSettings settings, Consumer<String> messages) {
+        try {
+            return Optional.of(tracker.open(settings, messages));
+        } catch (RuntimeException failure) {
+            messages.accept("warning: report_to " + tracker.name() + ": " + failure.getMessage());
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,126 @@
+package dev.hone.train.run;
+
+import module java.base;
+import dev.hone.model.backbone.ForwardOptions;
+import dev.hone.model.backbone.Model;
+import dev.hone.model.backbone.RouterLoss;
+import dev.hone.tensor.autograd.ActivationMemory;
+import dev.hone.tensor.autograd.Parameter;
+import dev.hone.tensor.collective.Collective;
+import dev.hone.train.checkpoint.RunFolder;
+import dev.hone.train.data.Microbatches;
+import dev.hone.train.data.ModelPlacement;
+import dev.hone.train.loop.FrozenModels;
+import dev.hone.train.loop.Neftune;
+import dev.hone.train.loop.Resources;
+import dev.hone.train.loop.Run;
+import dev.hone.train.loop.StepPlan;
+import dev.hone.train.loop.StepSize;
+import dev.hone.train.optim.MappedMemory;
+import dev.hone.train.optim.Optimizer;
+import dev.hone.train.optim.Shards;
+import dev.hone.train.report.RunListener;
+import dev.hone.train.settings.JobSettings;
+import dev.hone.train.settings.TrainingSettings;
+
+/** The run that a {@link TrainingJob} passes to its recipe. */
+final class JobRun implements Run, AutoCloseable {
+    private final JobSettings settings;
+    private final Collective ranks;
+    private final RunListener listener;
+    private final RunModels models;
+    private final Learner learner;
+    private final Resumption resumption;
+    private final Runnable planned;
+    private final Resources resources = new Resources();
+    private Optional<RunCourse> course = Optional.empty();
+    private Optional<RouterLoss> routerLoss = Optional.empty();
+
+    /**
+     * The model to train with its optimizer.
+     *
+     * @param frozenLayers number of layers at the bottom that need no backward pass
+     * @param length norm of the parameters, to check that all ranks start with the same weights
+     * @param complete called during backward with the parameters whose gradients are complete
+     * @param dropout whether dropout applies
+     */
+    record Learner(Model policy, Optimizer optimizer, Shards shards, int frozenLayers, double length,
+            Consumer<List<Parameter>> complete, boolean dropout) {}
+
+    /** @param planned called after the settings were found to match the resumed run */
+    JobRun(JobSettings settings, Collective ranks, RunListener listener, RunModels models, Learner learner,
+            Resumption resumption, Runnable planned) {
+        this.settings = settings;
+        this.ranks = ranks;
+        this.listener = listener;
+        this.models = models;
+        this.learner = learner;
+        this.resumption = resumption;
+        this.planned = planned;
+    }
+
+    @Override public Collective ranks() { return ranks; }
+
+    @Override public ModelPlacement placement() { return models.placement(); }
+
+    @Override public boolean dropout() { return learner.dropout(); }
+
+    @Override public RunListener listener() { return listener; }
+
+    @Override public <T extends AutoCloseable> T own(T resource) { return resources.add(resource); }
+
+    @Override public <T extends FrozenModels> T frozen(Supplier<T> open) {
+        T opened = own(models.open(open));
+        models.spread(learner.shards(), opened);
+        return opened;
+    }
+
+    RunCourse course() { return course.orElseThrow(() -> new IllegalStateException("a recipe without Run.plan")); }
+
+    /** Returns the auxiliary loss that balances the experts of a mixture-of-experts model. */
+    Optional<RouterLoss> routerLoss() { return routerLoss; }
+
+    @Override public StepPlan plan(StepSize size) {
+        if (course.isPresent()) { throw new IllegalStateException("Run.plan was called twice, expected once"); }
+        RunCourse own = RunCourse.of(settings, learner, size, resumption.former(), ranks);
+        resumption.requireSame(own.identity(), settings.learning()::schedule, listener::message);
+        RunCourse chosen = ranks.size() == 1
+                ? own
+                : own.with(RankStart.of(settings, own.identity(), learner.length(), resumption.step()).agreed(ranks));
+        course = Optional.of(chosen);
+        planned.run();
+        listener.message(chosen.plan().describe(learner.policy().backbone().load().layers()));
+        chosen.warnings().forEach(warning -> listener.message("warning: " + warning));
+        return new StepPlan(new Microbatches(chosen.plan().microbatchTokens(), ranks), options(chosen),
+                resumption.step(), chosen.totalSteps(), chosen.weights());
+    }
+
+    private ForwardOptions options(RunCourse course) {
+        TrainingSettings training = settings.training();
+        int again = course.plan().checkpointedLayers();
+        ForwardOptions options = new ForwardOptions(new Neftune(training.neftuneNoiseAlpha()),
+                again == 0 ? 0 : learner.frozenLayers() + again, own(activationMemory()),
+                training.gradientCheckpointing().inner(), learner.complete());
+        double coefficient = learner.policy().backbone().spec().feedForward().experts()
+                .map(experts -> training.routerAuxLossCoef().orElse(experts.lossCoefficient())).orElse(0.0);
+        if (coefficient != 0) {
+            routerLoss = Optional.of(new RouterLoss(coefficient));
+            options = options.with(routerLoss.get());
+        }
+        return dropout() ? options : options.disableDropout();
+    }
+
+    private ActivationMemory activationMemory() {
+        if (!settings.training().activationOffloading()) { return ActivationMemory.RESIDENT; }
+        return learner.policy().backbone().device().isCpu()
+                ? MappedMemory.ofActivations(own(new RunFolder(settings.run().out()).activations(), ranks))
+                : ActivationMemory.HOST;
+    }
+
+    /** Returns a separate file name for each rank. */
+    static Path own(Path file, Collective ranks) {
+        return ranks.isFirst() ? file : file.resolveSibling(file.getFileName() + "." + ranks.rank());
+    }
+
+    @Override public void close() { resources.close(); }
+}
