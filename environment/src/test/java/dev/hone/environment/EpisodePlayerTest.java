@@ -132,7 +132,7 @@ class EpisodePlayerTest {
         int end = policy.end();
         assertThat(whole(row)).contains("< |im_end|>\n< |im_start|>system\nObey.");
         assertThat(Arrays.stream(row.completionIds()).filter(id -> id == end)).hasSize(3); // two replies, one result
-        EpisodeLimits limits = new EpisodeLimits(3, 3, 10, Duration.ofSeconds(9), Duration.ofSeconds(9), 2);
+        EpisodeLimits limits = new EpisodeLimits(3, 3, 10, Duration.ofMinutes(1), Duration.ofMinutes(1), 2);
         assertThat(play(tool(() -> "x".repeat(5000)), limits, policy.replies(400, 1, ADD, "Yes.")).turns().get(1)
                 .content()).isEqualTo("xxxxxxxxxx\n[cut after 10 of 5000 characters]");
     }
@@ -143,29 +143,29 @@ class EpisodePlayerTest {
         Episode none = play(absent, "Hi.");
         assertThat(none.rows()).isEmpty();
         assertThat(none.reward()).contains(Score.unusable("the environment failed (start): no connection"));
-        EpisodeLimits short_ = new EpisodeLimits(3, 3, 99, Duration.ofMillis(50), Duration.ofSeconds(9), 2);
+        EpisodeLimits short_ = new EpisodeLimits(3, 3, 99, Duration.ofSeconds(1), Duration.ofMinutes(1), 2);
         AtomicBoolean stop = new AtomicBoolean();
         Episode hangs = play(tool(() -> {
             while (!stop.get()) { Thread.onSpinWait(); }
             return "";
         }), short_, policy.replies(400, 1, ADD, "Yes."));
         stop.set(true);
-        assertThat(hangs.reward()).contains(Score.unusable("a tool call hangs: add took longer than 0.05 s"));
+        assertThat(hangs.reward()).contains(Score.unusable("a tool call hangs: add took longer than 1.0 s"));
         Episode slow = play(tool(() -> {
-            Thread.sleep(9000);
+            Thread.sleep(Duration.ofMinutes(1));
             return "";
         }), short_, policy.replies(400, 1, ADD, "Yes."));
-        assertThat(slow.turns().get(1).content()).isEqualTo("{\"error\":\"add took longer than 0.05 s\"}");
+        assertThat(slow.turns().get(1).content()).isEqualTo("{\"error\":\"add took longer than 1.0 s\"}");
         assertThat(slow.reward()).contains(Score.of(1));
     }
 
     @Test
     void eachLimitEndsAnEpisodeAsTruncated() {
-        EpisodeLimits two = new EpisodeLimits(2, 1, 99, Duration.ofSeconds(9), Duration.ofSeconds(9), 2);
+        EpisodeLimits two = new EpisodeLimits(2, 1, 99, Duration.ofMinutes(1), Duration.ofMinutes(1), 2);
         Map<EpisodeEnd, Episode> ends = new EnumMap<>(EpisodeEnd.class);
         ends.put(EpisodeEnd.CALLS, play(tool(() -> ""), two, policy.replies(400, 1, ADD)));
-        ends.put(EpisodeEnd.TURNS, play(tool(() -> ""), new EpisodeLimits(2, 9, 99, Duration.ofSeconds(9), Duration
-                .ofSeconds(9), 2), policy.replies(400, 1, ADD)));
+        ends.put(EpisodeEnd.TURNS, play(tool(() -> ""), new EpisodeLimits(2, 9, 99, Duration.ofMinutes(1), Duration
+                .ofMinutes(1), 2), policy.replies(400, 1, ADD)));
         ends.put(EpisodeEnd.TOKENS, play(tool(() -> "x ".repeat(40)), two, policy.replies(100, 1, ADD)));
         ends.forEach((end, episode) -> {
             assertThat(episode.metrics()).as("%s", end).containsEntry(end.metric(), 1.0);

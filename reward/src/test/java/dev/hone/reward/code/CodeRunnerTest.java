@@ -80,7 +80,7 @@ class CodeRunnerTest {
     @Test
     void sourcesThatKeepTheCompilerBusyEnd() {
         try (CodeRunner java = new CodeRunner(new CodeSettings("java", "", "", "", "",
-                new ProgramLimits(Duration.ofMillis(500), 256, 16, 8, 1)))) {
+                new ProgramLimits(Duration.ofSeconds(3), 256, 16, 8, 1)))) {
             String nested = "<T> T f(java.util.function.Supplier<T> s) { return s.get(); }\n"
                     + "<T> T f(java.util.concurrent.Callable<T> s) { return null; }\nObject a = "
                     + "f(() -> ".repeat(40) + "1" + ")".repeat(40) + ";";

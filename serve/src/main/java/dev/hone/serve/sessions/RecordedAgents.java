@@ -28,6 +28,8 @@ import dev.hone.serve.WebServer;
 public final class RecordedAgents implements EpisodeSource {
     private static final System.Logger LOG = System.getLogger(RecordedAgents.class.getName());
     private static final int KEY_BYTES = 24;
+    /** Time for an interrupted agent to clean up. */
+    private static final Duration GRACE = Duration.ofSeconds(10);
 
     private final Optional<Agent> agent;
     private final EpisodeLimits limits;
@@ -76,7 +78,23 @@ public final class RecordedAgents implements EpisodeSource {
         } finally {
             episodes.forEach(Session::end);
             sessions.close(episodes);
-            threads.shutdownNow();
+            stop(threads);
+        }
+    }
+
+    /** Interrupts the agents and waits for them, so that none works on during the next step or after the run. */
+    private static void stop(ExecutorService threads) {
+        threads.shutdownNow();
+        boolean interrupted = Thread.interrupted(); // an interrupted run also waits until its agents have ended
+        try {
+            if (!threads.awaitTermination(GRACE.toMillis(), TimeUnit.MILLISECONDS)) {
+                LOG.log(System.Logger.Level.WARNING, "an agent is still running " + GRACE.toSeconds()
+                        + " s after its episode ended: expected it to return when its thread is interrupted");
+            }
+        } catch (InterruptedException again) {
+            interrupted = true;
+        } finally {
+            if (interrupted) { Thread.currentThread().interrupt(); }
         }
     }
 
@@ -122,7 +140,7 @@ public final class RecordedAgents implements EpisodeSource {
                         ? failure.getMessage()
                         : failure.getClass().getSimpleName()));
                 LOG.log(counts ? System.Logger.Level.WARNING : System.Logger.Level.DEBUG,
-                        "the agent of row " + task.row() + " failed: " + told(failure));
+                        "the agent of row " + task.row() + " failed: " + withCause(failure));
             }
         });
         try {
@@ -132,7 +150,7 @@ public final class RecordedAgents implements EpisodeSource {
         }
     }
 
-    private static String told(Throwable failure) {
+    private static String withCause(Throwable failure) {
         Throwable cause = failure.getCause();
         return failure + (cause == null ? "" : ": " + cause.getMessage());
     }

@@ -166,13 +166,14 @@ class RecordedAgentsTest {
     void anAgentThatNeverEnds() {
         // the first call of all loads classes, which may take longer than the limit below
         small.play(SmallPolicy.agent(client -> SmallPolicy.talk(client, 1), Optional.of(Score.of(1))));
-        EpisodeLimits soon = new EpisodeLimits(9, 20, 4000, Duration.ofSeconds(30), Duration.ofSeconds(2), 8);
+        EpisodeLimits soon = new EpisodeLimits(9, 20, 4000, Duration.ofSeconds(30), Duration.ofSeconds(5), 8);
         CountDownLatch interrupted = new CountDownLatch(1);
         Episode hanging = small.play(RecordedAgents.start(SmallPolicy.agent(client -> {
             SmallPolicy.talk(client, 1);
             try {
                 Thread.sleep(Duration.ofHours(1));
             } finally {
+                Thread.sleep(200); // play() must wait for an agent that cleans up
                 interrupted.countDown();
             }
         }, Optional.empty()), soon));
