@@ -38,8 +38,8 @@ public record RankProcess(Optional<Rank> rank, boolean launched) {
     public Collective join(int contextSize) {
         int size = rank.map(Rank::size).orElse(1);
         new Checks().require(size % contextSize == 0, "context_parallel_size", contextSize,
-                "a number that divides that of the devices, " + size, size == 1
-                        ? "Start several: hone launch --devices " + contextSize + " …"
+                "a divisor of the number of devices, " + size, size == 1
+                        ? "Start several devices: hone launch --devices " + contextSize + " …"
                         : "Each row is split among this number of devices.")
                 .done();
         if (rank.isEmpty()) { return Collective.ALONE; }

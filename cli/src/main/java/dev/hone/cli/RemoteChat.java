@@ -102,7 +102,7 @@ public final class RemoteChat extends Turns implements AutoCloseable {
                     .map(line -> parsed(line.substring(DATA.length()))).forEach(event -> {
                         if (event.has("error")) {
                             throw new ModelException(
-                                    "the answer was broken off: " + event.at("/error/message").asString(""));
+                                    "the reply was interrupted: " + event.at("/error/message").asString(""));
                         }
                         String piece = event.at("/choices/0/delta/content").asString("");
                         terminal.show(piece);

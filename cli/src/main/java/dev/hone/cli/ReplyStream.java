@@ -83,8 +83,8 @@ public final class ReplyStream implements TokenListener {
         terminal.result("");
         if (rollout.stop() == StopReason.LENGTH && (shortened || terminal.interactive())) {
             terminal.note(shortened
-                    ? "(cut: the model reads no more tokens than this)"
-                    : "(cut after max_new_tokens, " + rollout.completionIds().length + ")");
+                    ? "(truncated: the model's context is full)"
+                    : "(truncated at max_new_tokens, " + rollout.completionIds().length + ")");
         }
         return text;
     }

@@ -57,7 +57,7 @@ public record TextGenerator(LoadedModel<Decoder> model, PromptEncoder prompts, G
                     repetitionPenalty.orElse(theirs.repetitionPenalty()), seed);
             int longest = maxNewTokens.or(defaults::maxNewTokens).orElse(MAX_NEW_TOKENS);
             new Checks().require(minNewTokens <= longest, "min_new_tokens", minNewTokens,
-                    "at most max_new_tokens, " + longest, "Give fewer, or a larger max_new_tokens.").done();
+                    "at most max_new_tokens, " + longest, "Lower min_new_tokens, or raise max_new_tokens.").done();
             return new GenerationConfig(longest, samples, sampling, new StoppingCriteria(ends, stop))
                     .with(AllowedTokens.WHOLE.withMinNewTokens(minNewTokens));
         }
@@ -72,8 +72,8 @@ public record TextGenerator(LoadedModel<Decoder> model, PromptEncoder prompts, G
         LoadedModel.requireFolder(files.model());
         boolean able = QValueHeads.areIn(files.model());
         double beta = sampling.ilqlBeta().orElse(able ? USUAL_BETA : 0);
-        new Checks().require(beta == 0 || able, "ilql_beta", beta, "nothing, or 0, for " + files.model(),
-                "It has no " + QValueHeads.FILE + " beside its weights; hone ilql trains a model that has.").done();
+        new Checks().require(beta == 0 || able, "ilql_beta", beta, "no value, or 0, for " + files.model(),
+                "The model's folder has no " + QValueHeads.FILE + "; hone ilql trains models with Q heads.").done();
         GenerationDefaults defaults = GenerationDefaults.read(files.text());
         LoadedModel<Decoder> model = LoadedModel.open(files, weights, chatTemplate, notes);
         try {
@@ -95,7 +95,7 @@ public record TextGenerator(LoadedModel<Decoder> model, PromptEncoder prompts, G
     private static GenerationConfig among(List<String> texts, GenerationConfig config, Tokenizer tokenizer) {
         if (texts.isEmpty()) { return config; }
         new Checks().require(config.support().minNewTokens() == 0, "min_new_tokens", config.support().minNewTokens(),
-                "0 beside choices", "The choices set the length.").done();
+                "0 with choices", "The choices set the length.").done();
         try {
             Choices choices = new Choices(texts.stream().map(tokenizer::encode).toList(), config.stop().tokens());
             return config.with(AllowedTokens.WHOLE.withConstraint(choices)).withMaxNewTokens(choices.longest());

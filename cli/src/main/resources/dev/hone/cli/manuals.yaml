@@ -211,9 +211,10 @@ evaluate:
   usage: '--model DIR [--before DIR | --earlier DIR] --data QUESTIONS --out DIR --reward NAMES | --metrics NAMES [--key value …]'
   purpose: |
     Scores the answers by the rewards of docs/rewards.md and by text metrics. Each score has a 95 % interval. With
-    before (another model) or earlier (the folder of an earlier evaluation) it says whether the model became better,
-    worse, or whether no difference was found and how many questions would show one. min_score and fail_if_worse
-    make it a gate: the exit code is then 2. Writes evaluation.json, answers.jsonl and report.html. See
+    before (another model) or earlier (the folder of an earlier evaluation) it reports whether the model became
+    better or worse. If it finds no difference, it estimates how many questions are needed to detect one. With
+    min_score or fail_if_worse, a failed check gives exit code 2.
+    Writes evaluation.json, answers.jsonl and report.html. See
     docs/evaluation.md.
   examples:
     - hone evaluate --model runs/bot/model --data questions.jsonl --reward exact_match --min_score exact_match=0.8 --out runs/eval
@@ -331,11 +332,11 @@ chat:
     - hone chat --url http://127.0.0.1:8000/v1
 
 serve:
-  summary: serve models over HTTP, for every client of OpenAI's interface
+  summary: serve models over HTTP, with an OpenAI-compatible API
   usage: '--model DIR [--key value …]'
   purpose: |
-    Answers chat and completion requests at http://127.0.0.1:8000/v1 until Ctrl-C: streaming, tools, answers by a
-    JSON schema, log-probs. LoRA adapters are served beside their model by names of their own. By default only
+    Answers chat and completion requests at http://127.0.0.1:8000/v1 until Ctrl-C: streaming, tools, replies in a
+    JSON schema, log-probs. LoRA adapters are served with their base model under their own names. By default only
     programs on this machine can connect. For others set --host, and a key in the environment variable HONE_API_KEY.
   examples:
     - hone serve --model runs/chat/model
@@ -346,11 +347,11 @@ annotate:
   usage: '--data FILE [--model DIR] [--out DIR] [--key value …]'
   purpose: |
     Opens a page on which people rank answers, write better ones, or label them with yes and no or on a scale. The
-    answers are in the data, or --model writes them. Answers have no names and another order for each annotator.
+    answers are in the data, or --model writes them. Answers are anonymous and shuffled for each annotator.
     Everything works with the keyboard. Annotations are on disk before the next record appears; the same command
     continues. The folder has the rows that training reads: pairs.jsonl, rankings.jsonl, demonstrations.jsonl,
     labels.jsonl or scores.jsonl, and Open-Assistant's message trees in trees.jsonl.
-    With --train dpo the model learns from the annotations after every 200 and writes the next answers.
+    With --train dpo the model trains after every 200 annotations and writes the next answers.
   examples:
     - hone annotate --data prompts.txt --model runs/chat/model --out annotations/first
     - hone annotate --data answers.jsonl --guidelines guidelines.txt --annotators_per_record 2
@@ -363,7 +364,7 @@ board:
   purpose: |
     Shows all runs in a folder and its subfolders: live curves, completions with their rewards, warnings, memory, and
     the settings in which runs differ. A form starts new runs and shows the command line for the same run. Each run is
-    an own process; Ctrl-C ends the board and lets runs that it started end after their current step with a
+    a separate process. Ctrl-C stops the board; the runs that it started end after their current step with a
     checkpoint. Open the link that the command prints.
   examples:
     - hone board
@@ -376,7 +377,7 @@ label:
     Asks a chat model behind any OpenAI-compatible endpoint about the answers in a data set. A single answer gets a
     score from 0 to 1, two answers become chosen and rejected, more get scores. With mode=pairs the model compares
     two answers at a time, in both orders. Each row names the model that labelled it. If the data has labels, the
-    summary tells how often the model agrees with them.
+    summary reports how often the model agrees with them.
     With --dialogues N the model writes N new dialogues on tasks like those in the data.
     The settings of judge(…) are in docs/rewards.md: cache keeps replies on disk, token_budget limits the cost.
   examples:

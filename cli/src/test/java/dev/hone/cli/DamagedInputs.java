@@ -119,7 +119,7 @@ final class DamagedInputs {
                     : REFUSED + said.lines().findFirst().orElseThrow();
         }
         if (NO_NUMBER.matcher(result.out()).find()) { return DEFECT + " scores that are no numbers"; }
-        if (format.name().equals("checkpoint") && !said.contains("passed over")
+        if (format.name().equals("checkpoint") && !said.contains("is ignored")
                 && !said.contains("that the run does not need")) {
             return DEFECT + " a changed checkpoint is gone on with: " + said.replace('\n', '|');
         }

@@ -65,7 +65,7 @@ class ReplyStreamTest {
         stream.finish(rollout("ended", StopReason.END_TOKEN));
         assertThat(err.toString(StandardCharsets.UTF_8)).isEmpty();
         stream.finish(rollout("cut", StopReason.LENGTH));
-        assertThat(err.toString(StandardCharsets.UTF_8)).contains("cut: the model reads no more");
+        assertThat(err.toString(StandardCharsets.UTF_8)).contains("truncated: the model's context is full");
     }
 
     @Test

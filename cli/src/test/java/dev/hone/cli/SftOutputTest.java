@@ -120,7 +120,7 @@ class SftOutputTest {
         try (HoneProcess hone = HoneProcess.start(limited, folder.resolve("log"), words)) {
             assertThat(hone.exitCode()).as(hone.log()).isEqualTo(2);
             assertThat(hone.log()).contains("resuming after step 3",
-                    "warning: The checkpoint of step 4 was not saved", "Training goes on.",
+                    "warning: The checkpoint of step 4 was not saved", "Training continues.",
                     "hone: The model was not saved", "The checkpoint of step 8 was not saved", "safetensors",
                     "Older checkpoints are unchanged")
                     .doesNotContain("    at ");

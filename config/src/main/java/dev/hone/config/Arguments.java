@@ -71,7 +71,7 @@ final class Arguments {
 
     private void stray(String word) {
         problems.add(new Problem(Show.shorten(word), "a stray argument", "a flag such as --key value", "command line",
-                "A flag takes one value: write one with blanks in quotes, and files before every flag."));
+                "A flag takes one value: quote values with spaces, and put files before the first flag."));
     }
 
     /** Handles a word without a flag: the configuration file, or a value of the next bare key. */

@@ -172,7 +172,7 @@ final class Binder {
         List<KeySpec> own = group.keys().stream().filter(key -> given.containsKey(key.name())).toList();
         List<KeySpec> blamed = !mentioned.isEmpty() ? mentioned : !own.isEmpty() ? own : group.keys();
         return new Problem(listed(blamed, KeySpec::name),
-                listed(blamed, key -> key.name() + " = " + Show.value(value(key))), "values that fit together",
+                listed(blamed, key -> key.name() + " = " + Show.value(value(key))), "compatible values",
                 listed(blamed, this::where), message.endsWith(".") ? message : message + ".");
     }
 

@@ -200,7 +200,7 @@ public final class Dialect {
     }
 
     private Problem unknown(Raw raw) {
-        return new Problem(raw.name(), raw.value().display(), "a key that is known here", raw.where(),
+        return new Problem(raw.name(), raw.value().display(), "a known key", raw.where(),
                 Nearest.of(raw.name(), order).map(near -> "Did you mean " + near + "? ").orElse("")
                         + "Without it the result may differ.");
     }

@@ -77,7 +77,7 @@ final class Places {
             return name.equals("*") ? entries : entries.stream().skip(Integer.parseInt(name)).limit(1).toList();
         }
         Matcher parts = NAME.matcher(name);
-        if (!parts.matches()) { throw new IllegalArgumentException("no name of a key: " + name); }
+        if (!parts.matches()) { throw new IllegalArgumentException("not a key name: " + name); }
         String word = parts.group(3);
         return given.apply(parts.group(1)).stream().filter(value -> word == null
                 || (parts.group(2).equals("!") ? !same(value, word) : value.contains(word))).toList();

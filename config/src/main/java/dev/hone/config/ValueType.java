@@ -53,7 +53,7 @@ record ValueType(String label, String expected, String accepted, boolean many, M
         ValueType other = notANumber(type, setting.files());
         if (!range.words().isEmpty() || setting.files() && type != String.class) {
             throw new IllegalArgumentException((range.words().isEmpty() ? "files" : "a range") + " on " + other.expected
-                    + ": expected files on texts, a range on numbers only");
+                    + ": expected files only on texts, and a range only on numbers");
         }
         return other;
     }

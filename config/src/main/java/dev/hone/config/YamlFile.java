@@ -73,7 +73,7 @@ public final class YamlFile {
                 .map(NodeTuple::getValueNode).toList();
         if (lists.size() != 1 || !(lists.getFirst() instanceof SequenceNode items) || items.getValue().isEmpty()) {
             throw refuse(lists.size() == 1 ? yaml.value(lists.getFirst()).display() : lists.size() + " keys " + list,
-                    "one key " + list + ": with a list, each of its items begun by a dash", yaml.label, "");
+                    "one key " + list + ": with a list whose items start with a dash", yaml.label, "");
         }
         return new Staged(new Section(top, yaml.label), items.getValue().stream()
                 .map(item -> new Section(yaml.pairs(item), yaml.place(item.getStartMark()))).toList());
@@ -113,7 +113,7 @@ public final class YamlFile {
             byte[] bytes = stream.readNBytes(MOST_BYTES + 1);
             if (bytes.length > MOST_BYTES) {
                 throw refuse("more than " + (MOST_BYTES >> 20) + " MiB", "a small YAML or JSON file", label,
-                        "Check that this is a configuration file; data belongs to its own key.");
+                        "Check that this is a configuration file; give data files with the key data.");
             }
             String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
             return text.startsWith("\uFEFF") ? text.substring(1) : text;
@@ -155,9 +155,9 @@ public final class YamlFile {
             default -> 0;
         };
         if (size > MOST_VALUES) {
-            throw refuse("aliases that stand for more than " + MOST_VALUES + " values", "fewer",
+            throw refuse("aliases that expand to more than " + MOST_VALUES + " values", "fewer",
                     place(node.getStartMark()),
-                    "Write the values themselves.");
+                    "Write the values without aliases.");
         }
         known.put(node, size);
         return size;

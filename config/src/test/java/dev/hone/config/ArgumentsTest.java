@@ -101,7 +101,7 @@ class ArgumentsTest {
             "--zzz=1 | zzz | an unknown key | a key of this command | flag --zzz | Without it the result may differ",
             "-x 3 | -x | an unknown flag | a flag with two dashes and its name | flag -x | Write --key value",
             "-- | -- | an unknown flag | a flag with two dashes and its name | flag -- | Write --key value",
-            "--seed 3 4 | 4 | a stray argument | a flag such as --key value | command line | write one with blanks in quotes",
+            "--seed 3 4 | 4 | a stray argument | a flag such as --key value | command line | quote values with spaces",
             "--seed 3 --seed 4 | seed | 2 values, \"3\" and \"4\" | one value | flag --seed and flag --seed | Keep one of them.",
             "--lr 1 --learning-rate 1 | learning_rate | 2 values, \"1\" and \"1\" | one value | flag --lr and flag --learning-rate | Keep one",
             "--data a --data b | data | 2 values, \"a\" and \"b\" | one value | flag --data and flag --data | Write all entries after one key.",

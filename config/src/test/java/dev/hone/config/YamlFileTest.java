@@ -111,7 +111,7 @@ class YamlFileTest {
         }
         Files.writeString(file, bomb);
         Problem problem = onlyProblem(() -> READER.read(file));
-        assertThat(problem.found()).startsWith("aliases that stand for more than");
+        assertThat(problem.found()).startsWith("aliases that expand to more than");
         assertThat(problem.where()).endsWith(":13");
     }
 

@@ -69,9 +69,9 @@ public final class Evaluation {
                 .require(rewards.gateData().isEmpty(), "gate_data", rewards.gateData(), "nothing",
                         "hone gate checks a reward model.")
                 .require(comparison.before().isEmpty() || settings.earlier().isEmpty(), "earlier", settings.earlier(),
-                        "nothing beside before", "Compare with one of them at a time.")
+                        "no value together with before", "Compare with one of them at a time.")
                 .require(compares || !settings.failIfWorse(), "fail_if_worse", true, "before or earlier",
-                        "Without one there is nothing that the model can be worse than.")
+                        "fail_if_worse needs another model or an earlier evaluation to compare with.")
                 .require(compares || !judged, JUDGE, judge.label(), "before or earlier",
                         "A judge compares the answers of two models.")
                 .require(names.containsAll(settings.limits().keySet()), "min_score", settings.minScore(),
@@ -177,7 +177,8 @@ public final class Evaluation {
                             String.join("\n", result.expected().get(i)))).toList(),
                     judge.judgeInstruction());
             ScoreSummary score = ScoreSummary.of(JUDGE, found.scores(), List.of()).with(String.format(Locale.ROOT,
-                    "win rate by %s, each pair in both orders; %.3f at equal length; the first place won %.0f %%",
+                    "win rate by %s, each pair in both orders; %.3f at equal length; the answer shown first won %.0f"
+                            + " %%",
                     judge.label(), found.lengthControlled(), 100 * found.firstPlace()));
             List<Answer> answers = new ArrayList<>(result.answers());
             for (int k = 0; k < both.length; k++) {
@@ -268,7 +269,7 @@ public final class Evaluation {
         boolean compares = before.isPresent() || earlier.isPresent();
         List<Finding> findings = new ArrayList<>(QuestionReport.of(questions, now.text().tokenizer(),
                 comparison.maxCompletionLength(), settings.trainData()));
-        findings.addAll(Finding.of("answers cut at " + comparison.maxCompletionLength()
+        findings.addAll(Finding.of("answers truncated at " + comparison.maxCompletionLength()
                 + " tokens (max_completion_length)", places(questions, i -> now.answers().get(i).cut())).toList());
         if (compares) {
             findings.addAll(Finding.of("questions that the earlier evaluation does not have",
@@ -376,7 +377,7 @@ public final class Evaluation {
         if (settings.failIfWorse()) {
             result.scores().stream().filter(score -> score.name().equals(JUDGE))
                     .filter(score -> score.interval().map(interval -> interval.high() < 0.5).orElse(false))
-                    .forEach(score -> faults.add("the judge prefers the answers before: win rate "
+                    .forEach(score -> faults.add("the judge prefers the previous answers: win rate "
                             + ScoreSummary.number(score.value())));
             result.scores().forEach(score -> score.other().filter(other -> other.verdict() == Verdict.WORSE)
                     .ifPresent(other -> faults.add(name(score, other))));

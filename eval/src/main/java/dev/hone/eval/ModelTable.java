@@ -37,7 +37,7 @@ public record ModelTable(Map<String, List<ScoreSummary>> scores, Ratings ratings
         Set<String> shared = new LinkedHashSet<>(all.values().iterator().next().keySet());
         all.values().forEach(answers -> shared.retainAll(answers.keySet()));
         new Checks().require(!shared.isEmpty(), "runs", folders, "evaluations of the same questions",
-                "Compared are questions that all of them have.").done();
+                "Only questions that are in all evaluations are compared.").done();
         Map<String, List<Answer>> answered = new LinkedHashMap<>();
         all.forEach((name, answers) -> answered.put(name, shared.stream()
                 .flatMap(question -> answers.getOrDefault(question, new ArrayDeque<>()).stream().limit(1)).toList()));
@@ -98,9 +98,10 @@ public record ModelTable(Map<String, List<ScoreSummary>> scores, Ratings ratings
         List<Map<String, String>> rows = rows();
         ReportPage page = new ReportPage("Comparison of models",
                 rows.getFirst().get("evaluation") + " is rated highest")
-                .subtitle(questions + " questions that all evaluations have"
+                .subtitle(questions + " questions that are in all evaluations"
                         + (ratings.prior()
-                                ? " · half a tie was added for each pair, since one model won or lost always"
+                                ? " · half a tie was added for each pair, because one model always won or always"
+                                        + " lost"
                                 : ""))
                 .table("Scores", rows);
         Set<String> names = new LinkedHashSet<>();

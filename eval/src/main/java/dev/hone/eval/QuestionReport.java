@@ -35,7 +35,7 @@ final class QuestionReport {
                                         .allMatch(text -> tokenizer.encode(text).length > longest))
                                 .map(Question::place).toList()),
                 Finding.of("repeated questions, which count several times", repeated),
-                Finding.of("questions that the training data has too", questions.stream()
+                Finding.of("questions that are also in the training data", questions.stream()
                         .filter(question -> learned.contains(normalised(question.text()))).map(Question::place)
                         .toList()))
                 .flatMap(finding -> finding).toList();

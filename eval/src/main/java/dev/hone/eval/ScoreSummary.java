@@ -147,11 +147,12 @@ public record ScoreSummary(String name, double value, Optional<Interval> interva
         if (other.verdict() != Verdict.NO_DIFFERENCE) { return difference; }
         return difference
                 + (other.needed().isPresent()
-                        ? String.format(Locale.ROOT, "; about %,d questions would show a difference of this size",
+                        ? String.format(Locale.ROOT, "; about %,d questions are needed to detect a difference of this"
+                                + " size",
                                 other.needed().getAsLong())
                         : "")
                 + (other.visible() > 0
-                        ? "; " + other.questions() + " questions show one of " + number(other.visible())
+                        ? "; " + other.questions() + " questions can detect a difference of " + number(other.visible())
                         : "");
     }
 

@@ -62,7 +62,7 @@ class EvaluationTest {
         assertThat(found.findings().stream().map(Finding::toString)).contains(
                 "questions without an expected answer: 1 (line 2)",
                 "repeated questions, which count several times: 1 (line 3 repeats line 1)",
-                "answers cut at 5 tokens (max_completion_length): 5 (line 1, line 2, line 3, line 4, line 5)")
+                "answers truncated at 5 tokens (max_completion_length): 5 (line 1, line 2, line 3, line 4, line 5)")
                 .anyMatch(line -> line.contains("which no model can give: ") && line.contains("line 4"));
         assertThat(folder.resolve("out/report.html")).content().contains("judge", "Where do boats sleep?");
     }
@@ -77,7 +77,7 @@ class EvaluationTest {
         Evaluation.Result found = evaluation("out").check("any", input -> Score.of(1))
                 .with("train_data", training.toString()).run();
         assertThat(found.findings().stream().map(Finding::toString))
-                .contains("questions that the training data has too: 1 (line 2)");
+                .contains("questions that are also in the training data: 1 (line 2)");
     }
 
     @Test
@@ -138,13 +138,13 @@ class EvaluationTest {
                 new TrainingJob.RunContext(List.of(), new PrintStream(told, true), () -> false)).run();
         assertThat(folder.resolve("run/metrics.jsonl")).content().contains("\"eval_exact_match\":",
                 "\"eval_length\":", "\"eval_reward\":", "\"eval_chrf\":");
-        assertThat(told.toString()).contains("warning: questions that the training data has too: 1 (line 1)");
+        assertThat(told.toString()).contains("warning: questions that are also in the training data: 1 (line 1)");
         settings.put("eval_reward", List.of("exact_mach"));
         assertThatThrownBy(() -> Recipes.job(Methods.settings("sft", settings), TrainingJob.RunContext.program()))
                 .isInstanceOf(ConfigException.class).hasMessageContaining("eval_reward: found exact_mach");
         settings.remove("eval_questions");
         assertThatThrownBy(() -> Methods.settings("sft", settings)).isInstanceOf(ConfigException.class)
-                .hasMessageContaining("nothing without eval_questions");
+                .hasMessageContaining("no value without eval_questions");
     }
 
     @Test

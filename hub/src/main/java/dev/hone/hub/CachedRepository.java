@@ -95,8 +95,7 @@ record CachedRepository(Path root) {
     HubException unusable(IOException e) {
         return new HubException(String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT).contains("space left")
                 ? "the disk of the cache " + root + " is full (" + e.getMessage()
-                        + "): free some space, or set HF_HOME to a"
-                        + " folder on another disk; what has arrived is kept"
+                        + "): free some space, or set HF_HOME to a folder on another disk; downloaded data is kept"
                 : "the cache " + root + " cannot be used (" + e
                         + "): check its permissions, or set HF_HOME to another folder",
                 e);

@@ -58,7 +58,8 @@ record Download(HubClient client, CachedRepository cached, HubName name, String 
     private void refuse(Remote remote) {
         boolean data = folder.startsWith("datasets/");
         throw new HubException(
-                "%s of %s has %s, and the hub sends files above %s only to its own client: run \"hf download %s%s %s --revision %s\", then the same command again, which finds the file in the cache"
+                ("%s of %s has %s, and the hub sends files above %s only to its own client: run \"hf download %s%s %s"
+                        + " --revision %s\", then repeat this command, which will find the file in the cache")
                         .formatted(remote.file(), name, megabytes(remote.size()), megabytes(LARGEST),
                                 name.repository(), data ? " --repo-type dataset" : "", remote.file(),
                                 name.revision()));
@@ -93,7 +94,8 @@ record Download(HubClient client, CachedRepository cached, HubName name, String 
         try {
             long free = Files.getFileStore(Files.createDirectories(cached.root().resolve("blobs"))).getUsableSpace();
             if (free < bytes) {
-                throw new IOException("no space left: " + megabytes(free) + " free, " + megabytes(bytes) + " to come");
+                throw new IOException("no space left: " + megabytes(free) + " free, " + megabytes(bytes)
+                        + " still to download");
             }
         } catch (IOException e) {
             throw cached.unusable(e);
@@ -116,7 +118,7 @@ record Download(HubClient client, CachedRepository cached, HubName name, String 
                 throw new IllegalStateException(failed.getCause());
             } catch (InterruptedException stopped) {
                 throw new HubException(
-                        "nothing more came from the hub: run the same command again, which goes on with what has arrived");
+                        "the download from the hub stalled: run the same command again to resume it");
             } finally {
                 threads.shutdownNow();
             }
@@ -140,7 +142,7 @@ record Download(HubClient client, CachedRepository cached, HubName name, String 
 
     private HubException broken(String file, IOException e) {
         return new HubException(
-                "%s of %s did not arrive (%s): %s; what has arrived is kept"
+                "%s of %s could not be downloaded (%s): %s; downloaded data is kept"
                         .formatted(file, name, HubClient.reason(e), client.advice(e)),
                 e);
     }
@@ -185,7 +187,9 @@ record Download(HubClient client, CachedRepository cached, HubName name, String 
                 part.truncate(0);
                 if (!resumed) { // after a resumed download, the old part may be wrong: start again
                     throw new HubException(
-                            "%s of %s arrived with the digest %s, expected %s: it was changed on the way and is removed; run the same command again, and look for a proxy if it stays so"
+                            ("%s of %s arrived with the digest %s, expected %s: the file was corrupted in transit and"
+                                    + " has been deleted. Run the same command again; if the error remains, check"
+                                    + " your proxy")
                                     .formatted(remote.file(), name, found, remote.digest()));
                 }
             }
@@ -218,7 +222,7 @@ record Download(HubClient client, CachedRepository cached, HubName name, String 
             }
         }
         if (known && there < remote.size()) {
-            throw new IOException("only " + there + " of " + remote.size() + " bytes came");
+            throw new IOException("only " + there + " of " + remote.size() + " bytes were received");
         }
         return there;
     }

@@ -95,12 +95,14 @@ public final class Hub {
         HubSettings settings = HubSettings.here(true);
         HubName to = HubName.of(name).filter(given -> !given.isWord() && given.part().isEmpty())
                 .orElseThrow(() -> new HubException(
-                        "\"%s\" is no name on the hub, expected org/name: write the account or organisation in front"
+                        ("\"%s\" is not a name on the hub, expected org/name: put the account or organisation before"
+                                + " the name")
                                 .formatted(name)));
         if (settings.offline() || settings.tokenFor(settings.endpoint()).isEmpty()) {
             throw new HubException(settings.offline()
-                    ? "HF_HUB_OFFLINE is set, expected a way to the hub: unset it"
-                    : "there is no token for %s, expected one that may write (it is not sent without encryption): make one at %1$s/settings/tokens and set HF_TOKEN"
+                    ? "HF_HUB_OFFLINE is set, but this command needs the hub: unset it"
+                    : ("there is no token for %s, expected one with write access (tokens are not sent over unencrypted"
+                            + " connections): create one at %1$s/settings/tokens and set HF_TOKEN")
                             .formatted(settings.endpoint()));
         }
         HubClient client = new HubClient(settings, Duration.ofSeconds(1), lines);
@@ -112,7 +114,7 @@ public final class Hub {
             return new Upload(client, to, lines, Duration.ofSeconds(10)).push(files, hidden, message);
         } catch (IOException e) {
             throw new HubException(
-                    "%s was not pushed to %s (%s): %s; large files that have arrived are not sent twice"
+                    "%s was not pushed to %s (%s): %s; large files that were already uploaded are not sent again"
                             .formatted(folder, to, HubClient.reason(e), client.advice(e)),
                     e);
         }
@@ -188,7 +190,8 @@ public final class Hub {
         List<String> missing = files.stream().filter(file -> !Files.exists(download.snapshot().resolve(file))).toList();
         if (!missing.isEmpty() && settings.offline()) {
             throw new HubException(
-                    "the cache %s lacks %s of %s, and HF_HUB_OFFLINE is set: unset it once, so that the rest is fetched"
+                    ("the cache %s lacks %s of %s, and HF_HUB_OFFLINE is set: unset it once to download the missing"
+                            + " files")
                             .formatted(download.cached().root(), String.join(", ", missing), download.name()));
         } else if (!missing.isEmpty()) { download.fetch(missing); }
     }
@@ -202,7 +205,8 @@ public final class Hub {
         Optional<Listing> kept = cached.kept(name.revision());
         if (settings.offline()) {
             return kept.orElseThrow(() -> new HubException(
-                    "there is no folder %s here and nothing of it in the cache %s, while HF_HUB_OFFLINE is set: unset it, or give a folder"
+                    ("there is no folder %s here and no copy in the cache %s, and HF_HUB_OFFLINE is set: unset it, or"
+                            + " give a folder")
                             .formatted(name, cached.root()),
                     true));
         }
@@ -217,11 +221,11 @@ public final class Hub {
                     ? client.jsonSoon(request, address, name)
                     : client.json(request, address, name));
         } catch (HubException refused) {
-            kept.ifPresent(listing -> lines.accept(refused.getMessage() + ". Taking " + name + " as the cache has it"));
+            kept.ifPresent(listing -> lines.accept(refused.getMessage() + ". Using the cached copy of " + name));
             return kept.orElseThrow(() -> refused);
         } catch (IOException unreachable) {
             String why = settings.endpoint().getHost() + " cannot be reached (" + HubClient.reason(unreachable) + ")";
-            kept.ifPresent(listing -> lines.accept(why + "; taking " + name + " as the cache has it"));
+            kept.ifPresent(listing -> lines.accept(why + "; using the cached copy of " + name));
             return kept.orElseThrow(() -> new HubException(
                     "there is no folder %s here, and %s: %s, or give a folder".formatted(name, why,
                             client.advice(unreachable)),

@@ -85,7 +85,7 @@ final class HubClient {
         Duration wait = limit.left.plus(pause);
         synchronized (this) {
             if (!isWaiting()) {
-                lines.accept("%s; going on in %d s%s".formatted(limit.getMessage(), Math.max(1, wait.toSeconds()),
+                lines.accept("%s; retrying in %d s%s".formatted(limit.getMessage(), Math.max(1, wait.toSeconds()),
                         hasToken() ? "" : ". With a token in HF_TOKEN the limit is higher"));
             }
             free = Instant.now().plus(wait);
@@ -114,7 +114,7 @@ final class HubClient {
         return switch (fault) {
             case HttpConnectTimeoutException none -> "no connection within 20 s";
             case ConnectException none -> "no connection" + (none.getMessage() == null ? "" : ": " + none.getMessage());
-            case HttpTimeoutException late -> "no answer in time";
+            case HttpTimeoutException late -> "the request timed out";
             default -> fault.getMessage() == null ? fault.toString() : fault.getMessage();
         };
     }
@@ -124,7 +124,7 @@ final class HubClient {
         return fault instanceof RateLimitException limit
                 ? "run the same command again in " + Math.max(1, Math.ceilDiv(limit.left.toSeconds(), 60)) + " min"
                         + (hasToken() ? "" : ", or set HF_TOKEN, which raises the limit")
-                : "look at the network or the proxy, then run the same command again";
+                : "check the network or the proxy, then run the same command again";
     }
 
     /** Begins a request with the usual headers and timeout. */
@@ -215,7 +215,7 @@ final class HubClient {
             return json;
         } catch (JacksonException wrong) {
             throw new HubException(
-                    "%s answers with something else than JSON, expected a hub: look at HF_ENDPOINT, and for a proxy on the way"
+                    "the response of %s is not JSON, expected a Hugging Face hub: check HF_ENDPOINT and your proxy"
                             .formatted(address),
                     wrong);
         }

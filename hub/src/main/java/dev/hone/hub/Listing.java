@@ -17,8 +17,8 @@ record Listing(String commit, List<String> files) {
         files = List.copyOf(files);
         files.stream().filter(file -> OUTSIDE.matcher(file).matches()).findFirst().ifPresent(file -> {
             throw new HubException(
-                    "the hub lists a file \"" + file.replaceAll("\\p{Cntrl}", " ") + "\", expected a name that"
-                            + " stays inside of the repository: do not use this repository");
+                    "the hub lists a file \"" + file.replaceAll("\\p{Cntrl}", " ")
+                            + "\", expected a path inside the repository: do not use this repository");
         });
     }
 
@@ -30,7 +30,7 @@ record Listing(String commit, List<String> files) {
 
     static String requireSafe(String name) {
         if (SAFE.matcher(name).matches()) { return name; }
-        throw new HubException("the answer has \"" + name.replaceAll("\\p{Cntrl}", " ") + "\" where a commit or digest"
-                + " belongs, expected that of a hub: look at HF_ENDPOINT, and for a proxy on the way");
+        throw new HubException("the hub's response has \"" + name.replaceAll("\\p{Cntrl}", " ")
+                + "\", expected a commit or digest: check HF_ENDPOINT and your proxy");
     }
 }

@@ -18,7 +18,7 @@ record Refusal(int status, String code, String reason, boolean writes, URI addre
             return new HubException(
                     "the token in %s is not valid at %s (401): create another one at %s/settings/tokens%s".formatted(
                             token.get().source(), host(), hub(),
-                            writes ? "" : ", or remove it to read what is public"));
+                            writes ? "" : ", or remove it to read public repositories"));
         }
         return writes ? written() : read(token.isPresent());
     }
@@ -39,20 +39,23 @@ record Refusal(int status, String code, String reason, boolean writes, URI addre
     private HubException written() {
         return switch (status) {
             case 404 -> new HubException(
-                    "%s has no %s any more (%s): it was removed or renamed meanwhile; run the same command again to create it"
+                    ("%s no longer has %s (%s): it was removed or renamed during the push; run the same command again"
+                            + " to create it")
                             .formatted(host(), subject, answered()));
             case 401, 402, 403 -> new HubException(
-                    "%s does not let the token in use write to %s (%s): at %s/settings/tokens give it write access to this repository, or to all of %s to create new ones"
+                    ("%s does not let the current token write to %s (%s): at %s/settings/tokens give it write access"
+                            + " to this repository, or to all of %s to create new ones")
                             .formatted(host(), subject, answered(), hub(),
                                     subject.repository().replaceFirst("/.*", "")));
             default -> new HubException(
-                    "%s refuses what is pushed to %s (%s): correct it and run the same command again; large files that have arrived are not sent twice"
+                    ("%s rejected the push to %s (%s): fix the cause and run the same command again; large files that"
+                            + " were already uploaded are not sent again")
                             .formatted(host(), subject, answered()));
         };
     }
 
     private HubException read(boolean known) {
-        String login = known ? "the token in use may not read it" : "no token is set";
+        String login = known ? "the current token has no read access" : "no token is set";
         return switch (code) {
             case "GatedRepo" -> new HubException(
                     "%s is gated and %s: accept its terms at %s, then set HF_TOKEN to a token of the same account"
@@ -60,15 +63,18 @@ record Refusal(int status, String code, String reason, boolean writes, URI addre
             case "RevisionNotFound" ->
                 new HubException("%s has no revision %s, expected a branch, tag or commit: see %s"
                         .formatted(subject.repository(), subject.revision(), page()));
-            case "EntryNotFound" -> new HubException("%s is gone, expected every file that the hub lists: start again"
+            case "EntryNotFound" -> new HubException(("%s is listed by the hub but no longer exists: run the command"
+                    + " again")
                     .formatted(address.getPath()));
             case "EgressLimitReached" -> new HubException(
-                    "%s sends no more files to this account (%s): see %s/settings/billing; what has arrived is kept"
+                    ("%s allows no more downloads for this account (%s): see %s/settings/billing; downloaded data is"
+                            + " kept")
                             .formatted(host(), answered(), hub()));
             default -> reason.contains("disabled")
-                    ? new HubException("%s has closed %s (%s): see %s".formatted(host(), subject, answered(), page()))
+                    ? new HubException("%s has disabled %s (%s): see %s".formatted(host(), subject, answered(), page()))
                     : new HubException(
-                            "there is no folder %s here, and %s has nothing of that name or shows it only to some (%d; %s): check the name, or set HF_TOKEN to a token that may read it"
+                            ("there is no folder %s here, and %s has no repository of that name, or it is private (%d;"
+                                    + " %s): check the name, or set HF_TOKEN to a token with read access")
                                     .formatted(subject, host(), status, login),
                             true);
         };

@@ -51,8 +51,8 @@ record Selection(HubName name, List<String> files) {
         throw new HubException(name + " has "
                 + (others.isEmpty() ? "no weights" : "weights only as " + String.join(", ", others))
                 + ", expected " + ONE_FILE + ", or " + INDEX
-                + " with the files that it names (pickled files can run code,"
-                + " and Hone opens none): look for a revision that has them, such as " + name.repository()
+                + " with the files that it lists (Hone does not open pickled files, which can run code): look for a"
+                + " revision with safetensors, such as " + name.repository()
                 + "@refs/pr/1, load it with transformers and save it with"
                 + " save_pretrained(folder, safe_serialization=True), or take a GGUF file as " + name.repository()
                 + ":FILE.gguf");
@@ -79,7 +79,7 @@ record Selection(HubName name, List<String> files) {
         if (files.contains(name.part())) { return List.of(name.part()); }
         throw new HubException(name + " names a file that is not there, expected "
                 + (files.isEmpty() ? "a repository with GGUF files" : "one of " + String.join(", ", files))
-                + ": correct what stands behind the colon, or remove it");
+                + ": correct or remove the part after the colon");
     }
 
     private List<String> data() {
@@ -93,7 +93,7 @@ record Selection(HubName name, List<String> files) {
                     + " part "
                     + wanted + (parts.isEmpty()
                             ? " in .parquet, .jsonl, .json or .csv files: try " + name.repository()
-                                    + "@refs/convert/parquet, where the hub keeps copies that it converted"
+                                    + "@refs/convert/parquet, where the hub keeps converted copies"
                             : ", expected one of " + String.join(", ", parts.keySet()) + ": write " + name.repository()
                                     + ":PART"));
         }

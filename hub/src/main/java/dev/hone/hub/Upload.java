@@ -65,7 +65,7 @@ final class Upload {
             }
         }
         if (commit.isEmpty()) {
-            lines.accept(name + " has all of these files already");
+            lines.accept(name + " already has all of these files");
             return head();
         }
         return commit(line("header", JSON.createObjectNode().put("summary", message)) + commit, files);
@@ -176,14 +176,15 @@ final class Upload {
             }
         });
         if (answer.isPresent()) { return answer.get().path("commitUrl").asString(""); }
-        lines.accept("the answer to the commit was lost; looking whether it was made");
+        lines.accept("the response to the commit was lost; checking whether the commit was made");
         for (Duration waited = Duration.ZERO; waited.compareTo(look.multipliedBy(LOOKS)) < 0; waited = waited
                 .plus(look)) {
             if (isThere(files)) { return head(); }
             HubClient.sleep(look);
         }
         throw new HubException(
-                "the hub did not answer whether it made the commit, and %s does not have all files yet: run the same command again, which sends only what is missing"
+                ("the hub did not confirm the commit, and %s does not have all files yet: run the same command again"
+                        + " to send the missing files")
                         .formatted(name));
     }
 
@@ -214,7 +215,7 @@ final class Upload {
         JsonNode upload = answer.path("actions").path("upload");
         if (answer.has("error") || upload.isMissingNode() && answer.has("actions")) {
             throw refused(file, answer.path("error").path("message")
-                    .asString("it asks for another way than basic and multipart"));
+                    .asString("it asks for a transfer method other than basic or multipart"));
         } else if (upload.isMissingNode()) { return; }
         lines.accept("pushing " + file.getFileName() + ", " + Download.megabytes(size));
         URI address = client.mirrored(upload.path("href").asString(""));
@@ -249,7 +250,7 @@ final class Upload {
 
     private static HubException refused(Path file, String reason) {
         return new HubException(
-                "the hub does not take " + file + " (" + reason + "): push it with the hub's own client, hf upload");
+                "the hub does not accept " + file + " (" + reason + "): push it with the hub's own client, hf upload");
     }
 
     /**

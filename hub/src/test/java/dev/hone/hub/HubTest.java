@@ -105,7 +105,7 @@ class HubTest {
         variables.remove("HF_HUB_OFFLINE");
         server.close();
         assertThat(model()).isEqualTo(first);
-        assertThat(told.getLast()).contains("cannot be reached", "as the cache has it");
+        assertThat(told.getLast()).contains("cannot be reached", "using the cached copy of");
         assertThat(server.requests()).hasSize(before + 1);
     }
 
@@ -147,7 +147,7 @@ class HubTest {
         assertThat(model().resolve("model.safetensors")).hasBinaryContent(WEIGHTS);
         server.put("models/org/other", Access.ALL, Map.of("model.safetensors", Arrays.copyOf(WEIGHTS, 1 << 19)));
         server.cut(5);
-        refused(Names.MODEL, "org/other", "model.safetensors of org/other did not arrive", "what has arrived is kept");
+        refused(Names.MODEL, "org/other", "model.safetensors of org/other could not be downloaded", "downloaded data is kept");
         try (Stream<Path> blobs = Files.list(home.resolve("hub/models--org--other/blobs"))) {
             assertThat(blobs).singleElement().asString().endsWith(".incomplete");
         }
@@ -159,7 +159,7 @@ class HubTest {
     void whatWasChangedOnTheWayIsNotTaken() {
         server.put("models/org/model", Access.ALL, Map.of("model.safetensors", WEIGHTS));
         server.change(1);
-        refused(Names.MODEL, "org/model", "model.safetensors", "digest", "expected", "changed on the way");
+        refused(Names.MODEL, "org/model", "model.safetensors", "digest", "expected", "corrupted in transit");
         assertThat(repository().resolve("blobs").toFile().listFiles()).allMatch(file -> file.length() == 0);
         assertThat(model().resolve("model.safetensors")).hasBinaryContent(WEIGHTS);
         server.put("models/org/small", Access.ALL, Map.of("config.json", bytes("{}"), "model.safetensors", WEIGHTS));
@@ -173,7 +173,7 @@ class HubTest {
         server.claim(100);
         refused(Names.MODEL, "org/model", "digest");
         server.claim(WEIGHTS.length + 1);
-        refused(Names.MODEL, "org/model", "did not arrive");
+        refused(Names.MODEL, "org/model", "could not be downloaded");
     }
 
     @Test
@@ -182,7 +182,7 @@ class HubTest {
         for (int i = 0; i < 300; i++) { files.put("train-%05d-of-00300.parquet".formatted(i), bytes("x")); }
         server.put("datasets/org/data", Access.ALL, files);
         server.claim(49_000_000_000L);
-        refused(Names.DATASET, "org/data", "is full", "free", "14,700,000.0 MB to come", "HF_HOME");
+        refused(Names.DATASET, "org/data", "is full", "free", "14,700,000.0 MB still to download", "HF_HOME");
         assertThat(server.requests()).noneMatch(request -> request.startsWith("storage"));
     }
 
@@ -191,7 +191,7 @@ class HubTest {
         server.put("models/org/model", Access.GATED, MODEL);
         server.put("models/org/hidden", Access.OWNER, MODEL);
         refused(Names.MODEL, "org/model", "is gated and no token is set", "/org/model", "HF_TOKEN");
-        refused(Names.MODEL, "org/hidden", "nothing of that name", "401", "HF_TOKEN");
+        refused(Names.MODEL, "org/hidden", "no repository of that name", "401", "HF_TOKEN");
         variables.put("HF_TOKEN", HubServer.TOKEN);
         assertThat(model().resolve("model.safetensors")).hasBinaryContent(WEIGHTS);
         assertThat(hub().fetch(Names.MODEL, name("org/hidden"))).hasSize(1);
@@ -230,11 +230,11 @@ class HubTest {
         server.put("models/org/model", Access.ALL, MODEL);
         server.limit(5, Duration.ofSeconds(1));
         assertThat(model()).isDirectory();
-        assertThat(told).anySatisfy(line -> assertThat(line).contains("limits requests (429)", "going on in 1 s",
+        assertThat(told).anySatisfy(line -> assertThat(line).contains("limits requests (429)", "retrying in 1 s",
                 "HF_TOKEN"));
         server.limit(0, Duration.ofHours(1));
         assertThat(model()).isDirectory();
-        assertThat(told.getLast()).contains("limits requests", "as the cache has it");
+        assertThat(told.getLast()).contains("limits requests", "using the cached copy of");
         refused(Names.MODEL, "org/other", "limits requests", "run the same command again in 60 min", "HF_TOKEN");
     }
 
@@ -244,7 +244,7 @@ class HubTest {
         Path folder = model();
         server.remove("models/org/model");
         assertThat(model()).isEqualTo(folder);
-        assertThat(told.getLast()).contains("nothing of that name", "Taking org/model as the cache has it");
+        assertThat(told.getLast()).contains("no repository of that name", "Using the cached copy of org/model");
     }
 
     @Test
@@ -273,7 +273,7 @@ class HubTest {
     @Test
     void whatIsNotThere() {
         server.put("models/org/model", Access.ALL, MODEL);
-        refused(Names.MODEL, "org/nothing", "there is no folder org/nothing", "nothing of that name");
+        refused(Names.MODEL, "org/nothing", "there is no folder org/nothing", "no repository of that name");
         refused(Names.MODEL, "org/model@v9", "org/model has no revision v9", "branch, tag or commit");
         variables.put("HF_HUB_OFFLINE", "1");
         refused(Names.MODEL, "org/model", "HF_HUB_OFFLINE is set", "unset it");
@@ -302,7 +302,7 @@ class HubTest {
     void aNameThatLeadsOutsideIsRefused() {
         for (String file : List.of("../../evil.parquet", "/etc/evil.parquet", "a//evil.parquet", "C:\\evil.parquet")) {
             server.put("datasets/org/data", Access.ALL, Map.of(file, bytes("x")));
-            refused(Names.DATASET, "org/data", "evil.parquet", "stays inside", "do not use");
+            refused(Names.DATASET, "org/data", "evil.parquet", "a path inside", "do not use");
         }
         assertThat(home).isEmptyDirectory();
     }

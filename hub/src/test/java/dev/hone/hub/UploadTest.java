@@ -58,7 +58,7 @@ class UploadTest {
         assertThat(server.requests()).noneMatch(request -> request.startsWith("storage") && request.endsWith("+token"));
         push("org/new");
         assertThat(told).hasSize(2);
-        assertThat(told.getLast()).contains("has all of these files already");
+        assertThat(told.getLast()).contains("already has all of these files");
     }
 
     @Test
@@ -75,11 +75,11 @@ class UploadTest {
         push("org/old");
         arrived(server.files("models/org/old"));
         assertThatThrownBy(() -> push("org/new")).hasMessageContainingAll(
-                "does not let the token in use write to org/new (403: You don't have the rights to create a model",
+                "does not let the current token write to org/new (403: You don't have the rights to create a model",
                 "/settings/tokens", "to all of org");
         System.setProperty("HF_TOKEN", HubServer.READ_TOKEN);
         Files.writeString(folder.resolve("config.json"), "{ }");
-        assertThatThrownBy(() -> push("org/old")).hasMessageContainingAll("does not let the token in use write",
+        assertThatThrownBy(() -> push("org/old")).hasMessageContainingAll("does not let the current token write",
                 "(403: Forbidden", "write access to this repository");
     }
 
@@ -91,7 +91,7 @@ class UploadTest {
         assertThat(server.commits("models/org/new")).isEqualTo(2);
         push("org/new");
         assertThat(server.commits("models/org/new")).isEqualTo(2);
-        assertThat(told.getLast()).contains("org/new has all of these files already");
+        assertThat(told.getLast()).contains("org/new already has all of these files");
     }
 
     @Test
@@ -103,7 +103,7 @@ class UploadTest {
         }, Duration.ofMillis(1));
         Map<String, Path> files = Map.of("model.safetensors", folder.resolve("model.safetensors"));
         assertThatThrownBy(() -> upload.push(files, Optional.empty(), "first"))
-                .hasMessageContainingAll("did not answer whether it made the commit", "run the same command again");
+                .hasMessageContainingAll("did not confirm the commit", "run the same command again");
         assertThat(server.requests().stream().filter(request -> request.contains("/commit/"))).hasSize(1);
         push("org/new", false);
         arrived(server.files("models/org/new"));
@@ -113,7 +113,7 @@ class UploadTest {
     void aRepositoryThatVanishesOnTheWay() {
         Consumer<String> remove = line -> server.remove("models/org/new");
         assertThatThrownBy(() -> Hub.push(folder, "org/new", false, "first", remove))
-                .hasMessageContainingAll("has no org/new any more (404", "run the same command again");
+                .hasMessageContainingAll("no longer has org/new (404", "run the same command again");
         push("org/new");
         arrived(server.files("models/org/new"));
         assertThat(told).noneMatch(line -> line.startsWith("pushing")); // the large file is there already
@@ -146,7 +146,7 @@ class UploadTest {
 
     @Test
     void whatIsMissing() {
-        assertThatThrownBy(() -> push("new")).hasMessageContainingAll("no name on the hub", "org/name");
+        assertThatThrownBy(() -> push("new")).hasMessageContainingAll("not a name on the hub", "org/name");
         System.setProperty("HF_TOKEN", "hf_another");
         assertThatThrownBy(() -> push("org/new"))
                 .hasMessageContainingAll("the token in HF_TOKEN is not valid", "(401)", "/settings/tokens")

@@ -65,7 +65,7 @@ public record SparkModel(String model) {
         all.remove("data");
         Set<String> taken = new TreeSet<>(List.of(rows.columns()));
         taken.retainAll(List.of(added.fieldNames()));
-        new Checks().require(taken.isEmpty(), "columns", taken, "other names beside those that " + command + " adds",
+        new Checks().require(taken.isEmpty(), "columns", taken, "names other than those that " + command + " adds",
                 "Rename them: table.withColumnRenamed(…).").done();
         StructType schema = rows.schema();
         for (var field : added.fields()) { schema = schema.add(field); }

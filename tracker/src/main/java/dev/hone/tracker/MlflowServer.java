@@ -77,7 +77,7 @@ final class MlflowServer {
             try {
                 return response.body().isBlank() ? JSON.createObjectNode() : JSON.readTree(response.body());
             } catch (JacksonException other) {
-                throw new RefusedException("the answer from " + address + " is not JSON: is this an MLflow server?");
+                throw new RefusedException("the response from " + address + " is not JSON: is this an MLflow server?");
             }
         }
         String answer = address + " answered " + status + ": " + message(response.body());

@@ -113,6 +113,6 @@ class TrainingChoicesTest {
                 "--gradient_accumulation_steps", "2")).isInstanceOf(ConfigException.class)
                 .hasMessageContaining("gradient_accumulation_steps").hasMessageContaining("max_grad_norm");
         assertThatThrownBy(() -> runs.run("dpo", "y", RecipeRuns.POLICY, data, "--num_layers_unfrozen", "50"))
-                .isInstanceOf(ConfigException.class).hasMessageContaining("the layers of the model");
+                .isInstanceOf(ConfigException.class).hasMessageContaining("the model's number of layers");
     }
 }

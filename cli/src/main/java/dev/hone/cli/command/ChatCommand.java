@@ -44,8 +44,8 @@ public final class ChatCommand extends Command {
     @Override public int run(Call call, Terminal terminal) {
         Settings settings = call.get(Settings.class);
         new Checks()
-                .require(settings.url().isEmpty(), "url", settings.url().orElse(""), "it on the command line, as --url",
-                        "A chat with a server has settings of its own.")
+                .require(settings.url().isEmpty(), "url", settings.url().orElse(""), "--url on the command line",
+                        "A chat with a server has different settings.")
                 .done();
         ModelSettings files = call.get(ModelSettings.class);
         try (TextGenerator generator = TextGenerator.open(files, call.get(WeightSettings.class),
@@ -67,12 +67,12 @@ public final class ChatCommand extends Command {
     /** A chat: lines in, replies out, and a few commands that begin with a slash. */
     record Session(Dialogue chat, Terminal terminal) {
         private static final String HELP = """
-                /reset        begin anew
-                /system TEXT  begin anew with a system message; without TEXT with none
+                /reset        start a new chat
+                /system TEXT  start a new chat with this system message, or with none
                 /save FILE    append the chat to a file, as a row of JSON Lines to train on
                 /help         this list
                 /exit, /quit  leave, as Ctrl-D does; Ctrl-C stops a reply
-                A line that ends with \\ goes on in the next one.""";
+                A line that ends with \\ continues on the next line.""";
         private static final List<String> COMMANDS = List.of("/reset", "/system", "/save", "/help", "/exit", "/quit");
         private static final Set<String> LEAVING = Set.of("/exit", "/quit");
 
@@ -122,8 +122,8 @@ public final class ChatCommand extends Command {
                 case "/system" -> {
                     chat.reset(rest);
                     terminal.note(rest.isEmpty()
-                            ? "(begun anew without a system message)"
-                            : "(begun anew with: " + rest + ")");
+                            ? "(new chat without a system message)"
+                            : "(new chat with the system message: " + rest + ")");
                 }
                 case "/save" -> save(rest);
                 case "/help" -> terminal.note(HELP);
@@ -140,7 +140,7 @@ public final class ChatCommand extends Command {
             }
             try {
                 Files.writeString(Path.of(name), json() + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-                terminal.note("(saved: a row of " + name + ")");
+                terminal.note("(saved as a row of " + name + ")");
             } catch (IOException | InvalidPathException e) {
                 terminal.note("(not saved: " + name + " cannot be written, " + e + "; choose another file)");
             }

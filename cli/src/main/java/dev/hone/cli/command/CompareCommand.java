@@ -26,7 +26,7 @@ public final class CompareCommand extends Command {
                     ? cell.getValue() + ":"
                     : cell.getKey() + " " + cell.getValue()).collect(Collectors.joining("  ")));
         }
-        terminal.out().println(table.questions() + " questions that all evaluations have");
+        terminal.out().println(table.questions() + " questions that are in all evaluations");
         settings.page().ifPresent(page -> {
             table.page().write(page);
             terminal.result("page: " + page);

@@ -114,10 +114,11 @@ public final class DoctorCommand extends Command {
         Path cache = Engine.cache();
         try {
             double free = Files.getFileStore(cache).getUsableSpace() / GIBIBYTE;
-            return Finding.check("cache", cache + number(" (natives are unpacked here), %.1f GiB free", free),
-                    free >= LITTLE_DISK, "A new version of the natives needs about 1 GiB here: free some space.");
+            return Finding.check("cache", cache + number(" (native libraries are unpacked here), %.1f GiB free", free),
+                    free >= LITTLE_DISK, "A new version of the native libraries needs about 1 GiB here: free some"
+                            + " space.");
         } catch (IOException unknown) {
-            return Finding.ok("cache", cache + " (natives are unpacked here)");
+            return Finding.ok("cache", cache + " (native libraries are unpacked here)");
         }
     }
 
@@ -130,7 +131,8 @@ public final class DoctorCommand extends Command {
     private static Finding threads(Engine.EngineInfo engine) {
         int cores = Machine.cores();
         return Finding.check("threads", engine.threads() + " per op", engine.threads() <= cores,
-                "More threads than the " + cores + " cores make every op slower: set threads, or OMP_NUM_THREADS.");
+                "More threads than the " + cores + " cores make every operation slower: set threads, or"
+                        + " OMP_NUM_THREADS.");
     }
 
     private static List<Finding> gpu(Gpu gpu) {
@@ -146,7 +148,7 @@ public final class DoctorCommand extends Command {
             double free = Machine.memoryAvailable(Device.cuda(index)) / GIBIBYTE;
             findings.add(Finding.check("GPU memory", number("%.1f GiB free on cuda:%d", free, index),
                     free >= LITTLE_MEMORY,
-                    "Another process fills it: nvidia-smi shows which. Or name another --device."));
+                    "Another process uses the GPU's memory: find it with nvidia-smi, or choose another --device."));
         }
         Optional<String> failure = Kernels.flashFailure(Device.cuda(0));
         findings.add(Finding.check("attention", failure.map(reason -> "no flash attention: " + reason)

@@ -67,8 +67,9 @@ public final class EpisodesCommand extends Command {
                         settings.numReturnSequences(), List.of(),
                         terminal::note);
                 Results results = new Results(Optional.of(settings.out()), terminal::result)) {
-            ChatTemplate template = generator.model().template().orElseThrow(() -> new DataException("the model has no"
-                    + " chat template, which writes the results of tools: choose one with chat_template"));
+            ChatTemplate template = generator.model().template().orElseThrow(() -> new DataException(
+                    "the model has no chat template, which is needed to format tool results: choose one with"
+                    + " chat_template"));
             Policy policy = new Policy(generator.engine(), generator.model().tokenizer(), template);
             Tally tally = new Tally();
             for (int from = 0; from < rows.size(); from += TOGETHER) {
@@ -144,8 +145,8 @@ public final class EpisodesCommand extends Command {
             return String.format(Locale.ROOT,
                     "kept %,d of %,d episodes, mean reward %.3f, %.1f tool calls per episode%s%s%s",
                     kept, played(), rewards.getAverage(), calls / Math.max(1, played()),
-                    equal == 0 ? "" : String.format(Locale.ROOT, ", %,d repeated ones left out", equal),
-                    cut == 0 ? "" : String.format(Locale.ROOT, ", %,d cut by max_new_tokens left out", cut),
+                    equal == 0 ? "" : String.format(Locale.ROOT, ", %,d duplicates left out", equal),
+                    cut == 0 ? "" : String.format(Locale.ROOT, ", %,d truncated by max_new_tokens left out", cut),
                     unusable == 0 ? "" : String.format(Locale.ROOT, ", %,d without a reward", unusable));
         }
 
@@ -161,8 +162,8 @@ public final class EpisodesCommand extends Command {
                     ? "the model called no tool: use a model that was trained with tools, or describe the form of a call in"
                             + " the prompt"
                     : String.format(Locale.ROOT,
-                            "the best episode has reward %s, and min_reward is %s: play more episodes"
-                                    + " with num_return_sequences, or a larger model",
+                            "the best episode has reward %s, but min_reward is %s: play more episodes with"
+                                    + " num_return_sequences, or use a larger model",
                             rewards.getMax(), minReward));
         }
     }

@@ -47,7 +47,7 @@ public final class GateCommand extends StageCommand {
         RewardQuality quality = quality(gate, context);
         gate.out().ifPresent(out -> Results.replace(out.resolve("gate.json"), quality.numbers()));
         quality.requireAccuracy(gate.gateAccuracy(), gate.rewardModel(), "gate_accuracy");
-        context.out().println(String.format(Locale.ROOT, "passed: at least %.1f %% was asked for",
+        context.out().println(String.format(Locale.ROOT, "passed: the required accuracy is %.1f %%",
                 100 * gate.gateAccuracy()));
         return new Outcome(true, quality.numbers());
     }

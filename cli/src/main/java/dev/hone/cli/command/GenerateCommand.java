@@ -60,11 +60,11 @@ public final class GenerateCommand extends Command {
             @Setting(doc = "File for the completions, as JSON Lines. Default: standard output.") Optional<Path> out) {
         Settings {
             new Checks().require(prompt.isPresent() == data.isEmpty(), "prompt",
-                    prompt.isPresent() ? "a prompt beside data" : "nothing", "one of prompt and data",
+                    prompt.isPresent() ? "both prompt and data" : "nothing", "one of prompt and data",
                     "Give --prompt TEXT or --data FILE.")
                     .require(reward.isEmpty() && rewardModel.isEmpty() || numReturnSequences > 1,
                             "num_return_sequences", numReturnSequences,
-                            "at least 2 with rewards", "The best of several is given.")
+                            "at least 2 with rewards", "The rewards select the best of several completions.")
                     .done();
         }
 

@@ -27,6 +27,6 @@ public final class InferredCommand extends Command {
     }
 
     @Override public int run(Call call, Terminal terminal) {
-        throw new IllegalStateException("hone train stands for another command");
+        throw new IllegalStateException("hone train must be resolved to a training command before it runs");
     }
 }

@@ -40,7 +40,7 @@ public final class NewCommand extends Command {
             @Setting(value = "fp32", doc = "Number type of the saved model.") SavedDType saveDtype) {
         Settings {
             new Checks().require(!keepWeights || like.isPresent(), "keep_weights", true, "a model in like",
-                    "The weights come from this model.").done();
+                    "keep_weights copies the weights of that model.").done();
         }
     }
 
@@ -82,7 +82,8 @@ public final class NewCommand extends Command {
             new Checks().require(tokenizer.isEmpty() || tokenizerData.isEmpty(), "tokenizer", tokenizer,
                     "no value together with tokenizer_data", "Use only one of them.")
                     .require(tokenizerType == Kind.BPE || !tokenizerData.isEmpty(), "tokenizer_type", tokenizerType,
-                            "a value for tokenizer_data", "It has the training texts.")
+                            "a value for tokenizer_data", "tokenizer_type applies only to a tokenizer that is trained"
+                                    + " on tokenizer_data.")
                     .done();
         }
 
@@ -108,7 +109,8 @@ public final class NewCommand extends Command {
                         "tokenizer", "nothing", "tokenizer, tokenizer_data or like", "A model needs a tokenizer.")
                 .require(!settings.keepWeights() || sizes.given().isEmpty() && words.tokenizerData().isEmpty()
                         && words.tokenizer().isEmpty(), "keep_weights", true,
-                        "neither sizes nor another tokenizer", "The weights determine them.")
+                        "neither sizes nor another tokenizer", "The copied weights determine the sizes and the"
+                                + " tokenizer.")
                 .done();
         ObjectNode base = settings.like().map(model -> HubConfig.read(model).json())
                 .orElseGet(() -> DefaultConfigs.of(settings.family()));

@@ -152,7 +152,7 @@ final class RewardRun {
     private static void requireFinite(double[] score, Origin origin) {
         if (!Arrays.stream(score).allMatch(Double::isFinite)) {
             throw new NonFiniteException(origin + ": the model's score is " + Arrays.toString(score)
-                    + ", expected finite numbers: the weights are damaged, or dtype has a too small range; try"
+                    + ", expected finite numbers: the weights are damaged, or the range of dtype is too small; try"
                     + " dtype: fp32");
         }
     }

@@ -30,10 +30,14 @@ public final class ServeCommand extends Command {
 
     @SettingGroup("Served models")
     record Settings(
-            @Setting(doc = "Name that clients give for the model; else its name on the hub, its folder as given, or the name of a GGUF file without .gguf.") Optional<String> servedModelName,
-            @Setting(doc = "LoRA adapters of the model by the names that clients give: sql=runs/sql/model, or names on the hub. They share the model's weights.") Map<String, String> adapters,
-            @Setting(files = true, doc = "Chat template: a built-in name, a .jinja file, none, or empty = the model's.") String chatTemplate,
-            @Setting(value = "256", min = 1, doc = "Replies that may wait for their turn; further requests get status 429.") int maxQueue) {}
+            @Setting(doc = "Model name that clients use. Default: its name on the hub, its folder as given, or the"
+                    + " name of a GGUF file without .gguf.") Optional<String> servedModelName,
+            @Setting(doc = "LoRA adapters to serve, each with the name that clients use: sql=runs/sql/model, or names"
+                    + " on the hub. They share the model's weights.") Map<String, String> adapters,
+            @Setting(files = true, doc = "Chat template: a built-in name, a .jinja file, or none for plain text;"
+                    + " empty = the model's template.") String chatTemplate,
+            @Setting(value = "256", min = 1, doc = "Maximum number of replies in the queue; further requests get"
+                    + " status 429.") int maxQueue) {}
 
     public ServeCommand() {
         super("serve", List.of(ModelSettings.class, WeightSettings.class, Settings.class, ServerSettings.class,
@@ -77,7 +81,7 @@ public final class ServeCommand extends Command {
                         call.get(WeightSettings.class), settings.chatTemplate(), terminal::note).model(),
                 settings.chatTemplate(), settings.maxQueue());
         try (Interrupts interrupts = Interrupts.listen(signal -> terminal.note("\n" + signal
-                + ": running answers are finished first; once more ends at once"));
+                + ": finishing the running replies; press again to stop at once"));
                 Jobs jobs = new Jobs(jobs(call, terminal));
                 ServedModels models = new ServedModels(opener,
                         jobs.open().map(ServeCommand::offer).orElse(ServedModels.Offer.NONE))) {

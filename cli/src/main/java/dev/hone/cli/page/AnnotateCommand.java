@@ -34,7 +34,8 @@ public final class AnnotateCommand extends Command {
         Settings {
             trainSettings = Map.copyOf(trainSettings);
             Checks.ranges(Settings.class, model, answers, train, trainAfter, trainSettings)
-                    .require(train.isEmpty() || model.isPresent(), "train", train.orElse(""), "nothing without a model",
+                    .require(train.isEmpty() || model.isPresent(), "train", train.orElse(""),
+                            "no value without a model",
                             "Give the --model to train.")
                     .require(train.isEmpty() || Objectives.find(train.get()).isPresent(), "train", train.orElse(""),
                             "the name of a training command, such as dpo")

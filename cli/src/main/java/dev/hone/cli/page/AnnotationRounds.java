@@ -73,7 +73,7 @@ final class AnnotationRounds implements AutoCloseable {
             } catch (InterruptedException closed) {
                 Thread.currentThread().interrupt();
             } catch (IOException | RuntimeException failure) {
-                annotation.announce("The training cannot go on: " + failure.getMessage());
+                annotation.announce("Training cannot continue: " + failure.getMessage());
                 notes.accept("warning: " + failure.getMessage());
             }
         }));
@@ -90,7 +90,7 @@ final class AnnotationRounds implements AutoCloseable {
         words.add("--overwrite=true"); // of a round that was not finished
         Files.createDirectories(round(next));
         notes.accept("training: hone " + Commands.typed(words));
-        annotation.announce("The model learns from the annotations. You can go on meanwhile.");
+        annotation.announce("The model is training on the annotations. You can continue to annotate.");
         Path log = round(next).resolve("run-log.txt");
         Process process = starter.start(words, log);
         try {

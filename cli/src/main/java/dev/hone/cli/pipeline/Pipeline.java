@@ -136,7 +136,7 @@ public final class Pipeline {
         }
         boolean resumes = settings.resume() && interrupted(stage);
         PrintStream progress = listener.begins(stage, title,
-                done ? ": runs again, as " + changed(stage) + " changed" : resumes ? ": continues" : "");
+                done ? ": runs again, because " + changed(stage) + " changed" : resumes ? ": continues" : "");
         String digest = digests.getOrDefault(stage.name(), "");
         Map<String, String> settings = texts.getOrDefault(stage.name(), Map.of());
         double seconds = resumes ? before.map(Entry::seconds).orElse(0.0) : 0;

@@ -73,7 +73,7 @@ record SweepReport(SweepPlan plan, SweepState state) {
                 .subtitle(
                         "the best of " + order.size() + " trials · " + best.section().text("model").orElse("") + " on "
                                 + String.join(", ", best.section().texts("data")))
-                .runs(state.metric(), curves).command("The same training again", command(best))
+                .runs(state.metric(), curves).command("Command of the best trial", command(best))
                 .table("All trials", rows(order));
     }
 

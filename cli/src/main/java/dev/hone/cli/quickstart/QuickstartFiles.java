@@ -135,7 +135,7 @@ record QuickstartFiles(Path root, QuickstartCommand.Amounts amounts) {
         try (InputStream found = QuickstartFiles.class.getResourceAsStream(name)) {
             return Objects.requireNonNull(found, "it is missing: build Hone again").readAllBytes();
         } catch (IOException | NullPointerException e) {
-            throw new IllegalStateException(name + " cannot be read from Hone's own files", e);
+            throw new IllegalStateException(name + " cannot be read from Hone's resources", e);
         }
     }
 }

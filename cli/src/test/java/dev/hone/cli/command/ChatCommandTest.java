@@ -38,7 +38,7 @@ class ChatCommandTest {
         assertThat(messages.get(3).content()).isEqualTo("And now?");
         assertThat(cli.out()).isEqualTo(messages.get(2).content() + System.lineSeparator() + messages.get(4).content()
                 + System.lineSeparator());
-        assertThat(cli.err()).contains("saved: a row of");
+        assertThat(cli.err()).contains("saved as a row of");
     }
 
     @Test
@@ -48,7 +48,7 @@ class ChatCommandTest {
         Cli cli = chat("What is it?\nHello\n/reset\nHello\n/save " + file + "\n/system Other.\n/save " + file + "\n");
         assertThat(cli.out()).endsWith(fresh);
         assertThat(saved(file, 0)).hasSize(2);
-        assertThat(cli.err()).contains("begun anew", "begun anew with: Other.", "nothing to save");
+        assertThat(cli.err()).contains("new chat", "new chat with the system message: Other.", "nothing to save");
     }
 
     @Test

@@ -49,12 +49,12 @@ class EpisodesCommandTest {
     @Test
     void equalEpisodesAreKeptOnce() throws IOException {
         assertThat(play("1", "--temperature", "0").out()).contains("kept 1 of 6 episodes")
-                .contains("2 repeated ones left out");
+                .contains("2 duplicates left out");
     }
 
     @Test
     void cutEpisodesAreLeftOut() throws IOException {
-        assertThat(play("1", "--max_new_tokens", "1").out()).contains("cut by max_new_tokens left out");
+        assertThat(play("1", "--max_new_tokens", "1").out()).contains("truncated by max_new_tokens left out");
     }
 
     @Test

@@ -82,7 +82,7 @@ class GenerateCommandTest {
         }
         Cli both = Cli.model("generate", "--prompt", "x", "--choices", "Yes,No", "--min_new_tokens", "2");
         assertThat(both.code()).isEqualTo(2);
-        assertThat(both.err()).contains("min_new_tokens", "0 beside choices");
+        assertThat(both.err()).contains("min_new_tokens", "0 with choices");
         Cli empty = Cli.model("generate", "--prompt", "x", "--choices", "Yes,");
         assertThat(empty.code()).isEqualTo(2);
     }

@@ -75,12 +75,12 @@ class InferredCommandTest {
     @ParameterizedTest
     @CsvSource({"pairs, --reward length(target=5), 'a reward and pairs of a better and a worse completion', hone dpo",
             "demonstrations, --reward numeric_match --teacher_url http://localhost:1/v1, 'a reward and a teacher', hone gkd",
-            "prompts, '', nothing that judges answers, hone grpo (a reward)"})
+            "prompts, '', no reward or teacher, hone grpo (a reward)"})
     void saysWhatIsUnclearAndWhatThereIsToChooseFrom(String rows, String more, String found, String choice)
             throws IOException {
         List<String> words = words(rows, more);
         assertThatThrownBy(() -> found(words, told -> {})).isInstanceOf(ConfigException.class)
-                .hasMessageContainingAll(found, "one thing to learn from", choice);
+                .hasMessageContainingAll(found, "exactly one training signal", choice);
     }
 
     @Test

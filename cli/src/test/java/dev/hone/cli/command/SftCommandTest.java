@@ -81,7 +81,7 @@ class SftCommandTest {
         }
         Cli refused = sft("--resume");
         assertThat(refused.code()).isEqualTo(2);
-        assertThat(refused.err()).contains("2 checkpoints of which none can be read", "--overwrite");
+        assertThat(refused.err()).contains("2 checkpoints, none of which can be read", "--overwrite");
         assertThat(out.resolve("checkpoint-3/model.safetensors")).exists();
     }
 

@@ -72,8 +72,8 @@ class PipelineCommandTest {
                 "rewards/length/mean", "rewards/model/mean", "\"rate\"", "\"pairs\" : 5");
         assertThat(Files.readAllLines(folder.resolve("out/evaluate/answers.jsonl"))).hasSize(5);
         assertThat(folder.resolve("out/gate/gate.json")).content().contains("accuracy");
-        assertThat(folder.resolve("out/ppo/report.html")).content().contains("Answers and what they earned", "Best",
-                "Where the time went", "advantage");
+        assertThat(folder.resolve("out/ppo/report.html")).content().contains("Completions and their rewards", "Best",
+                "Time per phase", "advantage");
         assertThat(Files.readAllLines(folder.resolve("out/ppo/rollouts.jsonl"))).hasSize(8)
                 .allMatch(line -> line.contains("\"advantage\":") && line.contains("\"kl\":"));
     }
@@ -112,12 +112,12 @@ class PipelineCommandTest {
         write("pairs.jsonl", "{\"prompt\": \"Say %d\", \"chosen\": \" Yes.\", \"rejected\": \" No, %d.\"}");
         Cli data = run(folder.resolve("pipeline.yaml"));
         ended(data);
-        assertThat(data.err()).contains("[1/2] sft: already done", "[2/2] dpo: runs again, as its data changed");
+        assertThat(data.err()).contains("[1/2] sft: already done", "[2/2] dpo: runs again, because its data changed");
         assertThat(written("sft")).isEqualTo(sft);
 
         Cli settings = run(file(stage("sft", "rows.jsonl", "max_steps: 2"), second));
         ended(settings);
-        assertThat(settings.err()).contains("[1/2] sft: runs again, as max_steps changed", "[2/2] dpo: runs again");
+        assertThat(settings.err()).contains("[1/2] sft: runs again, because max_steps changed", "[2/2] dpo: runs again");
         assertThat(written("sft")).isGreaterThan(sft);
     }
 
@@ -135,7 +135,7 @@ class PipelineCommandTest {
         state.put(stage, new PipelineState.Entry("done", stage.digest(settings, Map.of()), 1, Map.of(), settings));
         assertThat(run(file, "--resume").err()).contains("[1/1] sft: already done");
         Cli changed = run(file(stage("sft", "rows.jsonl", "max_steps: 1", "property_dropout: 0.25")));
-        assertThat(changed.err()).contains("sft: runs again, as property_dropout changed");
+        assertThat(changed.err()).contains("sft: runs again, because property_dropout changed");
     }
 
     @Test

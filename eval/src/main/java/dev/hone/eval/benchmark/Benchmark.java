@@ -138,7 +138,7 @@ public final class Benchmark {
         Optional<ChatTemplate> template = ChatTemplate.of(text, tokenizer.vocabulary(), settings.chatTemplate());
         boolean chat = settings.chat().orElse(suite == Suite.IFEVAL && template.isPresent());
         new Checks().require(!chat || template.isPresent(), "chat", true, "false for " + folder,
-                "It has no chat template; name one with chat_template.").done();
+                "The model has no chat template; choose one with chat_template.").done();
         Prompts prompts = new Prompts(template.filter(each -> chat), descriptions, shots);
         Marks marks = new Marks(new LinkedHashMap<>(), new LinkedHashMap<>(), new ArrayList<>(),
                 new PositionLoss());

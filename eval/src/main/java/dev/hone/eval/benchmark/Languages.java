@@ -24,7 +24,7 @@ final class Languages {
             DetectorFactory.loadProfile(profiles);
             DetectorFactory.setSeed(0);
         } catch (IOException | LangDetectException broken) {
-            throw new IllegalStateException("the profiles of languages cannot be read", broken);
+            throw new IllegalStateException("the language profiles cannot be read", broken);
         }
     }
 

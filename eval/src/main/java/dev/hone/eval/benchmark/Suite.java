@@ -35,8 +35,8 @@ public enum Suite {
     static Suite of(JsonNode row) {
         if (row.has("text") && row.size() <= 2) {
             throw new DataException(
-                    "rows with text alone may be LAMBADA or any texts: give --suite lambada (the last word is"
-                            + " predicted) or --suite text (perplexity)");
+                    "rows with only a text can be LAMBADA or plain texts: set --suite lambada (predict the last word)"
+                            + " or --suite text (perplexity)");
         }
         return Arrays.stream(values()).filter(suite -> suite != LAMBADA && suite != TEXT)
                 .filter(suite -> suite.fields.stream().allMatch(row::has))

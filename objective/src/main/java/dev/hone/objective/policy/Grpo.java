@@ -77,10 +77,10 @@ public record Grpo(
                 entropyAdvantageKappa)
                 .require(lossType != GrpoLoss.CISPO || epsilonHigh.isPresent(), "epsilon_high", epsilonHigh,
                         "a number with loss_type cispo",
-                        "It is the largest ratio itself there; its authors take about 5.")
+                        "With cispo, epsilon_high is the maximum importance ratio; the paper uses about 5.")
                 .require(delta.isEmpty() || lossType.clips(), "delta", delta,
                         "no value with loss_type " + lossType.name().toLowerCase(Locale.ROOT),
-                        "This form bounds its ratios in its own way: leave delta out.")
+                        "This loss type limits the importance ratios itself: remove delta.")
                 .done();
     }
 

@@ -59,7 +59,7 @@ public record Cpo(
         Checks.ranges(Cpo.class, lossType, beta, labelSmoothing, cpoAlpha, simpoGamma, alpha)
                 .require(labelSmoothing == 0 || lossType.smooths(), "label_smoothing", labelSmoothing,
                         "0 with loss_type hinge and ipo",
-                        "They have no labels to smooth: set loss_type to sigmoid or simpo.")
+                        "These losses do not support label smoothing: set loss_type to sigmoid or simpo.")
                 .done();
     }
 

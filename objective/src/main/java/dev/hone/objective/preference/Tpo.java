@@ -54,7 +54,7 @@ public record Tpo(
         Checks.ranges(Tpo.class, lossType, beta, labelSmoothing, tpoAlpha, tpoLGamma)
                 .require(labelSmoothing == 0 || lossType.form.smooths(), "label_smoothing", labelSmoothing,
                         "0 with loss_type hinge and ipo",
-                        "They have no labels to smooth: set loss_type to sigmoid or tpo_l.")
+                        "These losses do not support label smoothing: set loss_type to sigmoid or tpo_l.")
                 .done();
     }
 

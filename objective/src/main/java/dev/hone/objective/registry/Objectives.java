@@ -175,6 +175,6 @@ public final class Objectives {
             }
             if (parent instanceof Class<?> wider && Objective.class.isAssignableFrom(wider)) { return inputs(wider); }
         }
-        throw new IllegalArgumentException(type.getName() + " is no Objective of one kind of inputs");
+        throw new IllegalArgumentException(type.getName() + " is not an Objective with a single input type");
     }
 }

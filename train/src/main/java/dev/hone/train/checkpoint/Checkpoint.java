@@ -29,7 +29,7 @@ public record Checkpoint(Path folder, CheckpointState state, SafetensorsFile mod
     private static final String MODEL = "model.safetensors";
     /** Reserved names, not allowed for extra files. */
     static final List<String> OWN = List.of(MODEL, AdapterFolder.WEIGHTS, OPTIMIZER, STATE, MANIFEST);
-    private static final String ADVICE = "The checkpoint is damaged or was edited: take another one.";
+    private static final String ADVICE = "The checkpoint is damaged or was edited: use another one.";
 
     /** Creates a checkpoint in the current format. */
     public Checkpoint(Path folder, CheckpointState state, SafetensorsFile model, List<SafetensorsFile> optimizer) {
@@ -100,8 +100,8 @@ public record Checkpoint(Path folder, CheckpointState state, SafetensorsFile mod
         String name = RunFiles.checkpoint(state.step());
         if (manifest.step != state.step() || !name.equals(String.valueOf(folder.toAbsolutePath().getFileName()))) {
             throw CheckpointException.of("the state of step " + state.step() + " and the manifest of step "
-                    + manifest.step, "those of the step that the folder names", folder,
-                    "It was renamed or edited: give it its name back or take another one.");
+                    + manifest.step, "both of the step in the folder's name", folder,
+                    "The checkpoint was renamed or edited: restore its name or use another one.");
         }
         List<SafetensorsFile> open = new ArrayList<>();
         try {
@@ -142,7 +142,7 @@ public record Checkpoint(Path folder, CheckpointState state, SafetensorsFile mod
             FileDigest found = FileDigest.of(file);
             if (found.bytes() != written.bytes || !found.sha256().equals(written.sha256)) {
                 throw CheckpointException.of(found.bytes() + " bytes with the SHA-256 " + found.sha256(),
-                        written.bytes + " with " + written.sha256 + " as they were written", file, ADVICE);
+                        written.bytes + " with " + written.sha256 + " as listed in the manifest", file, ADVICE);
             }
         } catch (UncheckedIOException failure) {
             throw new CheckpointException(failure);
@@ -204,8 +204,8 @@ public record Checkpoint(Path folder, CheckpointState state, SafetensorsFile mod
     byte[] file(String name) {
         Path file = folder.resolve(name);
         if (!plain(name) || !Files.isRegularFile(file)) {
-            throw CheckpointException.of("no file '" + name + "'", "a file that was saved along", folder,
-                    "Resume with the version and the kind of run that wrote the checkpoint.");
+            throw CheckpointException.of("no file '" + name + "'", "a file that was saved with the checkpoint", folder,
+                    "Resume with the Hone version and the method that wrote the checkpoint.");
         }
         return content(file);
     }

@@ -28,7 +28,7 @@ public record CheckpointFolder(Path folder, Consumer<String> warnings) {
             names().stream()
                     .filter(name -> name.startsWith(RunFiles.CHECKPOINT) && !RunFiles.aside(name)
                             && RunFiles.step(name).isEmpty())
-                    .sorted().forEach(name -> warnings.accept(folder.resolve(name) + " is passed over: its name is not "
+                    .sorted().forEach(name -> warnings.accept(folder.resolve(name) + " is ignored: its name is not "
                             + RunFiles.CHECKPOINT + "STEP with a whole number for STEP."));
         }
         return newest(checkpoint -> true);
@@ -63,7 +63,7 @@ public record CheckpointFolder(Path folder, Consumer<String> warnings) {
         try {
             String name = new String(Files.readAllBytes(file), StandardCharsets.UTF_8).strip();
             if (RunFiles.step(name).isPresent()) { return Optional.of(name); }
-            warnings.accept(file + " is passed over: it does not name a checkpoint.");
+            warnings.accept(file + " is ignored: it does not name a checkpoint.");
         } catch (IOException failure) {
             warnings.accept(String.valueOf(RunFiles.unreadable(file, failure).getMessage()));
         }
@@ -90,9 +90,9 @@ public record CheckpointFolder(Path folder, Consumer<String> warnings) {
     private Optional<Checkpoint> open(Path checkpoint) {
         try {
             return Optional.of(Checkpoint.open(checkpoint, damaged -> warnings.accept(checkpoint
-                    + " is used without a file that the run does not need: " + damaged)));
+                    + " is used without a damaged file that the run does not need: " + damaged)));
         } catch (CheckpointException e) {
-            warnings.accept(checkpoint + " is passed over: " + e.getMessage());
+            warnings.accept(checkpoint + " is ignored: " + e.getMessage());
             return Optional.empty();
         }
     }

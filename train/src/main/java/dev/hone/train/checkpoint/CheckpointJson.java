@@ -33,14 +33,15 @@ public final class CheckpointJson {
             if (root.isObject() && root.valueStream().noneMatch(JsonNode::isNull)) {
                 return MAPPER.treeToValue(root, type);
             }
-            throw wrong("no object, or one with null", file, null);
+            throw wrong("not an object, or an object with a null value", file, null);
         } catch (JacksonException e) {
             throw wrong(e.getOriginalMessage(), file, e);
         }
     }
 
     private static CheckpointException wrong(String found, Path file, @Nullable Throwable cause) {
-        return new CheckpointException("Found JSON that does not fit (" + found + "), expected what a run wrote, in "
-                + file + ". The checkpoint is damaged or was edited: take another one.", cause);
+        return new CheckpointException("Found invalid JSON (" + found
+                + "), expected a file written by a training run, in "
+                + file + ". The checkpoint is damaged or was edited: use another one.", cause);
     }
 }

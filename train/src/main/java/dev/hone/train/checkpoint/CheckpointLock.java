@@ -47,7 +47,7 @@ final class CheckpointLock implements AutoCloseable {
                 free = channel.tryLock() != null;
             } catch (IOException unsupported) {
                 warnings.accept(file + " cannot be locked (" + unsupported.getMessage()
-                        + "): see to it that no second run writes to this folder.");
+                        + "): make sure that no other run writes to this folder.");
             }
             if (!free) { throw taken(folder, holder(channel)); }
             channel.truncate(0);
@@ -68,8 +68,9 @@ final class CheckpointLock implements AutoCloseable {
     }
 
     private static CheckpointException taken(Path folder, String holder) {
-        return CheckpointException.of(holder + " writing checkpoints", "no other run that writes there", folder,
-                "Wait for that run or end it, or give this one another output folder.");
+        return CheckpointException.of(holder + " writing checkpoints", "no other run that writes to this folder",
+                folder,
+                "Wait for that run or stop it, or give this run another output folder.");
     }
 
     @Override public void close() {

@@ -62,7 +62,7 @@ public record CheckpointState(long step, long tokens, double epoch, OptionalDoub
                     }));
         } catch (JacksonException e) {
             throw new IllegalArgumentException("checkpoint state: found a value that JSON cannot hold ("
-                    + e.getOriginalMessage() + "), expected texts, numbers, booleans, lists and maps of them", e);
+                    + e.getOriginalMessage() + "), expected strings, numbers, booleans, or lists and maps of them", e);
         }
     }
 }

@@ -159,7 +159,8 @@ final class FirstFormat {
             }
             return supports;
         } catch (IOException | IllegalArgumentException e) {
-            throw CheckpointException.of("sets of tokens that cannot be read (" + e + ")", "those of an answer",
+            throw CheckpointException.of("token sets that cannot be read (" + e + ")",
+                    "the token sets of a completion",
                     "the checkpoint's state.json", "It is damaged: resume from another checkpoint.");
         }
     }

@@ -81,9 +81,9 @@ final class HostCopy implements AutoCloseable {
         try {
             memory = arena.allocate(bytes, ALIGNMENT);
         } catch (OutOfMemoryError e) {
-            throw new CheckpointException("Found no " + bytes
-                    + " bytes of free memory, expected room for a copy of what"
-                    + " a checkpoint holds, in this process. Free some memory, or make the model or the batch smaller.",
+            throw new CheckpointException("Cannot allocate " + bytes
+                    + " bytes of memory for a copy of the checkpoint's tensors. Free some memory, or use a smaller"
+                    + " model or batch.",
                     e);
         }
     }

@@ -40,8 +40,8 @@ public final class ReadFiles {
             if (!key.equals(OUT) && !key.equals("reference_cache")) {
                 read(key, value).flatMap(file -> written.stream().filter(file::startsWith)).findFirst()
                         .ifPresent(file -> problems.add(new Problem(key, String.valueOf(value),
-                                "something else than what is written to " + OUT, file.toString(),
-                                "Give another --out: this one would replace what is read.")));
+                                "a path that the run does not write to in " + OUT, file.toString(),
+                                "Choose another --out: the run would overwrite its own input.")));
             }
         });
         return problems;
@@ -95,7 +95,7 @@ public final class ReadFiles {
         try {
             return path.toRealPath();
         } catch (IOException e) {
-            throw new UncheckedIOException(path + " cannot be looked up (" + e + "): check its permissions", e);
+            throw new UncheckedIOException(path + " cannot be accessed (" + e + "): check its permissions", e);
         }
     }
 }

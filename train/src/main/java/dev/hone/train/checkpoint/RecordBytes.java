@@ -27,7 +27,7 @@ public final class RecordBytes {
                 new BufferedInputStream(new InflaterInputStream(new ByteArrayInputStream(bytes))))) {
             return list(type, in).stream().map(type::cast).toList();
         } catch (IOException | ReflectiveOperationException | RuntimeException e) {
-            throw new CheckpointException("Found rows that cannot be read (" + e + "), expected those of a "
+            throw new CheckpointException("Found rows that cannot be read (" + e + "), expected rows of the type "
                     + type.getSimpleName() + ", in the checkpoint. It is damaged: resume from another checkpoint.", e);
         }
     }
@@ -86,7 +86,7 @@ public final class RecordBytes {
             accessor.setAccessible(true);
             return accessor.invoke(record);
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException(accessor + " of a record cannot be asked", e);
+            throw new IllegalStateException(accessor + " of a record cannot be read", e);
         }
     }
 

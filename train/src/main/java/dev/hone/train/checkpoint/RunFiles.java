@@ -243,7 +243,7 @@ public final class RunFiles {
         return switch (cause) {
             case AccessDeniedException denied -> "permission denied";
             case NoSuchFileException missing -> "no such file or folder";
-            case FileAlreadyExistsException taken -> "a file stands where the folder should be";
+            case FileAlreadyExistsException taken -> "a file has the name of the folder";
             case FileSystemException system when system.getReason() != null -> system.getReason();
             default -> String.valueOf(cause.getMessage());
         };

@@ -46,9 +46,10 @@ public record RunFolder(Path root) {
             double blind = ranks.sum(Files.exists(first) ? 0 : 1)[0];
             Files.deleteIfExists(own);
             if (blind > 0) {
-                throw CheckpointException.of(Math.round(blind) + " of " + ranks.size() + " ranks that do not see it",
-                        "a folder that all ranks share, since each writes a part of the checkpoints", root,
-                        "Give an --out on a disk that all hosts see, or --sharding none.");
+                throw CheckpointException.of(Math.round(blind) + " of " + ranks.size()
+                        + " ranks that cannot see the folder",
+                        "a folder that all ranks share, because each rank writes a part of every checkpoint", root,
+                        "Set --out to a folder that all hosts can access, or use --sharding none.");
             }
         } catch (IOException e) {
             throw RunFiles.unwritable(root, e);
@@ -117,8 +118,9 @@ public record RunFolder(Path root) {
                         && !Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)
                         || !run && finished().contains(folder)))
                 .findFirst().ifPresent(folder -> {
-                    throw CheckpointException.of(folder.getFileName() + ", which no run wrote",
-                            "nothing that this run would write over", root, "Choose another --out, or move it away.");
+                    throw CheckpointException.of(folder.getFileName() + ", which was not written by a run",
+                            "no file that this run would overwrite", root,
+                                    "Choose another --out, or move the file away.");
                 });
     }
 
@@ -143,7 +145,8 @@ public record RunFolder(Path root) {
             remove(tensorBoard(), name -> name.startsWith("events.out.tfevents."));
             for (Path file : files()) { Files.deleteIfExists(file); }
         } catch (IOException e) {
-            throw CheckpointException.of("an older run that cannot be removed (" + e + ")", "a folder to clear", root,
+            throw CheckpointException.of("an older run that cannot be removed (" + e + ")",
+                    "a folder that can be cleared", root,
                     "Remove it by hand or choose another folder.");
         }
     }
@@ -190,8 +193,8 @@ public record RunFolder(Path root) {
                 }
             }
         } catch (IOException | UncheckedIOException failure) {
-            warnings.accept("What a killed run left in " + root + " could not be cleared (" + failure
-                    + "): delete what is named .tmp there by hand.");
+            warnings.accept("The temporary files of a killed run in " + root + " could not be deleted (" + failure
+                    + "): delete the .tmp files and folders there by hand.");
         }
     }
 }

@@ -107,7 +107,7 @@ public record StateDict(Map<String, Object> values, Map<String, Tensor> tensors)
     /** Returns a list of maps. */
     Stream<StateDict> parts(String name) {
         return list(name).map(each -> {
-            if (!(each instanceof Map<?, ?> map)) { throw missing("'" + each + "' for a map in " + name); }
+            if (!(each instanceof Map<?, ?> map)) { throw missing("'" + each + "' instead of a map in " + name); }
             return ofValues(Map.of(name, map)).part(name);
         });
     }
@@ -129,7 +129,7 @@ public record StateDict(Map<String, Object> values, Map<String, Tensor> tensors)
         try {
             return value instanceof Number number ? number.doubleValue() : Double.parseDouble(String.valueOf(value));
         } catch (NumberFormatException e) {
-            throw missing("'" + value + "' for a number");
+            throw missing("'" + value + "' instead of a number");
         }
     }
 
@@ -144,6 +144,6 @@ public record StateDict(Map<String, Object> values, Map<String, Tensor> tensors)
 
     private static CheckpointException missing(String found) {
         return CheckpointException.of(found, "the state of the same method", "the checkpoint",
-                "It was written by another version or another kind of run: resume it with that one.");
+                "The checkpoint was written by another Hone version or another method: resume with that one.");
     }
 }

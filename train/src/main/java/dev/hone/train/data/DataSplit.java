@@ -49,8 +49,8 @@ record DataSplit(Dataset training, Optional<Dataset> evaluation) {
                     .reduce((a, b) -> sizes[b] <= sizes[a] ? b : a).orElseThrow();
             if (sizes[smallest] == whole.size()) {
                 throw new DataException("eval_split " + settings.evalSplit() + " of " + whole.size()
-                        + " rows that all have one prompt: expected several prompts, since rows of one prompt are not parted;"
-                        + " give other rows in eval_data");
+                        + " rows that all have the same prompt: expected several prompts, because rows with the same"
+                        + " prompt stay together. Give the held-out rows as eval_data");
             }
             chosen[smallest] = true;
         }

@@ -34,8 +34,8 @@ final class DataWarnings {
         boolean tools = dataset.samples().stream()
                 .anyMatch(sample -> sample.prompt() instanceof Passage.Dialogue prompt && !prompt.tools().isEmpty());
         return tools && !template.writesTools()
-                ? Optional.of("the rows have tools, and the chat template does not write them: choose one that does,"
-                        + " or take the column out")
+                ? Optional.of("the rows have tools, but the chat template does not render them: choose a template"
+                        + " with tool support, or remove the column")
                 : Optional.empty();
     }
 
@@ -46,8 +46,8 @@ final class DataWarnings {
                     && format.split(plain.text()).isPresent()).count();
             if (found > 0) {
                 return Optional.of(String.format(Locale.ROOT,
-                        "%,d prompts are dialogues written as text and are read as they are, without the chat template:"
-                                + " give dialogue_format: %s, or chat_template: none where that is meant",
+                        "%,d prompts look like dialogues in plain text and are used without the chat template: set"
+                                + " dialogue_format: %s, or chat_template: none if this is intended",
                         found, format.name().toLowerCase(Locale.ROOT)));
             }
         }
@@ -63,8 +63,8 @@ final class DataWarnings {
         return both == 0
                 ? Optional.empty()
                 : Optional.of(String.format(Locale.ROOT,
-                        "%,d of %,d held-out rows have a prompt of the training rows: what is measured on them is"
-                                + " better than on new prompts; take them out of eval_data",
+                        "%,d of %,d held-out rows have a prompt that is also in the training rows, so the evaluation"
+                                + " is too optimistic: remove them from eval_data",
                         both, held.size()));
     }
 }

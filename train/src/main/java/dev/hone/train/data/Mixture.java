@@ -85,8 +85,8 @@ public final class Mixture {
         for (int set = 0; set < rows.length; set++) {
             DataPart part = settings.get(set);
             if (rows[set] == 0) {
-                throw new DataException("data " + part.path() + " has no row to learn from, expected at least one: all"
-                        + " were left out or held out, or an entry before names the same files");
+                throw new DataException("data " + part.path() + " has no rows to train on, expected at least one: all"
+                        + " rows were skipped or held out, or an earlier entry names the same files");
             }
             most[set] = Math.max(1, Math.round(part.share() * rows[set]));
             if (part.size() > 0) { most[set] = Math.min(most[set], part.size()); }
@@ -118,7 +118,8 @@ public final class Mixture {
         double largest = Arrays.stream(priorities).max().orElse(0);
         if (largest == 0) {
             throw new DataException("every row of " + part.path() + " has the priority 0 in the column "
-                    + part.priority() + ": expected a larger one somewhere, since a row with 0 is never drawn");
+                    + part.priority() + ": expected at least one priority above 0, because rows with 0 are never"
+                    + " sampled");
         }
         return Arrays.stream(priorities).map(each -> Math.pow(each / largest, part.priorityScale())).toArray();
     }

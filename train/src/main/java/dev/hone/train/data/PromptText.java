@@ -70,16 +70,16 @@ public record PromptText(Tokenizer tokenizer, Optional<ChatTemplate> template, L
 
     /** @throws dev.hone.config.ConfigException if a setting does not apply to prompts */
     public static void require(DataSettings data) {
-        String answers = "The policy writes the answers.";
+        String answers = "The policy generates the completions.";
         new Checks().require(!data.packing(), "packing", true, "false", answers)
                 .require(data.truncationMode() == Truncation.KEEP_START, "truncation_mode", data.truncationMode(),
-                        "nothing", "Prompts are not cut.")
+                        "nothing", "Prompts are not truncated.")
                 .require(data.completionOnlyLoss().isEmpty(), "completion_only_loss", data.completionOnlyLoss(),
                         "nothing", answers)
                 .require(data.assistantOnlyLoss().isEmpty(), "assistant_only_loss", data.assistantOnlyLoss(),
                         "nothing", answers)
                 .require(data.completionField().isEmpty(), "completion_field", data.completionField(), "nothing",
-                        answers + " Columns beside the prompt reach the rewards by their own names.")
+                        answers + " Rewards read the other columns of a row by name.")
                 .done();
     }
 

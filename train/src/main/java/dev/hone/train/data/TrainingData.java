@@ -140,9 +140,9 @@ public record TrainingData(DataKind kind, Tokenizer tokenizer, Optional<ChatTemp
     private static void requireColumns(Dataset dataset, ReadOptions options) {
         options.columns().parts().forEach((part, column) -> {
             if (!dataset.schema().reads(part, column)) {
-                throw new DataException("columns names " + column + " for " + part + ", and the rows, read as "
+                throw new DataException("columns names " + column + " for " + part + ", but the rows, read as "
                         + dataset.schema().describe()
-                        + ", have no such part: take it out, or name the other parts of its shape too");
+                        + ", have no such part: remove this entry, or also name the other columns of its format");
             }
         });
     }

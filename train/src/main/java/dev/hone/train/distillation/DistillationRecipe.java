@@ -77,34 +77,38 @@ public final class DistillationRecipe extends OfflineRecipe<Decoder> {
         Checks checks = new Checks();
         named.require(checks, server);
         checks.require(!server.named() || !aligned, "teacher_url", server.teacherUrl(), "nothing",
-                "Probabilities are compared by order, of the whole vocabulary.")
+                "This method compares the sorted probabilities of the whole vocabulary.")
                 .require(!server.named() || !settings.data().packing(), "packing", true, "false with teacher_url",
-                        "The server reads single rows.")
+                        "The server scores each row separately.")
                 .require(!server.named() || !objective.needs().contains(Need.ROW_LENGTHS), "teacher_url",
                         server.teacherUrl(), "nothing",
-                        "The student's best tokens are compared, and a server tells its own.")
+                        "This method needs the teacher's log-probs of the student's top tokens, but a server returns"
+                                + " only its own top tokens.")
                 .require(!named.writes() || !settings.data().packing(), "packing", true,
-                        "false with lmbda above 0 or seq_kd", "Answers are written to each row's own prompt.")
+                        "false with lmbda above 0 or seq_kd", "Completions are generated for each row's prompt"
+                                + " separately.")
                 .require(named.teacherTopK() == 0 || !settings.data().packing(), "packing", true,
-                        "false with teacher_top_k", "What is kept belongs to single rows.")
+                        "false with teacher_top_k", "The teacher's log-probs are cached per row.")
                 .require(named.privilegedContext().isEmpty() || !settings.data().packing(), "packing", true,
-                        "false with privileged_context", "The teacher has a prompt of its own for each row.")
+                        "false with privileged_context", "The teacher has a separate prompt for each row.")
                 .require(!aligned || !settings.data().packing(), "packing", true, "false",
-                        "Texts are cut by both tokenizers one by one.")
+                        "The tokens of the two tokenizers are aligned row by row.")
                 .require(!aligned || named.privilegedContext().isEmpty(), "privileged_context",
-                        named.privilegedContext(), "nothing", "Both models read the same text.")
+                        named.privilegedContext(), "nothing", "This method requires that teacher and student read the"
+                                + " same text.")
                 .require(!objective.needs().contains(Need.TEACHER_RETURNS) || named.privilegedContext().isEmpty(),
                         "privileged_context", named.privilegedContext(), "nothing",
-                        "Answers are judged as a whole, behind the student's own prompt.")
+                        "The teacher scores the whole completion after the student's prompt.")
                 .require(!(objective instanceof AnswerObjective own) || own.compares() || named.lmbda() == 1, "lmbda",
-                        named.lmbda(), "1", "Only the student's own answers teach something here.")
+                        named.lmbda(), "1", "This method learns only from completions of the student.")
                 .require(!objective.needs().contains(Need.ROW_LENGTHS)
                         || named.teacherTopK() == 0 && !settings.data().packing(), "packing or teacher_top_k",
-                        "in use", "neither", "The loss is a mean over rows, at the student's own best tokens.")
+                        "in use", "neither", "The loss is a mean over rows and uses the student's top tokens.")
                 .require(!aligned || named.teacherTopK() == 0, "teacher_top_k", named.teacherTopK(), "0",
-                        "Probabilities are compared by order, of the whole vocabulary.")
+                        "This method compares the sorted probabilities of the whole vocabulary.")
                 .require(!aligned || !named.seqKd(), "seq_kd", true, "false",
-                        "The teacher writes other tokens: let it answer with hone generate, and learn from that file.")
+                        "The teacher has a different tokenizer: generate its completions with hone generate, and"
+                                + " train on that file.")
                 .done();
         List<String> warnings = named.teacherModel().map(folder -> warnings(settings, folder, aligned))
                 .orElse(List.of());
@@ -136,16 +140,17 @@ public final class DistillationRecipe extends OfflineRecipe<Decoder> {
         return others >= own
                 ? List.of()
                 : List.of(
-                        String.format(Locale.ROOT, "teacher_model has %,d parameters, fewer than the student's %,d: it"
-                                + " usually has less to teach than a larger one", others, own));
+                        String.format(Locale.ROOT, "teacher_model has %,d parameters, fewer than the student's %,d: a"
+                                + " larger teacher usually gives better results", others, own));
     }
 
     private static void requireSameTokens(Path student, Path teacher) {
         otherToken(student, teacher).ifPresent(id -> {
-            throw new ModelException("teacher_model " + teacher + " has another vocabulary than the student: token "
+            throw new ModelException("teacher_model " + teacher + " has a different vocabulary than the student:"
+                    + " token "
                     + id + " is " + Vocabulary.read(teacher).token(id).orElse("none") + ", expected "
                     + Vocabulary.read(student).token(id).orElse("none")
-                    + ". Choose a teacher of the student's family, or learn from this one with hone gold");
+                    + ". Choose a teacher of the student's family, or use hone gold with this teacher");
         });
     }
 
@@ -165,9 +170,9 @@ public final class DistillationRecipe extends OfflineRecipe<Decoder> {
 
     private void requirePrompts() {
         if (data.training().examples().stream().allMatch(row -> AnswerWriter.prompt(row).length <= 1)) {
-            throw new DataException("the rows are texts without prompts, to which nobody can write answers: expected"
-                    + " prompts with completions, or dialogues. Or give --lmbda 0, without seq_kd, to learn the"
-                    + " teacher's probabilities of the texts themselves");
+            throw new DataException("the rows are texts without prompts, so no completions can be generated: expected"
+                    + " prompts with completions, or dialogues. To distil on the texts themselves, set --lmbda 0"
+                    + " without seq_kd");
         }
     }
 
@@ -245,8 +250,8 @@ public final class DistillationRecipe extends OfflineRecipe<Decoder> {
         return new RowColumns() {
             @Override public List<Example> fill(List<Example> rows) {
                 List<Example> read = reader.fill(rows);
-                run.listener().message(String.format(Locale.ROOT, "the teacher's best %,d of %,d tokens hold %.2f %% of"
-                        + " its probability; the others count as one", best.count(), best.vocabulary(),
+                run.listener().message(String.format(Locale.ROOT, "the teacher's top %,d of %,d tokens hold %.2f %%"
+                        + " of its probability; the other tokens count as one class", best.count(), best.vocabulary(),
                         100 * (1 - best.leftOut(read))));
                 return read;
             }

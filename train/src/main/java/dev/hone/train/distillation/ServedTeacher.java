@@ -59,7 +59,8 @@ record ServedTeacher(TeacherServer settings, int best, Tokenizer tokenizer, Http
                 failure -> log.accept("waiting for the teacher: " + failure));
         if (reply.body().isEmpty()) {
             throw new UnavailableException("the teacher at " + settings.teacherUrl() + " does not answer: "
-                    + reply.failure() + ", in " + (settings.teacherRetries() + 1) + " attempts where that may pass");
+                    + reply.failure() + " (up to "
+                    + (settings.teacherRetries() + 1) + " attempts for temporary errors)");
         }
         JsonNode choice = choice(reply.body().get());
         List<float[]> places = new ArrayList<>();
@@ -82,14 +83,15 @@ record ServedTeacher(TeacherServer settings, int best, Tokenizer tokenizer, Http
         try {
             return JSON.readTree(body).path("choices").path(0);
         } catch (JacksonException notJson) {
-            throw unreadable("an answer that is not JSON");
+            throw unreadable("a response that is not JSON");
         }
     }
 
     private DataException unreadable(String found) {
         return new DataException(
-                "the teacher at " + settings.teacherUrl() + " gave " + found + ", expected log-probs of"
-                        + " each token of the prompt, as vLLM gives them for /v1/completions with prompt_logprobs");
+                "the teacher at " + settings.teacherUrl() + " returned " + found
+                        + ", expected log-probs of each token of the prompt, as vLLM returns them for /v1/completions"
+                        + " with prompt_logprobs");
     }
 
     /** [2·events] ids, then log-probs; missing events have −∞. */
@@ -107,7 +109,7 @@ record ServedTeacher(TeacherServer settings, int best, Tokenizer tokenizer, Http
             if (own.isNumber()) { known.put(token, own.floatValue()); }
         }
         Float standing = known.remove(token);
-        if (standing == null) { throw unreadable("no log-prob of token " + token + " at place " + at); }
+        if (standing == null) { throw unreadable("no log-prob of token " + token + " at position " + at); }
         float[] place = new float[2 * events()];
         Arrays.fill(place, events(), place.length, Float.NEGATIVE_INFINITY);
         place[0] = token;
@@ -127,9 +129,9 @@ record ServedTeacher(TeacherServer settings, int best, Tokenizer tokenizer, Http
         String own = tokenizer.decode(new int[]{token}).strip();
         if (theirs.matches("\\w+") && own.matches("\\w+") && !theirs.equals(own)) {
             throw new DataException(
-                    "the teacher at " + settings.teacherUrl() + " has another vocabulary than the student:"
-                            + " token " + token + " is \"" + theirs + "\", expected \"" + own
-                            + "\". Serve a model of the student's family, or learn from a folder with hone gold");
+                    "the teacher at " + settings.teacherUrl() + " has a different vocabulary than the student: token"
+                            + " " + token + " is \"" + theirs + "\", expected \"" + own
+                            + "\". Serve a model of the student's family, or use hone gold with the teacher's folder");
         }
     }
 

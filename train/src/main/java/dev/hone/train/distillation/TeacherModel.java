@@ -26,9 +26,10 @@ record TeacherModel(ReferenceModel model, Optional<TeacherPrompts> prompts) impl
         Decoder decoder = model.decoder();
         int largest = Arrays.stream(rows.packed().ids()).max().orElse(0);
         if (largest >= decoder.vocabulary()) {
-            throw new ModelException("a row has token " + largest + ", and the teacher's embedding "
+            throw new ModelException("a row has token " + largest + ", but the teacher's embedding has "
                     + decoder.vocabulary()
-                    + " rows: expected one for each token. Leave out what was added to the student's vocabulary");
+                    + " rows: expected one for each token. Remove the tokens that were added to the student's"
+                    + " vocabulary from the data");
         }
         List<Example> read = prompts.map(each -> microbatch.stream().map(each::of).toList()).orElse(microbatch);
         TokenBatch own = prompts.isEmpty()

@@ -32,7 +32,7 @@ public record TeacherPrompts(Map<IntBuffer, int[]> longer) {
             Optional<String> context = Optional.ofNullable(row.prompt().fields().get(named.privilegedContext()));
             if (context.isEmpty()) {
                 throw new DataException(row.prompt().origin() + ": no column " + named.privilegedContext()
-                        + ", expected what the teacher reads beside the prompt, as privileged_context says; there are "
+                        + ", which privileged_context names as the teacher's additional input; the columns are "
                         + new TreeSet<>(row.prompt().fields().keySet()));
             }
             longer.put(IntBuffer.wrap(row.ids()),
@@ -57,7 +57,7 @@ public record TeacherPrompts(Map<IntBuffer, int[]> longer) {
     Example of(Example row) {
         int[] prompt = AnswerWriter.prompt(row);
         int[] other = Optional.ofNullable(longer.get(IntBuffer.wrap(prompt))).orElseThrow(() -> new DataException(
-                "a row's prompt is cut off, and nobody knows what the teacher reads instead: raise max_length"));
+                "a row's prompt was truncated, so the teacher's prompt for it cannot be built: raise max_length"));
         return Example.of(other, List.of(AnswerWriter.answer(row)));
     }
 }

@@ -191,7 +191,7 @@ public final class Checkpointing implements AutoCloseable {
         store.awaitFlight();
         optimizer.shards().meet();
         try (Checkpoint checkpoint = store.goodUpTo(lastGood).orElseThrow(() -> new CheckpointException(
-                "no checkpoint to go back to is whole: start anew"))) {
+                "there is no intact checkpoint to roll back to: start a new run"))) {
             return restore(checkpoint);
         }
     }

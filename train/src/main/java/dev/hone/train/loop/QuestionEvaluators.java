@@ -26,7 +26,7 @@ public interface QuestionEvaluators {
                 .orElse(List.of());
         if (questions.isEmpty()) { return Optional.empty(); }
         Optional<QuestionEvaluators> found = ServiceLoader.load(QuestionEvaluators.class).findFirst();
-        new Checks().require(found.isPresent(), "eval_questions", questions, "nothing without the module hone-eval",
+        new Checks().require(found.isPresent(), "eval_questions", questions, "no value without the module hone-eval",
                 "Add the dependency dev.hone:hone-eval.").done();
         return found.map(each -> each.create(settings, messages));
     }

@@ -49,8 +49,9 @@ final class RankPace {
      */
     Optional<String> news() {
         return laps > 1 && slowdown > NOTABLE && reported.add(slowest)
-                ? Optional.of(String.format(Locale.ROOT, "rank %d takes %.1f times as long as the others, and all ranks"
-                        + " wait %.0f %% of their time: see what else its host or device is doing, or leave it out",
+                ? Optional.of(String.format(Locale.ROOT, "rank %d takes %.1f times as long as the others, so the"
+                        + " ranks wait %.0f %% of the time: check for other load on its host or device, or run"
+                        + " without it",
                         slowest, slowdown, 100 * waiting))
                 : Optional.empty();
     }

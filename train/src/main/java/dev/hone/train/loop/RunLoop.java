@@ -155,8 +155,8 @@ public final class RunLoop {
         if (trainer.stepsDone() == 0) { return away; }
         if (savedAt != trainer.stepsDone()) { save(trainer.stepsDone(), OptionalDouble.empty(), true); }
         settle();
-        return new UnavailableException(away.getMessage() + ". What was learned in " + trainer.stepsDone()
-                + " steps is kept: go on with --resume true");
+        return new UnavailableException(away.getMessage() + ". The progress of " + trainer.stepsDone()
+                + " steps is saved: continue with --resume true");
     }
 
     private void rollBack(StepCallback.RollBack wanted) {
@@ -165,9 +165,9 @@ public final class RunLoop {
         CheckpointState state = watch.checkpointing().rollBack(wanted.lastGoodStep());
         trainer.resumeAt(state);
         String back = state.step() <= wanted.lastGoodStep()
-                ? "back to the weights after step " + state.step() + ", which were near"
-                : "back to the oldest weights that are kept, those after step " + state.step()
-                        + ", which nobody has measured: raise save_total_limit";
+                ? "restored the weights after step " + state.step() + ", which were within the limit"
+                : "restored the oldest saved weights, from step " + state.step()
+                        + ", which are not known to be within the limit: raise save_total_limit";
         String message = "the run ends: " + wanted.reason() + "; " + back;
         warnings.add(message);
         watch.listener().message(message);
@@ -234,7 +234,7 @@ public final class RunLoop {
             savedAt = step;
         } catch (CheckpointException lastOneFailed) {
             // Try again, because the disk may have free space now.
-            watch.listener().message("warning: " + lastOneFailed.getMessage() + " Training goes on.");
+            watch.listener().message("warning: " + lastOneFailed.getMessage() + " Training continues.");
             watch.checkpointing().save(state, last);
         }
     }

@@ -64,8 +64,9 @@ public final class Trainer {
             Plan plan, Optional<StepInBackward> inBackward, Optional<LisaLayers> draws,
             Optional<RouterLoss> routerLoss) {
         if (inBackward.isPresent() && plan.maxGradientNorm() > 0) {
-            throw new IllegalArgumentException("steps inside of backward with max_grad_norm " + plan.maxGradientNorm()
-                    + ", expected 0: the norm of all gradients is known only when all steps are taken");
+            throw new IllegalArgumentException("optimizer steps during the backward pass with max_grad_norm "
+                    + plan.maxGradientNorm()
+                    + ", expected 0: the gradient norm is known only after all layers have been updated");
         }
         this.parameters = List.copyOf(parameters);
         this.trainStep = trainStep;
@@ -170,8 +171,10 @@ public final class Trainer {
 
     private Gradients during(StepInBackward steps, Batch batch, double rate) {
         if (batch.microbatches().size() != 1) {
-            throw new IllegalArgumentException("steps inside of backward with " + batch.microbatches().size()
-                    + " micro-batches, expected 1: the gradients of the first would be stepped without the others'");
+            throw new IllegalArgumentException("optimizer steps during the backward pass with "
+                    + batch.microbatches().size()
+                    + " micro-batches, expected 1: the weights would be updated with the gradients of the first"
+                    + " micro-batch alone");
         }
         steps.begin(rate);
         TrainStep.Result result = learn(batch);
@@ -192,9 +195,9 @@ public final class Trainer {
         String what = "step " + report.step() + ": loss " + report.loss() + ", gradient norm " + report.gradientNorm()
                 + "; no step was taken. Rows: " + String.join(", ", batch.names());
         if (skippedInARow < plan.maxSkipped()) { return what; }
-        throw new NonFiniteException(skippedInARow + " steps in a row were not finite, expected fewer than "
-                + plan.maxSkipped() + ". Last, " + what
-                + ". Lower learning_rate, look at those rows, or train in dtype fp32;"
-                + " what was learned before is intact.");
+        throw new NonFiniteException(skippedInARow + " consecutive steps were not finite, expected fewer than "
+                + plan.maxSkipped() + ". The last one was " + what
+                + ". Lower learning_rate, check those rows, or train in dtype fp32. The weights from before these"
+                + " steps are intact.");
     }
 }

@@ -82,10 +82,10 @@ public final class Forecast {
         this.bytes = settings.computed().bytes();
         new Checks().require(settings.tensorParallelSize() <= writers(), "tensor_parallel_size",
                 settings.tensorParallelSize(), "at most " + writers() + " for this model and method",
-                "Each device takes some of the heads of keys of a policy that writes answers.").done();
+                "Tensor parallelism splits the key heads of a policy that generates completions.").done();
         new Checks().require(settings.maxStaleness() == 0 || rows.online() && settings.devices() == 1, "max_staleness",
                 settings.maxStaleness(), "0 for this method or several devices",
-                "Only methods that learn from rewards generate in the background, on one device.").done();
+                "Background generation works only for RL methods on one device.").done();
         this.part = part();
     }
 
@@ -322,7 +322,7 @@ public final class Forecast {
     private Moment behind() {
         List<Part> parts = resident();
         parts.addAll(gradients(several() || settings.devices() > 1 ? Float.BYTES : bytes)); // sums are float32
-        if (settings.devices() > 1) { parts.add(new Part("gradients on their way between devices", part.moving())); }
+        if (settings.devices() > 1) { parts.add(new Part("gradient buffers for communication", part.moving())); }
         addLayer(parts);
         parts.add(new Part("work space of one layer for " + tokens() + " tokens", batch().behind()));
         parts.addAll(background());
@@ -332,22 +332,22 @@ public final class Forecast {
     /** Before the first step: each device loads a quantised base model completely. */
     private Moment beginning() {
         List<Part> parts = resident();
-        parts.add(new Part("weights that other devices keep",
+        parts.add(new Part("weights gathered from other devices",
                 roles().stream().filter(Role::trains).mapToDouble(this::elsewhere).sum()));
-        return new Moment("before the first step, where codes are made", ended(parts));
+        return new Moment("before the first step, during quantisation", ended(parts));
     }
 
     /** Adds the current layer, if its matrices are on other devices. */
     private void addLayer(List<Part> parts) {
         if (!spread()) { return; }
-        parts.add(new Part("a layer that other devices keep", roles().stream()
+        parts.add(new Part("a layer gathered from other devices", roles().stream()
                 .mapToDouble(role -> elsewhere(role) / Math.max(1, role.census().load().layers())).max().orElse(0)));
     }
 
     private Moment writing() {
         List<Part> parts = resident();
         parts.addAll(generation(rows.masked() ? 2 : 1, EngineLimits.LAYOUT_SHARE)); // the mask reads the same tokens
-        return new Moment("while answers are generated", ended(parts));
+        return new Moment("while completions are generated", ended(parts));
     }
 
     /** Generations in the background use memory during the whole step. */
@@ -367,15 +367,15 @@ public final class Forecast {
         double free = Machine.memoryAvailable() - resident().stream().mapToDouble(Part::bytes).sum();
         long slots = Math.min(answers(), EngineLimits.SLOTS);
         int longest = settings.maxLength() + virtual();
-        parts.add(new Part("cache of " + slots + " answers",
+        parts.add(new Part("KV cache of " + slots + " completions",
                 models * slots * written() * cached(policy, KvCache.room(longest)) * bytes));
         parts.add(settings.tensorParallelSize() == 1
-                ? new Part("weights that other devices keep", models * elsewhere(roles().getFirst()))
-                : new Part("own part of every layer", models * written() * policy.projected() * bytes));
+                ? new Part("weights gathered from other devices", models * elsewhere(roles().getFirst()))
+                : new Part("this device's shard of every layer", models * written() * policy.projected() * bytes));
         parts.add(new Part("copy of weights arranged for fast generation", models * layout(free / share)));
         long prompts = Math.ceilDiv(slots, rows.answers())
                 * (settings.maxLength() - (long) settings.maxCompletionLength());
-        parts.add(new Part("work space for reading prompts, logits", memory(roles().getFirst()).reading(prompts)
+        parts.add(new Part("work space for prefill and logits", memory(roles().getFirst()).reading(prompts)
                 + (double) models * slots * policy.vocabulary() * bytes));
         return parts;
     }
@@ -405,7 +405,7 @@ public final class Forecast {
                 ? own().filter(Role::trains)
                         .mapToLong(role -> StepMemory.start((long) trained(role), bytes)).sum()
                 : 0;
-        parts.add(new Part("process: gaps in its memory", batch().gaps(start)));
+        parts.add(new Part("process: memory fragmentation", batch().gaps(start)));
         return parts;
     }
 
@@ -430,7 +430,7 @@ public final class Forecast {
         if (heads.isPresent()) {
             double weights = heads.get().weights();
             double optimizer = heads.get().trained() * momentBytes();
-            parts.add(new Part(HEADS + ": weights and slow copies", weights));
+            parts.add(new Part(HEADS + ": weights and target copies", weights));
             parts.add(new Part(HEADS + ": optimizer", optimizer));
             copied += weights + optimizer;
         }

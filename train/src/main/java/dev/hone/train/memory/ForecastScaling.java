@@ -142,18 +142,18 @@ public record ForecastScaling(ForecastSettings settings, ForecastSpeed speed, Li
                 String.format(Locale.ROOT, "%,.0f GB/s (%s)", speed.reading() / 1e9, speed.source()));
         lines.put("between devices", BigDecimal.valueOf(settings.link() / 1e9).stripTrailingZeros().toPlainString()
                 + " GB/s in all-reduces (" + settings.linkSource()
-                + "); none of it is hidden behind computation, and spread"
-                + " weights (zero3) are gathered for every pass, and once for the answers of a step");
+                + "); communication does not overlap with computation, and sharded weights (zero3) are gathered for"
+                + " every pass and once for each step's generation");
         if (joint()) {
             lines.put("writing together",
-                    String.format(Locale.ROOT, "two all-reduces a layer for each token, of %.0f µs and"
-                            + " more, as NCCL needs (8 bytes took 37 µs on eight RTX 4090, NVIDIA/nccl issue 1530, and 10"
-                            + " on two A100, NVIDIA/nccl-tests issue 331); through Gloo, as now, they take milliseconds",
+                    String.format(Locale.ROOT, "two all-reduces per layer and token, each at least %.0f µs with NCCL"
+                            + " (8 bytes took 37 µs on eight RTX 4090, NVIDIA/nccl issue 1530, and 10 on two A100,"
+                            + " NVIDIA/nccl-tests issue 331); with Gloo, which is used now, they take milliseconds",
                             1e6 * Forecast.LATENCY));
         }
         lines.put("a step",
-                String.format(Locale.ROOT, "%,d rows on any number of devices, %d tokens each, %d of them the"
-                        + " answer's; answers are equally long", settings.rows(), settings.maxLength(),
+                String.format(Locale.ROOT, "%,d rows on any number of devices, %d tokens each, %d of them in the"
+                        + " completion; all completions are equally long", settings.rows(), settings.maxLength(),
                         settings.maxCompletionLength()));
         return lines;
     }
@@ -173,7 +173,7 @@ public record ForecastScaling(ForecastSettings settings, ForecastSpeed speed, Li
                         last.devices()))
                 .subtitle(
                         settings.model() + " on " + settings.device().name().toLowerCase(Locale.ROOT).replace('_', '-'))
-                .curves("Seconds of a step", "devices", devices, times)
+                .curves("Seconds per step", "devices", devices, times)
                 .curves("GB on each device", "devices", devices,
                         Map.of("memory", sizes.stream().mapToDouble(size -> size.memory() / 1e9).toArray()))
                 .table("Numbers", table(room)).facts("Assumed", assumptions());

@@ -25,7 +25,7 @@ public record ForecastSpeed(double products, double efficiency, double reading, 
         DType dtype = settings.computed();
         if (settings.device() != ForecastSettings.DeviceKind.CPU) {
             return new ForecastSpeed(settings.device().products(dtype), REACHED_BY_GPU, settings.device().bandwidth(),
-                    "as its maker states");
+                    "manufacturer's figures");
         }
         return new ForecastSpeed(SelfTest.rate(dtype, Device.CPU, TIME) * 1e9, REACHED,
                 SelfTest.reading(dtype, Device.CPU, TIME) * 1e9,

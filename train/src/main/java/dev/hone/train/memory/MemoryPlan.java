@@ -231,6 +231,6 @@ public record MemoryPlan(int microbatchTokens, int stepTokens, int checkpointedL
         return String.format(Locale.ROOT,
                 "memory plan: %.2f GB for weights and optimizer, up to %.2f GB for gradients and a micro-batch of %d tokens%s",
                 fixedBytes / 1e9, stepBytes / 1e9, stepTokens,
-                checkpointedLayers == 0 ? "" : ", " + checkpointedLayers + " of " + layers + " layers computed twice");
+                checkpointedLayers == 0 ? "" : ", " + checkpointedLayers + " of " + layers + " layers recomputed");
     }
 }

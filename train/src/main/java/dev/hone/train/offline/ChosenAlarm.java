@@ -22,9 +22,9 @@ public final class ChosenAlarm implements StepCallback {
         below = mean < 0 ? below + 1 : 0;
         if (warned || below < PATIENCE) { return Optional.empty(); }
         warned = true;
-        return Optional.of("warning: for " + PATIENCE + " steps the chosen answers have been less probable than under"
-                + " the reference (rewards/chosen " + String.format(Locale.ROOT, "%.3f", mean) + " on average): the"
-                + " policy unlearns them, and the rejected ones only faster. Lower learning_rate, raise beta, or add the"
-                + " likelihood of the chosen answers (rpo_alpha).");
+        return Optional.of("warning: for " + PATIENCE + " steps the chosen completions have been less likely than"
+                + " under the reference model (rewards/chosen " + String.format(Locale.ROOT, "%.3f", mean)
+                + " on average). The policy is unlearning both the chosen and the rejected completions. Lower"
+                + " learning_rate, raise beta, or add a likelihood term for the chosen completions (rpo_alpha).");
     }
 }

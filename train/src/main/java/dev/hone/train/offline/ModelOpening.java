@@ -65,7 +65,7 @@ public record ModelOpening(ModelSettings model, AdapterSettings adapter, long se
             };
             if (adapter.trainMode().adapts() && !fitting.contains(adapter.trainMode())) {
                 throw new ModelException("train_mode is " + adapter.trainMode().key()
-                        + " and the adapter to go on with," + " " + folder + ", is of another kind: expected "
+                        + ", but the adapter to continue from, " + folder + ", has another type: expected "
                         + String.join(" or ", fitting.stream().map(TrainMode::key).toList()));
             }
         });
@@ -92,7 +92,7 @@ public record ModelOpening(ModelSettings model, AdapterSettings adapter, long se
         Map<String, Object> content = new LinkedHashMap<>();
         if (adapter.trainMode().adapts()) {
             content.put("weights of the base", weights.of(weights()));
-            former().ifPresent(folder -> content.put("adapter to go on with", weights.of(folder)));
+            former().ifPresent(folder -> content.put("adapter to continue from", weights.of(folder)));
         }
         return content;
     }
@@ -185,8 +185,9 @@ public record ModelOpening(ModelSettings model, AdapterSettings adapter, long se
     public RewardModel critic(Path folder, HeadOptions options, DType dtype, Device device) {
         Optional<Path> saved = Optional.of(folder).filter(AdapterFolder::isAdapter).filter(AdapterFolder::scores);
         if (saved.isPresent() && !adapter.trainMode().adapts()) {
-            throw new ModelException("the critic is to begin as " + folder + ", which is an adapter, and train_mode is"
-                    + " full: expected a whole model. Make one of it first: hone merge --model " + folder
+            throw new ModelException("the critic's initial model " + folder
+                    + " is an adapter, but train_mode is full: expected a complete model. Merge it first: hone merge"
+                    + " --model " + folder
                     + " --out DIR");
         }
         Path weights = AdapterFolder.weights(folder);
@@ -201,12 +202,12 @@ public record ModelOpening(ModelSettings model, AdapterSettings adapter, long se
         int labels = ScoreConfig.labels(config);
         ScoreMeaning meaning = ScoreConfig.meaning(config);
         if (labels != options.labels() || labels > 1 && !meaning.equals(options.meaning().orElse(meaning))) {
-            throw new ModelException("the critic is to begin as " + folder + ", which gives "
+            throw new ModelException("the critic's initial model " + folder + " predicts "
                     + (labels == 1 ? "one number" : meaning.describe(labels)) + ", expected "
                     + (options.labels() == 1
                             ? "one number"
                             : options.meaning().orElse(meaning).describe(options.labels()))
-                    + ": set value_bins and value_range as that model has them, or begin as a model without a score"
+                    + ": set value_bins and value_range to match that model, or start from a model without a score"
                     + " head");
         }
     }

@@ -47,8 +47,8 @@ public final class OfflineRlRecipe extends OfflineRecipe<IlqlModel> {
         if (heads.normaliseRewards() && !(seen.standardDeviation() > 0)) {
             throw new DataException("all " + scores.length + " rows (from " + data.training().origins().getFirst()
                     + " on) have the reward " + seen.mean()
-                    + ": expected different ones, since what is learned is which"
-                    + " answers earn more; add rows with other rewards");
+                    + ": expected different rewards, because the method learns which completions score higher. Add"
+                    + " rows with other rewards");
         }
         this.mean = heads.normaliseRewards() ? seen.mean() : 0;
         this.deviation = heads.normaliseRewards() ? seen.standardDeviation() : 1;

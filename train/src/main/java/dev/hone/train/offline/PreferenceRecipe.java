@@ -81,7 +81,7 @@ public final class PreferenceRecipe extends OfflineRecipe<Decoder> {
         TrainStep step = switch (objective) {
             case PreferenceObjective pairs -> new SequenceStep<>(new PairInputBuilder(reader), pairs);
             case UnpairedObjective judged -> new SequenceStep<>(new UnpairedInputBuilder(reader), judged);
-            default -> throw new IllegalArgumentException(objective + " learns from no preferences");
+            default -> throw new IllegalArgumentException(objective + " is not a preference objective");
         };
         return new Training(rows.batches(plan, reference), step, rows.evaluation(step, plan, reference),
                 samples(policy)).with(moving)
@@ -106,7 +106,8 @@ public final class PreferenceRecipe extends OfflineRecipe<Decoder> {
         boolean third = pair.packed().sequences() > 2;
         if (needs.contains(Need.GOLD) && !third) {
             throw new DataException(
-                    "a pair without a third answer: expected the column reference, a gold answer, in every row");
+                    "a pair without a third completion: expected a gold completion in the column reference of every"
+                            + " row");
         }
         Example chosen = third && !needs.contains(Need.GOLD) ? pair.keep(0, 1) : pair;
         return needs.contains(Need.PROMPT_TOKENS) ? chosen.with(withPrompt(chosen)) : chosen;

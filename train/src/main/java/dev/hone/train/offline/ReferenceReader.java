@@ -81,7 +81,7 @@ public record ReferenceReader(Reading reading, ReferenceStore store, Supplier<Re
         try {
             store.write();
         } catch (SafetensorsException full) {
-            listener.message("warning: log-probs are kept in memory alone: " + full.getMessage());
+            listener.message("warning: log-probs are cached only in memory: " + full.getMessage());
         }
     }
 }

@@ -50,8 +50,8 @@ public final class ReferenceStore {
                 files.filter(file -> file.toString().endsWith(SUFFIX)).forEach(this::read);
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot use " + folder + ", where log-probs are kept: give another"
-                    + " folder as reference_cache, or teacher_cache", e);
+            throw new UncheckedIOException("cannot use " + folder + " as the cache for log-probs: set reference_cache"
+                    + " or teacher_cache to another folder", e);
         }
     }
 

@@ -53,7 +53,7 @@ public final class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe
         ScoreKind<S> scores = ScoreKind.of(objective);
         new Checks().require(!(objective instanceof ClassObjective)
                 || !settings.own(ScoreSettings.class).normaliseScores(), "normalise_scores", true, "false, for classes",
-                "Classes normalised one by one would have other probabilities.").done();
+                "Normalising each class separately would change the class probabilities.").done();
         super(settings, labelled(settings, scores.data(),
                 scores.data() == DataKind.PREFERENCES ? SampleOrder.Reads.of(settings) : SampleOrder.Reads.ALL));
         this.objective = objective;

@@ -50,8 +50,8 @@ public record RewardQuality(int pairs, double accuracy, Interval interval, doubl
         public Pair {
             if (!Double.isFinite(chosen) || !Double.isFinite(rejected)) {
                 throw new NonFiniteException("scores " + chosen + " and " + rejected
-                        + " of a pair, expected finite numbers: the reward model's weights are damaged, or it computes in a"
-                        + " type too small for it; score with dtype: fp32, or take an earlier checkpoint");
+                        + " of a pair, expected finite numbers: the reward model's weights are damaged, or the range"
+                        + " of its dtype is too small. Score with dtype: fp32, or use an earlier checkpoint");
             }
         }
 
@@ -156,10 +156,10 @@ public record RewardQuality(int pairs, double accuracy, Interval interval, doubl
                     + " pairs; train longer or on more data, or compare more pairs");
         } else if (accuracy <= best) {
             warnings.add("the accuracy, " + share()
-                    + ", is not above what a simple rule reaches without reading the text, " + percent(best) + " ("
+                    + ", is not above that of a baseline that ignores the content, " + percent(best) + " ("
                     + (best == longerWins
                             ? "the longer answer"
-                            : best == 1 - longerWins ? "the shorter answer" : "the place in the data")
+                            : best == 1 - longerWins ? "the shorter answer" : "the position in the data")
                     + "): balance the data, or train longer");
         }
         return warnings;
@@ -179,7 +179,7 @@ public record RewardQuality(int pairs, double accuracy, Interval interval, doubl
             throw new ModelException("the reward model in " + model + " chooses the better answer in " + share()
                     + " of " + pairs + " pairs, expected at least " + percent(least) + " (" + setting
                     + "): a policy would learn its mistakes. Train it longer or on more data, or set " + setting
-                    + " lower to go on with it as it is");
+                    + " lower to use it anyway");
         }
     }
 

@@ -80,7 +80,8 @@ record Judges(Rewards rewards, Optional<Rewards> costs, List<Backbone> backbones
                 .bind(Map.of("data", DataFolder.forEvaluation(data)), "").get(DataSettings.class);
         ModelReward reward = (ModelReward) first.function();
         new Checks().require(reward.model().meaning().kind() != ScoreMeaning.Kind.STEPS, "gate_data", data,
-                "nothing for " + folder, "It judges steps, not which of two answers is better.").done();
+                "no value for " + folder, "This reward model scores solution steps and cannot compare two"
+                        + " completions.").done();
         RewardQuality.of(new RewardScorer(reward.model(), SCORED_TOGETHER),
                 TrainingData.load(DataKind.PREFERENCES, folder, files, LabelledSettings.defaults()).training()
                         .examples())

@@ -54,8 +54,8 @@ final class KeptAnswers implements RolloutCollector.Writer {
         try (Stream<Path> files = Files.list(folder)) {
             files.filter(file -> file.toString().endsWith(SUFFIX)).forEach(this::read);
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot use " + folder + ", where answers are kept: give another folder as"
-                    + " value_cache", e);
+            throw new UncheckedIOException("cannot use " + folder + " as the cache for completions: set value_cache"
+                    + " to another folder", e);
         }
     }
 

@@ -49,9 +49,9 @@ final class KlLimit implements StepCallback {
             return Optional.empty();
         }
         return Optional.of(new RollBack(String.format(Locale.ROOT,
-                "after step %d the policy is %.3g nats an answer away from the reference, expected at most kl_limit"
-                        + " (%.3g). Lower learning_rate, raise kl_coef, or look at rollouts.jsonl: answers far from the"
-                        + " reference often please the reward alone",
+                "after step %d the KL divergence from the reference model is %.3g nats per completion, expected at"
+                        + " most kl_limit (%.3g). Lower learning_rate, raise kl_coef, or check rollouts.jsonl: a"
+                        + " large divergence often means that the policy exploits the reward",
                 step, distance, limits.reference()), good));
     }
 

@@ -34,11 +34,11 @@ public final class LogProbCheck implements StepCallback {
         if (step == 0) {
             Map<String, Double> metrics = new HashMap<>(batch.metrics());
             metrics.putAll(result.metrics().reported());
-            require("the sampler's log-probs differ from the trainer's by %.3g nats a token",
+            require("the sampler's log-probs differ from the trainer's by %.3g nats per token",
                     metrics.getOrDefault(DIFFERENCE, Double.NaN));
             require("the ratio of the policy to itself differs from 1 by %.3g", metrics.getOrDefault(RATIO, 1.0) - 1);
             if (sameReference && metrics.containsKey(KlLimit.DISTANCE)) {
-                require("the policy is %.3g nats a token away from a reference that is the same model",
+                require("the policy differs from an identical reference model by %.3g nats per token",
                         metrics.get(KlLimit.DISTANCE) / Math.max(1, metrics.getOrDefault(LENGTH, 1.0)));
             }
         }
@@ -49,9 +49,9 @@ public final class LogProbCheck implements StepCallback {
     private void require(String what, double gap) {
         if (!(Math.abs(gap) <= bound)) {
             throw new ModelException(String.format(Locale.ROOT, what
-                    + " before the first step, expected at most %.3g: generation, training and reference do not see the"
-                    + " same distribution. Try dtype fp32, without top_k, top_p and min_p; where it stays, this is a"
-                    + " mistake of Hone's, please report it", gap, bound));
+                    + " before the first step, expected at most %.3g: sampler, trainer and reference model do not"
+                    + " compute the same distribution. Try dtype fp32 without top_k, top_p and min_p. If the error"
+                    + " remains, it is a bug in Hone: please report it", gap, bound));
         }
     }
 }

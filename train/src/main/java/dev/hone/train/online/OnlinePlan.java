@@ -64,10 +64,10 @@ record OnlinePlan(int prompts, int samples) {
         RolloutSettings rollouts = settings.own(RolloutSettings.class);
         boolean rival = Objectives.inputs(settings.objective().getClass()) == XpoInputs.class
                 || settings.find(MixturePolicy.class).isPresent() || settings.find(OptimalValue.class).isPresent();
-        new Checks().require(!rival, "environment", "an environment", "nothing for this method",
-                "Another model, which plays no episodes, answers the same prompts.")
+        new Checks().require(!rival, "environment", "an environment", "no value for this method",
+                "The method samples completions from a second model, which cannot play episodes.")
                 .require(settings.find(SolutionHint.class).isEmpty(), "environment", "an environment",
-                        "nothing for this method", "Its teacher reads single answers.")
+                        "no value for this method", "The method's teacher reads single completions, not episodes.")
                 .require(rollouts.tensorParallelSize() == 1, "tensor_parallel_size", rollouts.tensorParallelSize(),
                         "1 with an environment", "Each device plays its own episodes.")
                 .done();
@@ -81,12 +81,12 @@ record OnlinePlan(int prompts, int samples) {
         boolean compares = settings.find(MixturePolicy.class).isPresent();
         boolean taught = settings.find(SolutionHint.class).isPresent();
         String reason = searches
-                ? "The step is searched for on completions of the policy itself."
+                ? "The line search needs completions of the current policy."
                 : compares
-                        ? "It compares completions of the policy with those of a mixture."
+                        ? "The method compares completions of the current policy with those of a mixture policy."
                         : taught
-                                ? "Its teacher reads completions of the policy itself."
-                                : "The mask follows the policy before each generation.";
+                                ? "The method's teacher needs completions of the current policy."
+                                : "The token mask is updated from the current policy before each generation.";
         boolean refused = searches || compares || taught || settings.find(TopMask.class).isPresent();
         new Checks()
                 .require(!refused || !asynchronous.isOn(), "max_staleness", asynchronous.maxStaleness(),
@@ -106,44 +106,50 @@ record OnlinePlan(int prompts, int samples) {
         boolean mixes = settings.find(PtxSettings.class).filter(ptx -> !ptx.ptxData().isEmpty()).isPresent();
         boolean searches = settings.objective() instanceof TrustRegionObjective;
         new Checks().require(!compares || samples > 1, "num_generations", samples, "at least 2",
-                "The method compares answers to one prompt.")
+                "The method compares completions of the same prompt.")
                 .require(rows % samples == 0, "per_device_train_batch_size", rows,
-                        "answers of whole groups, a multiple of num_generations (" + samples + ")",
-                        "It counts answers, times gradient_accumulation_steps.")
+                        "a multiple of num_generations (" + samples + ")",
+                        "A step needs complete groups. Its number of completions is this value times"
+                                + " gradient_accumulation_steps.")
                 .require(
                         settings.find(OptimalValue.class).isEmpty()
                                 || !settings.own(RewardSettings.class).scaleRewardsRunning(),
-                        "scale_rewards_running", true, "false", "Prompts are worth what rewards say as they are.")
+                        "scale_rewards_running", true, "false", "The values of the prompts are estimated from"
+                                + " unscaled rewards.")
                 .require(!rollouts.dynamicSampling() || compares, "dynamic_sampling", true, "false",
-                        "Only methods that compare answers to one prompt have groups.")
+                        "Only methods that compare completions of the same prompt have groups.")
                 .require(rollouts.replayBufferSize() == 0 || groups && !rollouts.dynamicSampling(),
                         "replay_buffer_size",
                         rollouts.replayBufferSize(), "0", groups
-                                ? "dynamic_sampling replaces the same groups by new ones."
-                                : "Only methods whose advantages compare answers to one prompt have groups to replay.")
+                                ? "dynamic_sampling already replaces the groups with equal rewards."
+                                : "Only methods with group-relative advantages have groups to replay.")
                 .require(!mixes || settings.training().placed().size() < 2, "ptx_data", "a file",
-                        "nothing with model_placement", "Demonstrations are learned by all devices.")
+                        "no value with model_placement", "Training on demonstrations needs the policy on all devices.")
                 .require(!mixes || !settings.training().optimFusedBackward(), "optim_fused_backward", true,
-                        "false with ptx_data", "A step has the gradients of answers and of demonstrations.")
+                        "false with ptx_data", "A step sums the gradients of completions and demonstrations before"
+                                + " the update.")
                 .require(rollouts.generationKlLimit() == 0 || !settings.training().optimFusedBackward(),
                         "optim_fused_backward", true, "false with generation_kl_limit",
-                        "The limit leaves steps out whose lower layers would have moved already.")
+                        "The limit skips steps, but a fused backward pass would already have updated some layers.")
                 .require(!searches || rollouts.numMiniBatches() == 1, "num_mini_batches",
-                        rollouts.numMiniBatches(), "1", "The step is searched for on a whole generation.")
+                        rollouts.numMiniBatches(), "1", "The line search uses all completions of a generation.")
                 .require(!searches || settings.model().dtype() != ComputeDType.BF16, "dtype",
-                        settings.model().dtype(), "auto or fp32", "The search measures steps that bf16 rounds away.")
+                        settings.model().dtype(), "auto or fp32", "The line search tries steps that are too small for"
+                                + " bf16.")
                 .require(!searches || settings.training().sharding() != Sharding.ZERO3, "sharding",
-                        settings.training().sharding(), "none, zero1 or zero2", "The search moves all weights at once.")
+                        settings.training().sharding(), "none, zero1 or zero2",
+                                "The line search updates all weights at once.")
                 .require(!searches || settings.training().placed().size() < 2, "model_placement",
-                        settings.training().modelPlacement(), "nothing", "The search moves all weights at once.")
+                        settings.training().modelPlacement(), "nothing", "The line search updates all weights at"
+                                + " once.")
                 .require(!searches || !mixes, "ptx_data", "a file", "nothing",
-                        "The step is searched for, not that of an optimizer.")
+                        "This method updates the weights by line search, not with an optimizer.")
                 .require(!searches || !settings.training().optimFusedBackward(), "optim_fused_backward", true, "false",
-                        "The step is searched for, not that of an optimizer.")
+                        "This method updates the weights by line search, not with an optimizer.")
                 .require(
                         !searches || OptimizerKind.of(settings.learning().optim()) != OptimizerKind.SCHEDULE_FREE_ADAMW,
                         "optim", "schedule_free_adamw", "another one",
-                        "It keeps averages of weights that are not its own to move.")
+                        "This optimizer averages the weights, but the method updates them by line search.")
                 .done();
     }
 }

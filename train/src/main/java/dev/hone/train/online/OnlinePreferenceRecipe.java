@@ -52,8 +52,8 @@ public final class OnlinePreferenceRecipe extends OnlineRecipe<Decoder> {
 
     private static void require(Objective<?> objective) {
         new Checks().require(!objective.needs().contains(Need.WHOLE_STEP), "loss_type",
-                "one that ranks the pairs of a step", "another",
-                "How many pairs a step has is not known before the answers are judged.").done();
+                "a loss that ranks the pairs of a step", "another",
+                "The number of pairs in a step is not known until the completions are scored.").done();
     }
 
     @Override public String title() { return "Learning from comparisons of its own answers"; }

@@ -92,8 +92,9 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
                 ? Optional.of(new RolloutCollectors.Episodes(
                         given.episodes().or(() -> settings.own(RolloutSettings.Environment.class).source())
                                 .orElseThrow(),
-                        text.tokenizer(), text.template().orElseThrow(() -> new DataException("environments need a chat"
-                                + " template, which writes the results of tools: choose one with chat_template")),
+                        text.tokenizer(), text.template().orElseThrow(() -> new DataException(
+                                "environments need a chat template to format tool results: choose one with"
+                                + " chat_template")),
                         new EpisodeStore(new RunFolder(settings.run().out()), rollouts.steps())))
                 : Optional.empty();
     }

@@ -37,18 +37,18 @@ record OptimalValues(Map<Integer, Double> byPrompt) {
                         .ifPresent(value -> values.put(group.prompt().index(), value));
             }
             if (System.nanoTime() - reported > BETWEEN_WORDS) {
-                log.accept(String.format(Locale.ROOT, "the reference has answered %,d of %,d prompts",
+                log.accept(String.format(Locale.ROOT, "the reference model has completed %,d of %,d prompts",
                         from + batch.size(), prompts.size()));
                 reported = System.nanoTime();
             }
         }
         if (values.isEmpty()) {
-            throw new DataException("the reference earned nothing with any of " + prompts.size() + " prompts, "
-                    + method.numValueSamples() + " answers to each: expected a reward above 0 for some. Look at the"
-                    + " reward, take easier prompts or more num_value_samples, or learn from demonstrations first");
+            throw new DataException("the reference model got no reward on any of " + prompts.size() + " prompts, "
+                    + method.numValueSamples() + " completions each: expected a reward above 0 for some. Check the"
+                    + " reward, use easier prompts, raise num_value_samples, or train on demonstrations first");
         }
-        log.accept(String.format(Locale.ROOT, "the reference's answers say what %,d of %,d prompts are worth: %.3f on"
-                + " average", values.size(), prompts.size(),
+        log.accept(String.format(Locale.ROOT, "estimated the values of %,d of %,d prompts from the reference model's"
+                + " completions: %.3f on average", values.size(), prompts.size(),
                 values.values().stream().mapToDouble(value -> value).average().orElseThrow()));
         return new OptimalValues(values);
     }

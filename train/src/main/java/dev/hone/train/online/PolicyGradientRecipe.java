@@ -146,9 +146,10 @@ public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
         int known = model.backbone().vocabulary();
         if (known < policy.vocabulary()) {
             model.close();
-            throw new ModelException("value_model " + folder + " knows " + known + " tokens, expected at least "
-                    + policy.vocabulary() + ", the policy's: it reads the policy's own answers. Choose a model with the"
-                    + " same tokenizer");
+            throw new ModelException("value_model " + folder + " has a vocabulary of "
+                    + known + " tokens, expected at least "
+                    + policy.vocabulary() + ", as in the policy: the critic reads the policy's tokens. Choose a model"
+                    + " with the same tokenizer");
         }
         return Critic.separate(role, model);
     }
@@ -207,7 +208,7 @@ public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
     private List<RolloutBatches.BackgroundSampler> copies(Run run, Decoder policy, RolloutCollectors collectors) {
         int count = asynchronous.maxStaleness();
         new Checks().require(count == 0 || run.ranks().size() == 1, "max_staleness", count, "0 with several devices",
-                "Only one device can generate and train at the same time.").done();
+                "Background generation works only on a single device.").done();
         return IntStream.range(0, count).mapToObj(place -> {
             FollowingCopy copy = run.own(new FollowingCopy("sampler", opening.copy(policy, text.tokenizer()), policy, 1,
                     0));

@@ -91,7 +91,7 @@ final class RolloutBatches implements BatchSource, AutoCloseable {
         List<Example> own = part(within / rollouts.numMiniBatches(), within % rollouts.numMiniBatches());
         double seen = (double) (generation / maker.cycle() + 1) * plan.prompts() / prompts.size();
         return new Batch(microbatches(own), seen,
-                List.of("answers of generation " + (generation + 1)),
+                List.of("completions of generation " + (generation + 1)),
                 within == 0 ? generationMetrics : untimed(generationMetrics));
     }
 
@@ -133,12 +133,12 @@ final class RolloutBatches implements BatchSource, AutoCloseable {
             made = make(collected, generation);
         }
         if (made.rows().isEmpty()) {
-            throw new DataException("no answer that could be learned from in " + GroupCollector.MOST_TRIES
+            throw new DataException("no completion to learn from in " + GroupCollector.MOST_TRIES
                     + " tries of " + plan.prompts() + " prompts: "
                     + (collected.unusable().isEmpty()
                             ? "all rewards of every group are equal"
-                            : "the rewards said " + collected.unusable())
-                    + ". Look at the reward, or at rollouts.jsonl; what was learned before is intact");
+                            : "the rewards were unusable: " + collected.unusable())
+                    + ". Check the reward, or rollouts.jsonl. The weights from before this step are intact");
         }
         current = generation;
         rows = made.rows();

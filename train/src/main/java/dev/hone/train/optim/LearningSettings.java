@@ -49,9 +49,10 @@ public record LearningSettings(
         Set<String> unknown = new TreeSet<>(lrSchedulerKwargs.keySet());
         unknown.removeAll(known);
         new Checks().require(headLearningRate == 0 || learningRate > 0, "learning_rate", learningRate,
-                "above 0 with head_learning_rate", "To train the head alone give num_layers_unfrozen 0.")
+                "above 0 with head_learning_rate", "To train only the head, set num_layers_unfrozen 0.")
                 .require(lisaActivatedLayers == 0 || numLayersUnfrozen == -1, "lisa_activated_layers",
-                        lisaActivatedLayers, "0 beside num_layers_unfrozen", "Both choose the layers that train.")
+                        lisaActivatedLayers, "0 with num_layers_unfrozen",
+                                "Both settings select the layers to train.")
                 .require(!(sgd && nesterov) || momentum > 0, "momentum", momentum, "a number above 0 with nesterov")
                 .require(warmupSteps < 1 || warmupSteps == Math.rint(warmupSteps), "warmup_steps", warmupSteps,
                         "a whole number, or a share of all steps below 1")

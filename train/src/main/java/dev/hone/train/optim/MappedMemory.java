@@ -46,14 +46,14 @@ public final class MappedMemory implements OptimizerMemory, ActivationMemory {
      * @throws java.io.UncheckedIOException if the file cannot be written
      */
     public static MappedMemory ofState(Path file) {
-        return new MappedMemory(file, "optimizer state (optim_offload). Free some space, give another --out, or"
-                + " choose an optimizer with less state, adamw_8bit or adafactor.");
+        return new MappedMemory(file, "optimizer state (optim_offload). Free some space, choose another --out, or use"
+                + " an optimizer with less state: adamw_8bit or adafactor.");
     }
 
     /** Memory for activations; see {@link #ofState}. */
     public static MappedMemory ofActivations(Path file) {
-        return new MappedMemory(file, "activations (activation_offloading). Free some space, give another --out, or"
-                + " let fewer tokens go through together (microbatch_tokens).");
+        return new MappedMemory(file, "activations (activation_offloading). Free some space, choose another --out, or"
+                + " lower microbatch_tokens.");
     }
 
     @Override public Tensor zeros(DType dtype, Device device, long... shape) {
@@ -84,8 +84,8 @@ public final class MappedMemory implements OptimizerMemory, ActivationMemory {
 
     private static void requireCpu(Device device) {
         if (!device.isCpu()) {
-            throw new IllegalArgumentException("found a tensor on " + device + ", expected one on the cpu for a file"
-                    + " that is mapped into its memory");
+            throw new IllegalArgumentException("found a tensor on " + device
+                    + ", expected a CPU tensor for a memory-mapped file");
         }
     }
 

@@ -46,7 +46,7 @@ public final class Optimizer implements Stateful, AutoCloseable {
         List<Parameter> training = training();
         if (training.isEmpty()) {
             throw new IllegalArgumentException("none of " + trainees.parameters().size()
-                    + " parameters trains, expected at least one: thaw a parameter or add an adapter");
+                    + " parameters is trainable, expected at least one: unfreeze a parameter or add an adapter");
         }
         for (Parameter parameter : training.stream().filter(trainees.shards()::owns).toList()) {
             slots.computeIfAbsent(parameter, fresh -> {
@@ -201,8 +201,9 @@ public final class Optimizer implements Stateful, AutoCloseable {
         List<String> missing = state.keySet().stream().filter(name -> !saved.containsKey(name)).toList();
         List<String> unknown = saved.keySet().stream().filter(name -> !state.containsKey(name)).toList();
         if (!missing.isEmpty() || !unknown.isEmpty()) {
-            throw new CheckpointException("the optimizer state in the checkpoint lacks " + some(missing) + " and has "
-                    + some(unknown) + " too many, expected the state of this optimizer ("
+            throw new CheckpointException("the optimizer state in the checkpoint lacks " + some(missing)
+                    + " and has the unknown entries "
+                    + some(unknown) + ", expected the state of this optimizer ("
                     + rule.getClass().getSimpleName() + "). Resume with the optim and model of the run that wrote it.");
         }
         state.forEach((name, own) -> requireLike(name, own, saved.getOrDefault(name, own)));

@@ -41,7 +41,7 @@ public final class ParameterPlan {
      */
     public static ParameterPlan of(Model model, LearningSettings settings) {
         ParameterPlan plan = new ParameterPlan(model, settings);
-        String expected = "at most " + plan.layers + ", the layers of the model";
+        String expected = "at most " + plan.layers + ", the model's number of layers";
         new Checks().require(settings.numLayersUnfrozen() <= plan.layers, "num_layers_unfrozen",
                 settings.numLayersUnfrozen(), expected)
                 .require(settings.lisaActivatedLayers() <= plan.layers, "lisa_activated_layers",

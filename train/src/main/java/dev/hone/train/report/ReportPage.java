@@ -117,7 +117,7 @@ public final class ReportPage {
         List<MetricChart.Line> lines = new ArrayList<>();
         runs.forEach((name, curve) -> lines.add(MetricChart.Line.of(name,
                 lines.isEmpty() ? MetricChart.Style.LINE : MetricChart.Style.FAINT, lines.size(), curve)));
-        return charts("How they went", List.of(new MetricChart(metric, "step", false, lines)));
+        return charts("Training curves", List.of(new MetricChart(metric, "step", false, lines)));
     }
 
     /** Adds a command to copy. Lines break only between words. */

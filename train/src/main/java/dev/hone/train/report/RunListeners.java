@@ -88,7 +88,7 @@ public final class RunListeners implements RunListener {
             throw fatal;
         } catch (Throwable failure) { // a missing class of a tracker causes an Error
             if (failed.add(listener)) {
-                warnings.accept("warning: " + name(listener) + " failed, the run goes on without it: "
+                warnings.accept("warning: " + name(listener) + " failed, the run continues without it: "
                         + Objects.requireNonNullElse(failure.getMessage(), failure.toString()));
             }
         }

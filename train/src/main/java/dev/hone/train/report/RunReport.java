@@ -26,7 +26,7 @@ public record RunReport(RunHistory history, RunManifest manifest, List<String> w
         List<String> told = new ArrayList<>(warnings);
         if (history.unreadableLines() > 0) {
             told.add(
-                    "Lines of the metrics file that could not be read and were left out: " + history.unreadableLines());
+                    "Unreadable lines in the metrics file were skipped: " + history.unreadableLines());
         }
         Map<String, String> numbers = new LinkedHashMap<>();
         results.forEach((name, value) -> numbers.put(name, Numbers.value(value)));
@@ -35,11 +35,12 @@ public record RunReport(RunHistory history, RunManifest manifest, List<String> w
         return new ReportPage(title, headline).subtitle(subtitle + size()).warnings(told)
                 .answers("Before and after", samples.stream().map(sample -> new ReportPage.Answers(sample.prompt(),
                         row("Before", sample.before(), "After", sample.after()))).toList())
-                .charts("How it went", MetricChart.key(history))
+                .charts("Training curves", MetricChart.key(history))
                 .folded()
-                .section("Answers and what they earned", RolloutPicks.read(rollouts).map(RunReport::answers).orElse(""))
+                .section("Completions and their rewards",
+                        RolloutPicks.read(rollouts).map(RunReport::answers).orElse(""))
                 .charts("All other curves", MetricChart.others(history))
-                .bars("Where the time went", phases.entrySet().stream().map(phase -> new ReportPage.Bar(phase.getKey(),
+                .bars("Time per phase", phases.entrySet().stream().map(phase -> new ReportPage.Bar(phase.getKey(),
                         phase.getValue(), String.format(Locale.ROOT, "%.1f %%", 100 * phase.getValue()))).toList())
                 .facts("Final numbers", numbers)
                 .table("Data", manifest.data().stream().map(file -> row("file", file.path(), "size",

@@ -17,8 +17,9 @@ public final class Trackers {
         Map<String, Tracker> known = new TreeMap<>();
         ServiceLoader.load(Tracker.class).forEach(tracker -> known.put(tracker.name(), tracker));
         names.stream().filter(name -> !FILES.contains(name) && !known.containsKey(name)).distinct()
-                .forEach(name -> messages.accept("warning: report_to " + name + ": Hone sends nothing to this tracker,"
-                        + " only to " + String.join(", ", known.keySet()) + "; the metrics are in "
+                .forEach(name -> messages.accept("warning: report_to " + name
+                        + ": this tracker is not available; Hone supports "
+                        + String.join(", ", known.keySet()) + "; the metrics are in "
                         + settings.out().resolve("metrics.jsonl")));
         return known.values().stream()
                 .filter(tracker -> names.contains(tracker.name()) || names.contains("all") && tracker.configured())

@@ -44,8 +44,8 @@ final class MainSettings {
         if (!usual.isEmpty()) { lines.add("defaults: " + text(usual)); }
         learned.filter(mode -> mode == LossMode.ASSISTANT_ONLY && !given.contains("assistant_only_loss"))
                 .ifPresent(
-                        mode -> lines.add("of dialogues only the assistant's replies are learned; assistant_only_loss"
-                                + " false learns every token, as TRL does by default"));
+                        mode -> lines.add("in dialogues only the assistant's replies are trained; assistant_only_loss"
+                                + " false trains on every token, as TRL does by default"));
         return lines;
     }
 

@@ -60,11 +60,11 @@ public final class MethodChoice {
         String names = (found.isEmpty() ? Arrays.stream(Supervision.values()) : found.stream())
                 .map(each -> "hone " + each.method() + " (" + each.title() + ")").collect(Collectors.joining(", "));
         throw new ConfigException(new Problem("train", found.isEmpty()
-                ? "rows without answers to learn from, and nothing that judges answers"
+                ? "rows without completions, and no reward or teacher"
                 : found.stream().map(Supervision::title).collect(Collectors.joining(" and ")),
-                "one thing to learn from", "", (found.isEmpty()
-                        ? "Give a reward for what the model writes (reward, reward_model), or a teacher_model; hone data"
-                                + " shows what the rows hold. "
+                "exactly one training signal", "", (found.isEmpty()
+                        ? "Give a reward for the model's completions (reward, reward_model), or a teacher_model; hone"
+                                + " data shows the content of the rows. "
                         : "") + "Or call the method by its name: " + names + "."));
     }
 

@@ -51,7 +51,7 @@ record RankStart(RunIdentity identity, Map<String, Object> more) {
         settings.find(RolloutSettings.class)
                 .ifPresent(rollouts -> more.put("tensor_parallel_size", rollouts.tensorParallelSize()));
         more.put("steps of the run", identity.totalSteps());
-        more.put("checkpoint to go on from", from == 0 ? "none" : "that of step " + from);
+        more.put("checkpoint to resume from", from == 0 ? "none" : "step " + from);
         more.put("length of the weights", length);
         more.keySet().removeAll(FREE);
         return new RankStart(identity, more);
@@ -66,7 +66,7 @@ record RankStart(RunIdentity identity, Map<String, Object> more) {
     int agreed(Collective ranks) {
         List<RankStart> all = new ArrayList<>();
         for (byte[] json : ranks.gather(CheckpointJson.bytes(this))) {
-            all.add(CheckpointJson.read(json, RankStart.class, Path.of("what rank " + all.size() + " said")));
+            all.add(CheckpointJson.read(json, RankStart.class, Path.of("start message of rank " + all.size())));
         }
         List<Problem> problems = IntStream.range(1, all.size()).boxed()
                 .flatMap(rank -> all.get(rank).differences(rank, all.getFirst()).stream()).toList();

@@ -71,7 +71,7 @@ public final class Recipes {
             List<NamedReward> rewards, List<NamedReward> costs) {
         JobSettings settings = given.resolved(Models.names(context.out()::println));
         if (!costs.isEmpty() && settings.find(CostSettings.class).isEmpty()) {
-            throw new IllegalArgumentException("costs for a method that knows only rewards: expected none");
+            throw new IllegalArgumentException("costs for a method that uses only rewards: expected none");
         }
         if (settings.find(RolloutSettings.class).isPresent()) {
             return new TrainingJob<>(settings,

@@ -36,9 +36,10 @@ final class Resumption implements AutoCloseable {
         Optional<Checkpoint> newest = settings.resume() ? store.newestGood() : Optional.empty();
         long there = settings.resume() ? new CheckpointFolder(settings.out(), warning -> {}).steps().size() : 0;
         if (newest.isEmpty() && there > 0) {
-            throw CheckpointException.of(there + " checkpoints of which none can be read, as told above",
-                    "one to go on from", settings.out(), "Nothing was changed there. Put the missing or changed files"
-                            + " back, or start anew with another --out or with --overwrite true.");
+            throw CheckpointException.of(there + " checkpoints, none of which can be read (see above)",
+                    "a checkpoint to resume from",
+                            settings.out(), "The folder was not changed. Restore the missing or changed"
+                            + " files, or start a new run with another --out or with --overwrite true.");
         }
         return new Resumption(job, newest);
     }
@@ -67,25 +68,25 @@ final class Resumption implements AutoCloseable {
         List<String> arithmetic = former().map(now::otherArithmetic).orElse(List.of());
         if (!arithmetic.isEmpty()) {
             warned.accept(
-                    "the run goes on with other arithmetic than it began with, so that its numbers may differ from"
-                            + " those of an unbroken run:\n  " + String.join("\n  ", arithmetic));
+                    "the run resumes with different arithmetic, so its results may differ from those of an"
+                            + " uninterrupted run:\n  " + String.join("\n  ", arithmetic));
         }
         if (former().filter(RunIdentity::countsRows).isPresent()) {
             warned.accept(
-                    "the checkpoint of an older version knows the number of rows and not what they hold: take care"
-                            + " that the data is that of the run");
+                    "the checkpoint is from an older version and records only the number of rows, not their content:"
+                            + " make sure that the data has not changed");
         }
         List<String> differences = former().map(former -> differences(now, former, schedule)).orElse(List.of());
         if (differences.isEmpty()) { return; }
         String list = "\n  " + String.join("\n  ", differences) + "\n";
         if (!settings.resumeAnyway()) {
-            throw new CheckpointException("The settings or the data are not those of the run to resume, in "
+            throw new CheckpointException("The settings or the data differ from those of the run to resume, in "
                     + checkpoint.map(Checkpoint::folder).orElseThrow() + ":" + list
-                    + "Give what is expected, or another --out for a new run, or --resume_anyway true to go on with what"
-                    + " was found: the result is then another than that of an unbroken run.");
+                    + "Restore the expected values, or choose another --out for a new run. --resume_anyway true"
+                    + " continues with the new values; the result then differs from an uninterrupted run.");
         }
         warned.accept(
-                "warning: the run goes on with other settings or data than it began with:" + list.stripTrailing());
+                "warning: the run resumes with different settings or data:" + list.stripTrailing());
     }
 
     private List<String> differences(RunIdentity now, RunIdentity former, LongFunction<Schedule> schedule) {
@@ -94,8 +95,8 @@ final class Resumption implements AutoCloseable {
                 || sameRates(schedule.apply(now.totalSteps()), schedule.apply(former.totalSteps()))) {
             return differences;
         }
-        return List.of("max_steps or num_train_epochs: found " + now.totalSteps() + " steps in all, expected "
-                + former.totalSteps() + ", for which the learning rates so far were made");
+        return List.of("max_steps or num_train_epochs: found " + now.totalSteps() + " steps in total, expected "
+                + former.totalSteps() + ", on which the learning rate schedule so far was based");
     }
 
     /**

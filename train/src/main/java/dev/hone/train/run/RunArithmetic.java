@@ -27,12 +27,12 @@ record RunArithmetic(ComputeDType dtype, Optional<String> note) {
         Device device = settings.model().place();
         if (asked == ComputeDType.AUTO && settings.objective() instanceof TrustRegionObjective) {
             return new RunArithmetic(ComputeDType.FP32,
-                    Optional.of("computing in fp32: the method measures steps that bf16 rounds away"));
+                    Optional.of("computing in fp32: the method tries steps that are too small for bf16"));
         }
         boolean wide = former.filter(run -> ComputeDType.FP32.toString().equals(run.arithmetic().get(DTYPE)))
                 .isPresent();
         if (asked == ComputeDType.AUTO && wide) {
-            return new RunArithmetic(ComputeDType.FP32, Optional.of("computing in fp32: the run began so"));
+            return new RunArithmetic(ComputeDType.FP32, Optional.of("computing in fp32: the run was started in fp32"));
         }
         return new RunArithmetic(asked.settled(device), asked.note(device));
     }

@@ -50,8 +50,8 @@ final class RunStart {
             throw CheckpointException.of(
                     steps.isEmpty() ? "a model without checkpoints" : "checkpoints up to step " + steps.getFirst(),
                     "an empty folder for a new run", folder.root(),
-                    (steps.isEmpty() ? "Choose" : "Go on with --resume true, choose")
-                            + " another --out, or give --overwrite true to remove what the run left.");
+                    (steps.isEmpty() ? "Choose" : "Continue with --resume true, choose")
+                            + " another --out, or set --overwrite true to delete the files of the old run.");
         }
     }
 
@@ -61,7 +61,7 @@ final class RunStart {
                 && (evaluators || settings.data().evalSplit() > 0 || !settings.data().evalData().isEmpty());
         settings.run().metricForBestModel().filter(metric -> !metric.endsWith("loss")) // the default of other tools
                 .ifPresent(metric -> new Checks().require(evaluates, "metric_for_best_model", metric,
-                        "nothing without an evaluation",
+                        "no value without an evaluation",
                         "Set eval_data, eval_split or eval_questions, and an eval_strategy other than no.").done());
     }
 
@@ -75,12 +75,13 @@ final class RunStart {
         int placed = Math.max(1, training.placed().size());
         new Checks().require(all.size() == 1, "sharding", all, "the same on all ranks")
                 .require(ranks.size() == 1 || ranks.size() % placed == 0, "model_placement", training.modelPlacement(),
-                        "models for a number of devices that divides " + ranks.size())
+                        "a placement for a number of devices that divides " + ranks.size())
                 .require(ranks.size() == 1 || !training.optimFusedBackward(), "optim_fused_backward", true,
-                        "false on several ranks", "A layer would step before the gradients of the others are there.")
+                        "false on several ranks", "A layer would be updated before the gradients of the other ranks"
+                                + " arrive.")
                 .require(ranks.size() % writers == 0, "tensor_parallel_size", writers,
                         "a divisor of " + ranks.size() + ", the number of devices",
-                        "hone launch --devices starts a run on several.")
+                        "Start a run on several devices with hone launch --devices.")
                 .done();
     }
 
@@ -95,10 +96,10 @@ final class RunStart {
         new Checks().require(writers == 1 || policy instanceof Decoder decoder && decoder.splits(writers),
                 "tensor_parallel_size", writers,
                 policy instanceof Decoder decoder && decoder.splits(2)
-                        ? "at most " + policy.spec().attention().keyHeads() + ", the heads of keys that this model has"
+                        ? "at most " + policy.spec().attention().keyHeads() + ", the model's number of key heads"
                         : "1 for this model",
-                "Each device takes some of its heads of keys. Recurrent layers, encoders, mixtures of experts, latent"
-                        + " attention, norms of all heads together and virtual tokens cannot be split.")
+                "The key heads are split among the devices. Recurrent layers, encoders, mixtures of experts, latent"
+                        + " attention, norms across all heads and virtual tokens cannot be split.")
                 .done();
     }
 
@@ -106,10 +107,11 @@ final class RunStart {
     static void requireContext(Backbone model, TrainingSettings training, Collective ranks) {
         int size = training.contextParallelSize();
         new Checks().require(size == ranks.context().size(), "context_parallel_size", size,
-                "the number for which the ranks have met, " + ranks.context().size())
+                "the value that the ranks were started with, " + ranks.context().size())
                 .require(size <= model.contextRanks(), "context_parallel_size", size,
-                        "at most " + model.contextRanks() + " for this model", "Each device takes some of its heads of"
-                                + " keys. Recurrent layers, mixtures of experts and prefix tuning cannot be shared.")
+                        "at most " + model.contextRanks() + " for this model",
+                                "The key heads are split among the devices. Recurrent layers, mixtures of experts and"
+                                + " prefix tuning cannot be split.")
                 .done();
     }
 

@@ -342,7 +342,7 @@ public final class TrainingJob<M extends Model> {
         List<String> warnings = new ArrayList<>(course.warnings());
         warnings.addAll(loop.warnings());
         if (end == RunLoop.End.INTERRUPTED) {
-            warnings.addFirst("Stopped after step " + done + " of " + total + ": --resume goes on from there.");
+            warnings.addFirst("Stopped after step " + done + " of " + total + ": continue with --resume.");
         }
         return new Steps(end, done, kept, time, warnings, loop.phases(), loop.unsaved());
     }
@@ -405,8 +405,8 @@ public final class TrainingJob<M extends Model> {
             save(recipe, policy, optimizer);
         } catch (RuntimeException e) {
             throw new CheckpointException("The model was not saved: " + e.getMessage() + " " + (lost.isEmpty()
-                    ? "Nothing is lost: free some space, and the same command with --resume saves it from the last"
-                            + " checkpoint."
+                    ? "Nothing is lost: free some space, then run the same command with --resume to save the model"
+                            + " from the last checkpoint."
                     : lost), e);
         }
         if (!lost.isEmpty()) {

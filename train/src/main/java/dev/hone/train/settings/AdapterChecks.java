@@ -38,8 +38,8 @@ final class AdapterChecks {
             own.values();
             own.beside(learning, more);
             own.checks.require(!(saved && adapter.adapter().isPresent()), "adapter",
-                    adapter.adapter().map(Object::toString).orElse(""), "nothing beside a model that is an adapter",
-                    "The model " + model.model() + " is an adapter already, with which the run goes on.");
+                    adapter.adapter().map(Object::toString).orElse(""), "no value if model is an adapter",
+                    "The model " + model.model() + " is already an adapter, and the run continues to train it.");
         } else {
             full(own, saved, model);
         }
@@ -48,9 +48,9 @@ final class AdapterChecks {
 
     private static void full(AdapterChecks own, boolean saved, ModelSettings model) {
         own.refuse(List.copyOf(own.given.keySet()), "its default with train_mode full",
-                "It is for an adapter: give train_mode lora, qlora, prompt_tuning or prefix_tuning.");
-        own.checks.require(!saved, "train_mode", "full", "that of the adapter for a model that is an adapter",
-                "To train all weights make a whole model of it first: hone merge --model " + model.model()
+                "This setting needs an adapter: set train_mode lora, qlora, prompt_tuning or prefix_tuning.");
+        own.checks.require(!saved, "train_mode", "full", "the adapter's train_mode, because model is an adapter",
+                "To train all weights, merge the adapter first: hone merge --model " + model.model()
                         + " --out DIR.");
     }
 
@@ -64,18 +64,19 @@ final class AdapterChecks {
             virtual();
         } else {
             refuse(AdapterSettings.OF_VIRTUAL, "its default with train_mode " + mode(),
-                    "It is for learned tokens: give train_mode prompt_tuning or prefix_tuning.");
+                    "This setting is for virtual tokens: set train_mode prompt_tuning or prefix_tuning.");
         }
         if (adapter.trainMode() != TrainMode.QLORA) {
             refuse(OF_CODES, "its default with train_mode " + mode(),
-                    "It says how weights are quantised: give train_mode qlora.");
+                    "This setting is for quantised weights: set train_mode qlora.");
         } else if (adapter.quantisation() != AdapterSettings.Codes.NF4) {
             refuse(List.of("double_quant", "quant_block_size"), "its default with quantisation "
-                    + adapter.quantisation().name().toLowerCase(Locale.ROOT), "It is for nf4 alone.");
+                    + adapter.quantisation().name().toLowerCase(Locale.ROOT), "This setting applies only to nf4.");
         }
         if (saved) {
             refuse(given.keySet().stream().filter(key -> !OF_CODES.contains(key) && !OF_ANY_ADAPTER.contains(key))
-                    .toList(), "its default with a saved adapter", "The adapter's own adapter_config.json says it.");
+                    .toList(), "its default with a saved adapter", "The value is read from the adapter's"
+                            + " adapter_config.json.");
         }
     }
 
@@ -84,44 +85,45 @@ final class AdapterChecks {
         List<String> known = Stream.of(AdapterSettings.OF_VIRTUAL, OF_CODES, OF_ANY_ADAPTER).flatMap(List::stream)
                 .toList();
         refuse(given.keySet().stream().filter(key -> !known.contains(key)).toList(),
-                "its default with train_mode " + mode(), "It is for LoRA: give train_mode lora, or leave it out.");
+                "its default with train_mode " + mode(), "This setting is for LoRA: set train_mode lora, or remove"
+                        + " it.");
         boolean prompts = adapter.trainMode() == TrainMode.PROMPT_TUNING;
         refuse(prompts ? OF_PREFIXES : OF_PROMPTS, "its default with train_mode " + mode(),
-                "It is for train_mode " + (prompts ? TrainMode.PREFIX_TUNING : TrainMode.PROMPT_TUNING).key() + ".");
+                "This setting is for train_mode "
+                        + (prompts ? TrainMode.PREFIX_TUNING : TrainMode.PROMPT_TUNING).key() + ".");
         boolean text = adapter.promptTuningInit() == AdapterSettings.PromptStart.TEXT;
         checks.require(!adapter.mergeAdapter(), "merge_adapter", true, "false with train_mode " + mode(),
-                "Learned tokens are no part of any weight, so there is nothing to merge: the adapter's folder is used as"
-                        + " it is.")
+                "Virtual tokens cannot be merged into the weights: use the adapter's folder as the model.")
                 .require(!text || adapter.promptTuningInitText().filter(words -> !words.isBlank()).isPresent(),
                         "prompt_tuning_init_text", "nothing", "a text with prompt_tuning_init text")
                 .require(text || adapter.promptTuningInitText().isEmpty(), "prompt_tuning_init_text",
-                        adapter.promptTuningInitText().orElse(""), "nothing with prompt_tuning_init "
+                        adapter.promptTuningInitText().orElse(""), "no value with prompt_tuning_init "
                                 + adapter.promptTuningInit().name().toLowerCase(Locale.ROOT),
-                        "To start from it give prompt_tuning_init text.")
+                        "To initialise from this text, set prompt_tuning_init text.")
                 .require(adapter.prefixProjection() || adapter.encoderHiddenSize() == 0, "encoder_hidden_size",
                         adapter.encoderHiddenSize(), "0 without prefix_projection",
-                        "It is the width inside of the projection.");
+                        "This setting is the hidden size of the prefix projection.");
     }
 
     private void values() {
         choice("lora_target_modules", adapter.loraTargetModules(), true);
         choice("lora_exclude_modules", adapter.loraExcludeModules(), false);
         checks.require(adapter.loraLayersToTransform().stream().allMatch(layer -> layer >= 0),
-                "lora_layers_to_transform", adapter.loraLayersToTransform(), "numbers of layers from 0")
+                "lora_layers_to_transform", adapter.loraLayersToTransform(), "layer numbers, counted from 0")
                 .require(
                         adapter.loraLayersToTransform().isEmpty()
                                 || !AdapterSettings.isRegex(adapter.loraTargetModules()),
                         "lora_layers_to_transform", adapter.loraLayersToTransform(),
-                        "nothing beside a regular expression in lora_target_modules",
-                        "Say the layers in the expression.");
+                        "no value with a regular expression in lora_target_modules",
+                        "Select the layers in the expression.");
         pattern("lora_rank_pattern", adapter.loraRankPattern(), "[1-9]\\d{0,5}", "a whole number from 1");
         pattern("lora_alpha_pattern", adapter.loraAlphaPattern(), "(?=.*[1-9])\\d{1,9}(\\.\\d{1,9})?",
                 "a number above 0");
         boolean pissa = adapter.initLoraWeights().startsWith("pissa");
         checks.require(adapter.initLoraWeights().matches("true|gaussian|pissa|pissa_niter_[1-9]\\d{0,3}"),
                 "init_lora_weights", adapter.initLoraWeights(), "true, gaussian, pissa or pissa_niter_N")
-                .require(!(pissa && adapter.useDora()), "use_dora", true, "false beside init_lora_weights pissa",
-                        "Both change what the length of a row is.")
+                .require(!(pissa && adapter.useDora()), "use_dora", true, "false with init_lora_weights pissa",
+                        "Both methods change the magnitude of the weight rows.")
                 .require(Integer.bitCount(adapter.quantBlockSize()) == 1, "quant_block_size", adapter.quantBlockSize(),
                         "a power of two");
     }
@@ -134,7 +136,8 @@ final class AdapterChecks {
                 .require(!all || allowsAll, key, words, "names of modules, or re: and an expression")
                 .require(!(all || regex) || words.size() == 1, key, words,
                         "all-linear or one expression alone, or names of modules",
-                        "A comma parts names: put an expression with commas into a YAML file, as a list of one.");
+                        "Commas separate names: write an expression with commas in a YAML file, as a list with one"
+                                + " entry.");
         if (regex && words.size() == 1) { compile(key, words.getFirst().substring("re:".length())); }
     }
 
@@ -155,17 +158,20 @@ final class AdapterChecks {
 
     /** Refuses settings of the run that have no effect or another meaning with an adapter. */
     private void beside(LearningSettings learning, List<Record> more) {
-        String frozen = "With an adapter the model's own layers are frozen. To train some layers give lora_layers_to_transform.";
+        String frozen = "With an adapter the model's own layers are frozen. To adapt only some layers, set"
+                + " lora_layers_to_transform.";
         checks.require(learning.numLayersUnfrozen() == -1, "num_layers_unfrozen", learning.numLayersUnfrozen(),
                 "-1 with train_mode " + mode(), frozen)
                 .require(learning.lisaActivatedLayers() == 0, "lisa_activated_layers", learning.lisaActivatedLayers(),
                         "0 with train_mode " + mode(), frozen)
                 .require(learning.layerwiseLrDecay() == 1, "layerwise_lr_decay", learning.layerwiseLrDecay(),
                         "1 with train_mode " + mode(),
-                        "It spares what lower layers know, which is frozen here; the adapter starts from nothing in each.")
+                        "The decay protects the pretrained lower layers. With an adapter they are frozen, and the"
+                                + " adapter is new in every layer.")
                 .require(more.stream().noneMatch(record -> record instanceof ReferenceSync sync && sync.syncRefModel()),
                         "sync_ref_model", true, "false with train_mode " + mode(),
-                        "The reference is the model with the adapter off, which has no weights of its own that could follow.");
+                        "The reference model is the policy with its adapter disabled, so it has no weights of its own"
+                                + " to update.");
     }
 
     private String mode() { return adapter.trainMode().key(); }

@@ -32,9 +32,9 @@ public record ComparisonSettings(
             evalReward = List.copyOf(evalReward);
             evalMetrics = List.copyOf(evalMetrics);
             new Checks().require(!evalQuestions.isEmpty() || evalReward.isEmpty(), "eval_reward", evalReward,
-                    "nothing without eval_questions", "Name the file with the questions.")
+                    "no value without eval_questions", "Set eval_questions to a file with questions.")
                     .require(!evalQuestions.isEmpty() || evalMetrics.isEmpty(), "eval_metrics", evalMetrics,
-                            "nothing without eval_questions", "Name the file with the questions.")
+                            "no value without eval_questions", "Set eval_questions to a file with questions.")
                     .done();
         }
     }

@@ -21,7 +21,7 @@ public record CostSettings(
     public CostSettings {
         cost = List.copyOf(cost);
         new Checks().require(costPenalty.isEmpty() || costValueModel.isEmpty(), "cost_value_model", costValueModel,
-                "nothing with cost_penalty", "A fixed price needs no critic of costs.").done();
+                "no value with cost_penalty", "A fixed penalty needs no cost critic.").done();
     }
 
     /** Whether a multiplier adapts to the cost limit; otherwise the penalty is constant. */
@@ -33,6 +33,6 @@ public record CostSettings(
     /** @param given costs that the calling program provides */
     public void require(List<NamedReward> given) {
         new Checks().require(!given.isEmpty() || costModel.isPresent() || !cost.isEmpty(), "cost", "nothing",
-                "a cost, such as length(target=50), or cost_model", "Without one there is nothing to bound.").done();
+                "a cost, such as length(target=50), or cost_model", "The method needs a cost to limit.").done();
     }
 }

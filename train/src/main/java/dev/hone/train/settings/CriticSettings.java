@@ -16,7 +16,8 @@ public record CriticSettings(
                 + " trains separately. The copies read the hidden states below them.") int numValueLayersUnfrozen) {
     public CriticSettings {
         new Checks().require(critic == Kind.SHARED || numValueLayersUnfrozen == 0, "num_value_layers_unfrozen",
-                numValueLayersUnfrozen, "0 with a separate critic", "Its layers are all its own; add critic shared.")
+                numValueLayersUnfrozen, "0 with a separate critic", "A separate critic shares no layers with the"
+                        + " policy; set critic shared.")
                 .done();
     }
 

@@ -27,7 +27,7 @@ public record DataPart(@Setting(required = true, doc = "File, folder or glob.") 
         @Setting(value = "1", min = 0, doc = "Exponent of the priority.") double priorityScale) {
     public DataPart {
         new Checks().require(priorityScale == 1 || !priority.isEmpty(), "priority_scale", priorityScale,
-                "a priority beside it", "Name the column: priority=COLUMN.").done();
+                "a priority column as well", "Name the column: priority=COLUMN.").done();
     }
 
     /** @throws ConfigException with all errors in the entries */
@@ -47,9 +47,9 @@ public record DataPart(@Setting(required = true, doc = "File, folder or glob.") 
         }
         long weighed = parts.stream().filter(part -> part.weight().isPresent()).count();
         if (weighed > 0 && weighed < entries.size() && problems.isEmpty()) {
-            problems.add(new Problem(key, "a weight for " + weighed + " of " + entries.size() + " sets",
-                    "one for each, or none", "", "Weights say how an epoch is parted among the sets; share or size"
-                            + " choose from one set alone."));
+            problems.add(new Problem(key, "a weight for " + weighed + " of " + entries.size() + " data sets",
+                    "one for each, or none", "", "Weights divide an epoch among all data sets. To limit a single data"
+                            + " set, use share or size."));
         }
         if (!problems.isEmpty()) { throw new ConfigException(problems); }
         return List.copyOf(parts);

@@ -53,7 +53,7 @@ public record DataSettings(
         @Setting(value = "0.5", min = 0, below = 1, doc = "Probability of leaving out a property, so that the"
                 + " model also learns to reply without it.") double propertyDropout) {
     public DataSettings {
-        new Checks().require(evalData.isEmpty() || evalSplit == 0, "eval_split", evalSplit + " beside eval_data", "0",
+        new Checks().require(evalData.isEmpty() || evalSplit == 0, "eval_split", evalSplit + " together with eval_data", "0",
                 "Give eval_data or eval_split, not both.")
                 .require(evalSplit < 1 || evalSplit == Math.rint(evalSplit), "eval_split", evalSplit,
                         "a share below 1, or a whole number of rows")
@@ -77,7 +77,7 @@ public record DataSettings(
     void requirePartners() {
         new Checks().require(promptField.isEmpty() == completionField.isEmpty(),
                 promptField.isEmpty() ? "prompt_field" : "completion_field", "empty",
-                "a column, as its partner is named", "Name both columns or neither.").done();
+                "a column, because the other one is set", "Name both columns or neither.").done();
     }
 
     /** Disables the detection of turns inside texts if there is no chat template to format them. */
@@ -101,13 +101,13 @@ public record DataSettings(
     public Dataset told(Dataset given, Optional<ChatTemplate> template) {
         Dataset samples = systemPrompt.isEmpty() ? given : withSystem(given, template);
         if (properties.isEmpty()) { return samples; }
-        new Checks().require(template.isPresent(), "properties", properties, "nothing without a chat template",
+        new Checks().require(template.isPresent(), "properties", properties, "no value without a chat template",
                 "Choose one with chat_template.").done();
         return new ReplyProperties(properties, propertyDropout, ReplyProperties.apart(template.get())).of(samples);
     }
 
     private Dataset withSystem(Dataset given, Optional<ChatTemplate> template) {
-        new Checks().require(template.isPresent(), "system_prompt", systemPrompt, "nothing without a chat template",
+        new Checks().require(template.isPresent(), "system_prompt", systemPrompt, "no value without a chat template",
                 "Choose one with chat_template.").done();
         Message first = Message.system(systemPrompt);
         return new Dataset(given.samples().stream().map(sample -> sample.prompt() instanceof Passage.Dialogue prompt

@@ -122,18 +122,19 @@ public record ForecastSettings(
         modelPlacement = List.copyOf(modelPlacement);
         int placed = Math.max(1, ModelRole.parse(modelPlacement).size());
         new Checks().require(maxCompletionLength < maxLength, "max_completion_length", maxCompletionLength,
-                "less than max_length (" + maxLength + "), which counts the prompt, too")
+                "less than max_length (" + maxLength + "), which includes the prompt")
                 .require(critic == CriticSettings.Kind.SHARED || numValueLayersUnfrozen == 0,
                         "num_value_layers_unfrozen", numValueLayersUnfrozen, "0 with a separate critic")
                 .require(maxDevices.orElse(devices) >= devices, "max_devices", maxDevices,
                         "at least devices, " + devices)
                 .require(report.isEmpty() || maxDevices.isPresent(), "report", report,
-                        "nothing without a range of devices",
-                        "Give one: --devices 8…1024.")
+                        "no value without a range of devices",
+                        "Set a range, such as --devices 8…1024.")
                 .require(devices % tensorParallelSize == 0, "tensor_parallel_size", tensorParallelSize,
                         "a divisor of " + devices + ", the number of devices")
                 .require(devices % placed == 0 && (placed == 1 || sharding != Sharding.NONE), "model_placement",
-                        modelPlacement, "models for a number of devices that divides " + devices + ", and sharding")
+                        modelPlacement, "a placement for a number of devices that divides "
+                                + devices + ", and sharding")
                 .done();
     }
 

@@ -39,10 +39,10 @@ public record LabelledSettings(
         Checks checks = new Checks();
         new TreeMap<>(columns).forEach((part, column) -> checks
                 .require(Columns.PARTS.contains(part), "columns", part + "=" + column,
-                        "a part of a row before the =, one of " + String.join(", ", new TreeSet<>(Columns.PARTS)))
-                .require(!column.isEmpty(), "columns", part + "=", "the name of a column after it"));
+                        "a role before the =, one of " + String.join(", ", new TreeSet<>(Columns.PARTS)))
+                .require(!column.isEmpty(), "columns", part + "=", "a column name after the ="));
         checks.require(!stepSeparator.isEmpty(), "step_separator", stepSeparator, "some text",
-                "Its last token carries the label of a step.").done();
+                "The separator's last token carries the label of a step.").done();
     }
 
     /** The defaults: detected columns, pairs of the best and any other completion, no skipped rows. */
@@ -92,9 +92,10 @@ public record LabelledSettings(
         Checks checks = new Checks();
         if (kind == DataKind.DEMONSTRATIONS) {
             checks.require(columns.isEmpty(), "columns", columns, "nothing, for demonstrations",
-                    "Name their columns with dataset_text_field, messages_field, or prompt_field and completion_field.")
+                    "For demonstrations, name the columns with dataset_text_field, messages_field, or prompt_field"
+                            + " and completion_field.")
                     .require(!skipLongRows, "skip_long_rows", true, "false, for demonstrations",
-                            "Longer ones are truncated.");
+                            "Demonstrations that are too long are truncated.");
         } else {
             requireLabelled(kind, data, checks);
         }
@@ -111,26 +112,28 @@ public record LabelledSettings(
     }
 
     private void requireLabelled(DataKind kind, DataSettings data, Checks checks) {
-        String answers = "The answers of " + kind.title() + " are trained on whole.";
+        String answers = "The loss for " + kind.title() + " always covers the whole completion.";
         checks.require(!data.packing(), "packing", true, "false, for " + kind.title(),
                 "Rows of labelled data are never padded; there is nothing to pack.")
                 .require(data.truncationMode() == Truncation.KEEP_START, "truncation_mode", data.truncationMode(),
-                        "nothing, for " + kind.title(), "A prompt that is too long loses its start, an answer nothing.")
+                        "nothing, for " + kind.title(), "A prompt that is too long is truncated at its start;"
+                                + " completions are never truncated.")
                 .require(data.completionOnlyLoss().isEmpty(), "completion_only_loss", data.completionOnlyLoss(),
                         "nothing", answers)
                 .require(data.assistantOnlyLoss().isEmpty(), "assistant_only_loss", data.assistantOnlyLoss(), "nothing",
                         answers)
                 .require(data.properties().isEmpty() || kind == DataKind.PROMPTS, "properties", data.properties(),
-                        "nothing, for " + kind.title(), "All answers have their prompt in common.")
+                        "nothing, for " + kind.title(), "All completions of a row share one prompt.")
                 .require(data.messagesField().isEmpty() || kind == DataKind.PROMPTS, "messages_field",
                         data.messagesField(),
-                        "nothing, for " + kind.title(), "Name the parts of a row with columns.")
+                        "nothing, for " + kind.title(), "Name the columns of this data with the setting columns.")
                 .require(data.datasetTextField().isEmpty() || kind == DataKind.GRADED || kind == DataKind.PROMPTS,
                         "dataset_text_field",
                         data.datasetTextField(), "nothing, for " + kind.title(),
-                        "Name the parts of a row with columns.")
+                        "Name the columns of this data with the setting columns.")
                 .require(data.promptField().isEmpty()
                         || !columns.containsKey("prompt") && !columns.containsKey("completion"), "prompt_field",
-                        data.promptField(), "nothing beside prompt or completion in columns", "Name each part once.");
+                        data.promptField(), "no value if columns names prompt or completion",
+                                "Name each column in only one setting.");
     }
 }

@@ -50,7 +50,7 @@ public enum ModelRole {
         List<String> others = placed.stream().skip(1).flatMap(Set::stream).filter(role -> !there.contains(role))
                 .map(ModelRole::text).toList();
         new Checks().require(others.isEmpty(), "model_placement", others, there.size() == 1
-                ? "nothing: all models of this run sit on the same devices"
+                ? "no value: all models of this run must be on the same devices"
                 : "one of the models of this run: "
                         + there.stream().map(ModelRole::text).collect(Collectors.joining(", ")))
                 .done();

@@ -22,7 +22,7 @@ public record RewardSettings(
         @Setting(doc = "Weights of the reward model and the reward functions, in this order; they multiply the"
                 + " weights in reward. Empty = 1 each.") List<Double> rewardWeights,
         @Setting(value = "10", above = 0, doc = "Maximum time in seconds that a reward may take per completion.") double rewardTimeout,
-        @Setting(value = "leave_out", doc = "What to do if only some rewards can score a completion: leave the"
+        @Setting(value = "leave_out", doc = "Handling of a completion that only some rewards can score: leave the"
                 + " completion out, or use the sum of the other rewards.") MissingScores missingScores,
         @Setting(value = "false", doc = "Divide rewards by the standard deviation of all rewards so far,"
                 + " without subtracting the mean (trlX's scale_reward: running).") boolean scaleRewardsRunning,
@@ -35,7 +35,7 @@ public record RewardSettings(
         rewardWeights = List.copyOf(rewardWeights);
         gateData = List.copyOf(gateData);
         new Checks().require(gateData.isEmpty() || rewardModel.isPresent(), "gate_data", gateData,
-                "nothing without reward_model", "A gate is for a reward model.").done();
+                "no value without reward_model", "gate_data tests a reward model.").done();
     }
 
     /** Parses the rewards without opening them, so that errors are reported before a model is loaded. */
@@ -58,7 +58,7 @@ public record RewardSettings(
     /** @param given rewards that the calling program provides */
     public void require(List<NamedReward> given) {
         new Checks().require(!given.isEmpty() || rewardModel.isPresent() || !reward.isEmpty(), "reward", "nothing",
-                "a reward, such as numeric_match, or reward_model", "Without one there is nothing to learn from.")
+                "a reward, such as numeric_match, or reward_model", "The method needs a reward to learn from.")
                 .done();
     }
 

@@ -82,14 +82,14 @@ public record RolloutSettings(
     /** Completions that are made while the policy learns from earlier ones. */
     @SettingGroup("Asynchronous rollouts")
     public record Asynchronous(
-            @Setting(value = "0", min = 0, doc = "Number of generations that are completed and scored in the background"
-                    + " while the policy learns from earlier ones. Their weights are this many generations old when they"
-                    + " are learned from. 0 = generation and training take turns.") int maxStaleness,
-            @Setting(doc = "Weight of the gradient of each token: its"
-                    + " probability under the policy before the step, divided by its probability under the sampler's"
-                    + " weights. token_truncate and sequence_truncate limit this ratio to importance_sampling_cap;"
-                    + " token_mask and sequence_mask leave out what exceeds it. The ratio of a sequence is the product over"
-                    + " its tokens. Default: token_truncate with max_staleness, otherwise none.") Optional<Correction> importanceSamplingMode,
+            @Setting(value = "0", min = 0, doc = "Number of generations that are sampled and scored in the background"
+                    + " while the policy trains on earlier ones. The sampler's weights are then this many generations"
+                    + " old. 0 = generation and training alternate.") int maxStaleness,
+            @Setting(doc = "Importance weight of each token's gradient: its probability under the policy before the"
+                    + " step, divided by its probability under the sampler's weights. token_truncate and"
+                    + " sequence_truncate limit this ratio to importance_sampling_cap; token_mask and sequence_mask"
+                    + " leave out tokens or sequences above the cap. The ratio of a sequence is the product over its"
+                    + " tokens. Default: token_truncate with max_staleness, otherwise none.") Optional<Correction> importanceSamplingMode,
             @Setting(value = "3", above = 0, aliases = "importance_sampling_clip_max", doc = "Maximum importance weight.") double importanceSamplingCap) {
         /** How importance weights correct for the difference between sampler and policy. */
         public enum Correction {

@@ -53,7 +53,8 @@ public record RunSettings(
         @Setting(doc = "Name of the run in the trackers. Default: the name of the folder out.") Optional<String> runName) {
     public RunSettings {
         reportTo = List.copyOf(reportTo);
-        new Checks().require(!(resume && overwrite), "overwrite", "true beside resume", "one of the two", "").done();
+        new Checks().require(!(resume && overwrite), "overwrite", "true together with resume",
+                "one of the two", "").done();
     }
 
     /** Whether to write event files for TensorBoard. */

@@ -27,7 +27,7 @@ public record TeacherServer(
             HttpService.require(checks, "teacher_url", teacherUrl, !teacherTokenEnv.isEmpty());
         }
         checks.require(!teacherUrl.isEmpty() || teacherName.isEmpty() && teacherTokenEnv.isEmpty(), "teacher_url",
-                "nothing", "an address beside teacher_name or teacher_token_env").done();
+                "nothing", "an address, because teacher_name or teacher_token_env is set").done();
     }
 
     /** Whether a server is configured. */

@@ -48,16 +48,17 @@ public record TeacherSettings(
     public TeacherSettings {
         new Checks()
                 .require(teacherUpdateRate == 0 || teacherModel.isEmpty(), "teacher_update_rate", teacherUpdateRate,
-                        "0 with teacher_model", "Only a model that teaches itself has a student to follow.")
+                        "0 with teacher_model", "Only in self-distillation is the teacher updated from the student.")
                 .require(numIterations == 1 || lmbda > 0 || seqKd, "num_iterations", numIterations,
-                        "1 where no answers are written", "Give more epochs instead.")
+                        "1 if no completions are generated", "Raise num_train_epochs instead.")
                 .require(teacherCache.isEmpty() || teacherTopK > 0, "teacher_cache", teacherCache, "nothing",
-                        "Only what teacher_top_k reads is kept.")
+                        "The cache holds only the log-probs of teacher_top_k.")
                 .require(privilegedContext.isEmpty() || teacherTopK == 0, "teacher_top_k", teacherTopK,
-                        "0 with privileged_context", "What is kept belongs to the rows as they are.")
+                        "0 with privileged_context", "The teacher's log-probs are cached for the rows without"
+                                + " privileged context.")
                 .require(!privilegedContext.isEmpty() || teacherPromptTemplate.equals(PROMPT),
-                        "teacher_prompt_template", teacherPromptTemplate, "nothing without privileged_context",
-                        "Name the column that it writes.")
+                        "teacher_prompt_template", teacherPromptTemplate, "no value without privileged_context",
+                        "Set privileged_context to the column that the template inserts.")
                 .require(teacherPromptTemplate.contains("{prompt}")
                         && teacherPromptTemplate.contains("{privileged_context}"), "teacher_prompt_template",
                         teacherPromptTemplate, "a text with {prompt} and {privileged_context}")
@@ -93,15 +94,16 @@ public record TeacherSettings(
     public void require(Checks checks, TeacherServer server) {
         checks.require(teacherModel.isPresent() || server.named() || !privilegedContext.isEmpty(), "teacher_model",
                 "nothing", "the folder or name of a model, or teacher_url",
-                "Or name a column as privileged_context, with which the model teaches itself.")
+                "For self-distillation, name a column as privileged_context instead.")
                 .require(!server.named() || teacherModel.isEmpty() && privilegedContext.isEmpty(), "teacher_url",
-                        server.teacherUrl(), "nothing beside teacher_model or privileged_context",
-                        "There is one teacher, and on a server it reads the rows as they are.")
+                        server.teacherUrl(), "no value with teacher_model or privileged_context",
+                        "A run has only one teacher, and a teacher on a server gets no privileged context.")
                 .require(!server.named() || !seqKd, "seq_kd", true, "false with teacher_url",
-                        "The server says what it thinks of answers, and writes none.")
+                        "The teacher server only scores completions; it does not generate them.")
                 .require(server.named() || teacherTopK == 0 || lmbda == 0 && !seqKd, "teacher_top_k", teacherTopK,
                         "0, with lmbda " + lmbda + " and seq_kd " + seqKd,
-                        "Written answers are new in each step, so nothing can be kept of them: give lmbda 0.");
+                        "Generated completions change in each step, so the teacher's log-probs cannot be cached: set"
+                                + " lmbda 0 and seq_kd false.");
     }
 
     /** Whether training uses generated completions. */

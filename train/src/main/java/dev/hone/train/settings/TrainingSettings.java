@@ -27,9 +27,9 @@ public record TrainingSettings(
                 + " memory and speed, not the result.") int microbatchTokens,
         @Setting(value = "auto", aliases = "activation_checkpointing", doc = "Recompute layers in the backward pass"
                 + " to save memory; feed_forward recomputes only the feed-forward blocks.") Recompute gradientCheckpointing,
-        @Setting(value = "-1", min = -1, doc = "Number of layers to recompute completely, from the lowest"
-                + " trained layer upwards; -1 = as gradient_checkpointing says. auto recomputes as few layers as the"
-                + " memory allows.") int gradientCheckpointingLayers,
+        @Setting(value = "-1", min = -1, doc = "Number of layers to recompute completely, from the lowest trained"
+                + " layer upwards; -1 = set by gradient_checkpointing. auto recomputes as few layers as the memory"
+                + " allows.") int gradientCheckpointingLayers,
         @Setting(value = "false", doc = "Move the inputs of recomputed layers out of device memory until the"
                 + " backward pass: on the CPU to a memory-mapped file, on CUDA to page-locked host memory. Slower, same"
                 + " result.") boolean activationOffloading,
@@ -57,28 +57,30 @@ public record TrainingSettings(
         String advice = "With optim_fused_backward, ";
         new Checks().require(!optimFusedBackward || gradientAccumulationSteps == 1, "gradient_accumulation_steps",
                 gradientAccumulationSteps, "1",
-                advice + "a gradient becomes a step at once and cannot wait for others; raise per_device_train_batch_size.")
+                advice + "each gradient is applied at once and cannot be accumulated; raise"
+                        + " per_device_train_batch_size.")
                 .require(!optimFusedBackward || microbatchTokens == 0, "microbatch_tokens", microbatchTokens, "0",
-                        advice + "all rows of a step go through the model together.")
+                        advice + "all rows of a step must be in one forward pass.")
                 .require(!optimFusedBackward || maxGradNorm == 0, "max_grad_norm", maxGradNorm, "0",
-                        advice + "the norm of all gradients is known only when every step is taken.")
+                        advice + "the gradient norm is known only after all layers have been updated.")
                 .require(gradientCheckpointingLayers < 0 || gradientCheckpointing.counted(),
                         "gradient_checkpointing_layers", gradientCheckpointingLayers,
                         "-1 with gradient_checkpointing " + gradientCheckpointing.name().toLowerCase(Locale.ROOT),
-                        "It says how many already: give auto, or feed_forward for the layers above.")
+                        "This mode already determines the number of layers: set gradient_checkpointing auto, or"
+                                + " feed_forward for the remaining layers.")
                 .require(sharding != ForecastSettings.Sharding.ZERO3 || gradientCheckpointing.whole(),
                         "gradient_checkpointing", gradientCheckpointing.name().toLowerCase(Locale.ROOT),
-                        "auto or on with sharding zero3", "Weights are here as long as a layer computes, which then"
-                                + " computes again in backward.")
+                        "auto or on with sharding zero3", "zero3 gathers a layer's weights only while it runs, so the"
+                                + " backward pass must recompute the layer.")
                 .require(!apart || sharding != ForecastSettings.Sharding.NONE, "sharding", "none",
                         "zero1, zero2 or zero3 with model_placement",
-                        "With zero3 the weights of a model are kept by the devices that have it.")
+                        "With zero3 a model's weights are sharded over the devices that it is placed on.")
                 .require(!apart || contextParallelSize == 1, "context_parallel_size", contextParallelSize,
                         "1 with model_placement")
                 .require(!activationOffloading || gradientCheckpointingLayers > 0 || gradientCheckpointingLayers < 0
                         && !gradientCheckpointing.never() && !gradientCheckpointing.inner(),
-                        "activation_offloading", true, "false where no layer is recomputed whole",
-                        "What it moves are the inputs of such layers: give gradient_checkpointing on or auto.")
+                        "activation_offloading", true, "false if no layer is recomputed completely",
+                        "Offloading moves the inputs of recomputed layers: set gradient_checkpointing on or auto.")
                 .done();
     }
 
@@ -111,9 +113,9 @@ public record TrainingSettings(
         return maxSteps > 0 || steps >= FEW_STEPS
                 ? Optional.empty()
                 : Optional.of(String.format(Locale.ROOT,
-                        "the data makes only %d optimizer %s (%d an epoch), which will hardly change the model: add rows, give"
-                                + " more epochs (num_train_epochs %d makes %d steps), fewer rows a step"
-                                + " (per_device_train_batch_size, now %d), or a higher learning_rate",
+                        "the data makes only %d optimizer %s (%d per epoch), which will hardly change the model: add"
+                                + " rows, train more epochs (num_train_epochs %d makes %d steps), use fewer rows per"
+                                + " step (per_device_train_batch_size, now %d), or raise learning_rate",
                         steps, steps == 1 ? "step" : "steps", stepsPerEpoch, Math.ceilDiv(ENOUGH_STEPS, stepsPerEpoch),
                         Math.ceilDiv(ENOUGH_STEPS, stepsPerEpoch) * stepsPerEpoch, perDeviceTrainBatchSize));
     }

@@ -15,7 +15,7 @@ rl:
   orpo: {command: orpo}
   simpo: {command: simpo}
   grpo: {command: grpo}
-  gdpo: "Hone has no GDPO. `rl: grpo` is near to it."
+  gdpo: "Hone has no GDPO. `rl: grpo` is the closest method."
   ebft: "Hone has no EBFT."
 reward_model: {false: {}, true: {command: reward}}
 process_reward_model: {false: {}, true: {command: prm}}
@@ -55,7 +55,7 @@ datasets pretraining_dataset:
   else: {data: "{}"}
 datasets.ds_type datasets.shards datasets.trust_remote_code datasets.message_property_mappings datasets.roles datasets.message_field_role datasets.message_field_content datasets.roles_to_train datasets.train_on_eos datasets.preprocess_shards datasets.skip test_datasets.ds_type test_datasets.type pretraining_dataset.type pretraining_dataset.text_column pretraining_dataset.trust_remote_code pretraining_dataset.skip: {else: {}}
 datasets.type:
-  pairs: "Hone finds the columns of a data set by itself; set prompt_field and completion_field, or columns, if it finds others."
+  pairs: "Hone detects the columns. If it picks the wrong ones, set prompt_field and completion_field, or columns."
   else: {}
 datasets.chat_template: {else: "Set chat_template for the whole run."}
 datasets.step_separator: {else: {step_separator: "{}"}}
@@ -63,7 +63,7 @@ datasets.max_completion_length datasets.train_on_last_step_only: {else: {}}
 test_datasets: {rows: {eval_data: ["{data_files}", "{path}:<{name!default}/>{split|'test'}"], load_best_model_at_end: false}}
 val_set_size: {0: {}, 0.0: {}, else: {eval_split: "{}", load_best_model_at_end: false}}
 sequence_len: {else: {max_length: "{}"}}
-excess_length_strategy: {truncate: {}, drop: "A longer row is cut here, and of pairs left out with skip_long_rows."}
+excess_length_strategy: {truncate: {}, drop: "Long rows are truncated; long pairs can be skipped with skip_long_rows."}
 sample_packing: {else: {packing: "{}"}}
 chat_template: {tokenizer_default: {}, chatml: {chat_template: chatml}, alpaca: {chat_template: alpaca}, jinja: {}, note: "The chat template is the model's own. For another one set chat_template to a .jinja file."}
 chat_template_jinja: {else: {chat_template: "{}"}}
@@ -91,7 +91,7 @@ lisa_n_layers: {else: {lisa_activated_layers: "{}"}}
 lisa_step_interval: {else: {lisa_interval_steps: "{}"}}
 lisa_layers_attribute: {else: {}}
 fsdp fsdp_config: {pairs: {sharding: zero3}, else: {sharding: zero3}}
-deepspeed: {note: "`hone launch --devices N` needs no DeepSpeed file. If one device has no room, set sharding: zero1, zero2 or zero3."}
+deepspeed: {note: "`hone launch --devices N` needs no DeepSpeed file. If the run does not fit on one device, set sharding: zero1, zero2 or zero3."}
 context_parallel_size sequence_parallel_degree: {else: {context_parallel_size: "{}"}}
 tensor_parallel_size: {1: {}, note: "Hone splits a model over devices with sharding: zero3."}
 
@@ -118,7 +118,7 @@ trl.epsilon_high: {else: {epsilon_high: "{}"}}
 trl.num_iterations: {else: {num_iterations: "{}"}}
 trl.mask_truncated_completions: {else: {mask_truncated_completions: "{}"}}
 trl.scale_rewards: {true: {scale_rewards: group}, false: {scale_rewards: none}, else: {scale_rewards: "{}"}}
-trl.generation_kwargs trl.chat_template_kwargs: {else: "Write temperature, top_p, top_k and min_p as settings of their own."}
+trl.generation_kwargs trl.chat_template_kwargs: {else: "Write temperature, top_p, top_k and min_p as top-level keys."}
 trl.use_vllm trl.vllm_server_host trl.vllm_server_port trl.vllm_server_timeout trl.vllm_mode trl.log_completions: {else: {}}
 
 # -------- run --------
@@ -147,4 +147,4 @@ ddp_find_unused_parameters ddp ddp_timeout local_rank device_map save_safetensor
 
 qat fp8 llama4_linearized_experts relora reinit_weights diffusion ebft:
   false: {}
-  else: "Hone has nothing that does this; the result without it is another."
+  else: "Hone does not have this feature; the result will differ without it."

@@ -77,7 +77,7 @@ quant_config dist_config: {pairs: "Set train_mode: qlora for a quantised model, 
 use_badam: {false: {}, true: "Hone has no BAdam. lisa_activated_layers trains some layers at a time, too."}
 use_galore use_apollo use_muon: {false: {}, true: "Choose the optimizer with optim: adamw, muon, adafactor and others."}
 deepspeed:
-  note: "`hone launch --devices N` needs no DeepSpeed file. If one device has no room, set sharding: zero1, zero2 or zero3."
+  note: "`hone launch --devices N` needs no DeepSpeed file. If the run does not fit on one device, set sharding: zero1, zero2 or zero3."
 model_class sample_backend kernel_config init_config batching_strategy flash_attn enable_liger_kernel use_unsloth trust_remote_code preprocessing_num_workers dataloader_num_workers preprocessing_batch_size do_train do_eval plot_loss ddp_timeout overwrite_cache tokenized_path ray_num_workers per_device_eval_batch_size gradient_checkpointing_kwargs ddp_find_unused_parameters include_num_input_tokens_seen disable_gradient_checkpointing low_cpu_mem_usage cache_dir hf_hub_token save_only_model use_reentrant_gc upcast_layernorm run_name logging_dir: {else: {}}
 
 # -------- preferences and rewards --------

@@ -45,8 +45,8 @@ model.aux_loss_coef actor.aux_loss_coef aux_loss_coef: {0: {}, else: {router_aux
 
 data.dataset data.prompt_dataset dataset prompt_data: {else: {data: "{*}<(size={data.max_samples|max_samples})>"}}
 data.max_samples max_samples: {else: {}}
-data.dataset_split data.prompt_split dataset_split prompt_split: {train: {}, else: "Write the split behind the name of the data: org/name:SPLIT."}
-data.dataset_probs data.prompt_probs dataset_probs prompt_data_probs: {else: "Write the share of each data set behind its name: data: ['org/name(weight=0.5)', …]."}
+data.dataset_split data.prompt_split dataset_split prompt_split: {train: {}, else: "Write the split after the name of the data: org/name:SPLIT."}
+data.dataset_probs data.prompt_probs dataset_probs prompt_data_probs: {else: "Write the share of each data set after its name: data: ['org/name(weight=0.5)', …]."}
 data.input_key input_key:
   else:
     prompt_field: ["{?data.output_key|?output_key}{}", "{?data.prompt_dataset|?prompt_data}{}"]
@@ -58,7 +58,7 @@ data.chosen_key chosen_key: {else: {columns: "<prompt={data.prompt_key|prompt_ke
 data.rejected_key rejected_key: {else: {columns: "<prompt={data.prompt_key|prompt_key},>chosen={data.chosen_key|chosen_key|'chosen'},rejected={}"}}
 data.apply_chat_template apply_chat_template: {true: {}, false: {chat_template: none}}
 data.tokenizer_chat_template tokenizer_chat_template: {else: {chat_template: "{}"}}
-data.input_template input_template: {else: "Write the template's words into the rows, or a chat template as chat_template."}
+data.input_template input_template: {else: "Apply the template to the rows, or set chat_template."}
 data.max_len max_len: {else: {max_length: "{}"}}
 data.multiturn multiturn: {else: {}}
 data.prompt_max_len prompt_max_len: {else: {max_length: "{}"}}
@@ -75,7 +75,7 @@ rollout.batch_size rollout_batch_size: {else: {num_mini_batches: "= {} * {rollou
 rollout.temperature temperature: {else: {temperature: "{}"}}
 rollout.top_p top_p: {else: {top_p: "{}"}}
 adam.lr actor.adam.lr learning_rate actor_learning_rate: {else: {learning_rate: "{}"}}
-critic.adam.lr critic_learning_rate: {else: "Policy and critic learn at one rate here, learning_rate."}
+critic.adam.lr critic_learning_rate: {else: "Policy and critic share one learning_rate."}
 adam.betas actor.adam.betas adam_betas: {else: {adam_beta1: "{0}", adam_beta2: "{1}"}}
 adam.weight_decay actor.adam.weight_decay l2: {else: {weight_decay: "{}"}}
 lr_scheduler actor.lr_scheduler:
@@ -100,7 +100,7 @@ model.label_smoothing label_smoothing: {else: {label_smoothing: "{}"}}
 algo.kl.init_coef init_kl_coef: {else: {kl_coef: "{!algo.kl.use_loss}{!use_kl_loss}{}", beta: "{?algo.kl.use_loss|?use_kl_loss}{}"}}
 algo.kl.use_loss use_kl_loss algo.kl.horizon kl_horizon: {else: {}}
 algo.kl.target kl_target: {else: {kl_target: "{}"}}
-algo.kl.estimator kl_estimator: {k1: {}, note: "The distance from the reference is estimated as the method does here."}
+algo.kl.estimator kl_estimator: {k1: {}, note: "Hone uses the method's own KL estimator."}
 algo.advantage.gamma gamma: {else: {gamma: "{}"}}
 algo.advantage.lambd lambd: {else: {lam: "{}"}}
 actor.eps_clip eps_clip: {else: {epsilon: "{}", cliprange: "{}"}}
@@ -109,8 +109,8 @@ actor.entropy_coef entropy_loss_coef: {else: {entropy_coef: "{}"}}
 algo.dynamic_filtering_enable dynamic_filtering: {else: {dynamic_sampling: "{}"}}
 algo.dynamic_filtering_range dynamic_filtering_reward_range: {note: "dynamic_sampling replaces groups whose rewards are all equal."}
 reward.normalize_enable normalize_reward: {else: {scale_rewards_running: "{}"}}
-reward.stop_properly_penalty_coef: {else: "The reward soft_overlong_punishment takes something off long answers."}
-algo.advantage.is_correction_enable algo.advantage.is_correction_type algo.advantage.is_correction_threshold: {note: "Hone writes answers with the policy's own weights, so nothing has to be corrected."}
+reward.stop_properly_penalty_coef: {else: "The reward soft_overlong_punishment penalises long completions."}
+algo.advantage.is_correction_enable algo.advantage.is_correction_type algo.advantage.is_correction_threshold: {note: "Hone samples with the policy's own weights, so no correction is needed."}
 
 # -------- run --------
 
@@ -135,4 +135,4 @@ vllm.enforce_eager enforce_eager vllm.enable_sleep vllm_enable_sleep deepspeed_e
 data.image_key data.max_images_per_prompt actor.freeze_visual_encoder: {else: "Hone trains language models; it reads no images."}
 train.agent_func_path agent_func_path: {else: "Answers are written in one piece here, without an agent's environment."}
 train.async_enable async_train: {false: {}, true: {max_staleness: 1}}
-train.partial_rollout_enable: {false: {}, note: "All tokens of an answer come from the same weights."}
+train.partial_rollout_enable: {false: {}, note: "All tokens of a completion come from the same weights."}

@@ -13,15 +13,15 @@ torch_dtype dtype:
   half: *fp16
 bf16: {true: {dtype: bf16}, false: {dtype: fp32}}
 fp16: {false: {}, else: *fp16}
-bf16_full_eval fp16_full_eval: {false: {}, note: "Evaluations compute as the training does: dtype says in what."}
-tf32: {false: {}, note: "Matrices are multiplied in what dtype says: bf16 is faster still."}
+bf16_full_eval fp16_full_eval: {false: {}, note: "Evaluation uses the same dtype as training."}
+tf32: {false: {}, note: "dtype sets the precision of matrix products; bf16 is faster than tf32."}
 use_cpu no_cuda: {false: {}, true: {device: cpu}}
 attn_implementation use_flash_attention_2: {else: {}}
 model_revision: {main: {}, else: {model: "{model}@{}"}}
 model_code_revision: {else: {}}
 trust_remote_code: {false: {}, note: "No code from a model's folder is run; Hone knows the families that the README lists."}
-model_init_kwargs ref_model_init_kwargs: {else: "Write dtype, device and the like as keys of their own."}
-teacher_model_init_kwargs: {else: "Write teacher_dtype and teacher_quantisation as keys of their own."}
+model_init_kwargs ref_model_init_kwargs: {else: "Write dtype, device and similar options as top-level keys."}
+teacher_model_init_kwargs: {else: "Write teacher_dtype and teacher_quantisation as top-level keys."}
 tokenizer_name tokenizer_name_or_path: {else: "The tokenizer is the one in the model's folder: put its files there."}
 use_cache cache_implementation: {else: {}}
 is_encoder_decoder: {else: {}}
@@ -35,7 +35,7 @@ load_in_4bit: {false: {}, true: {train_mode: qlora, quantisation: nf4, double_qu
 init_lora_weights: {true: {init_lora_weights: "true"}}
 lora_task_type bnb_4bit_quant_storage bnb_4bit_compute_dtype: {else: {}}
 lora_target_parameters: {else: "Name modules, in lora_target_modules."}
-model_adapter_name ref_adapter_name: {else: "The reference is the model with its adapter off; adapter names the folder of one to go on with."}
+model_adapter_name ref_adapter_name: {else: "The reference model is the policy with its adapter disabled. To continue from a saved adapter, set adapter."}
 
 # -------- data --------
 
@@ -64,12 +64,12 @@ streaming: {false: {}, note: "Rows are read once and kept as tokens."}
 dataset_streaming: {false: {}, note: "Rows are read once and kept as tokens."}
 dataset_kwargs dataset_num_proc dataset_batch_size preprocessing_num_workers: {note: "Rows are read and encoded once, before the first step."}
 max_length max_seq_length: {null: {max_length: 16777216}}
-max_prompt_length: {note: "Prompts are not cut; max_length is the limit of a row."}
-max_completion_length max_target_length: {else: "Answers are never cut; max_length is the bound of a row."}
-pad_token padding_value pad_to_multiple_of padding_free label_pad_token_id: {false: {}, auto: {}, 0: {}, -100: {}, note: "Rows are laid end to end, never padded."}
+max_prompt_length: {note: "Prompts are not truncated; max_length limits the whole row."}
+max_completion_length max_target_length: {else: "Completions are never truncated; max_length limits the whole row."}
+pad_token padding_value pad_to_multiple_of padding_free label_pad_token_id: {false: {}, auto: {}, 0: {}, -100: {}, note: "Rows are concatenated, never padded."}
 eos_token: {note: "A reply ends with the token that the chat template writes; a plain text with that of the model's tokenizer_config.json."}
 packing_strategy: {ffd: {packing_strategy: bfd}}
-eval_packing: {false: {}, note: "Packed or not, a held-out row has the same loss."}
+eval_packing: {false: {}, note: "Packing does not change the loss of a held-out row."}
 remove_unused_columns label_names length_column_name: {else: {}}
 train_sampling_strategy:
   random: {}
@@ -79,13 +79,13 @@ train_sampling_strategy:
 group_by_length: {else: {}}
 chat_template_kwargs: {else: "Write the values into a .jinja file and name it as chat_template."}
 train_on_last_step_only: {false: {}, else: "Every step that has a label is learned; leave the other labels out of the data."}
-data_seed: {else: "One seed decides the order of the rows and all else: write seed."}
+data_seed: {else: "One seed controls the row order and all other randomness: set seed."}
 dataloader_drop_last: {false: {}, note: "The last rows of an epoch make a smaller step, whose loss is the mean over its own tokens."}
 dataloader_num_workers dataloader_prefetch_factor dataloader_persistent_workers dataloader_pin_memory dataloader_in_order dataloader_multiprocessing_context:
   0: {}
   true: {}
   false: {}
-  note: Rows lie in memory as tokens before the first step; there is nothing for workers to do.
+  note: Rows are tokenized into memory before the first step, so no workers are needed.
 
 # -------- steps --------
 
@@ -104,9 +104,9 @@ optim:
   lion_8bit: *bits
   paged_lion_8bit: *bits
   rmsprop_bnb_8bit: *bits
-optim_args optim_target_modules: {else: "Options of optimizers are keys of their own: adam_beta1, adam_beta2, adam_epsilon, momentum."}
+optim_args optim_target_modules: {else: "Options of optimizers are top-level keys: adam_beta1, adam_beta2, adam_epsilon, momentum."}
 lr_scheduler_type:
-  reduce_lr_on_plateau: &schedule "The schedules are functions of the step: cosine_with_min_lr or warmup_stable_decay come near."
+  reduce_lr_on_plateau: &schedule "Schedules depend only on the step; the closest are cosine_with_min_lr and warmup_stable_decay."
   cosine_warmup_with_min_lr: *schedule
   greedy: *schedule
 activation_checkpointing_kwargs gradient_checkpointing_kwargs gradient_checkpointing_use_reentrant: {else: {}}
@@ -137,23 +137,23 @@ per_device_eval_batch_size eval_accumulation_steps eval_do_concat_batches eval_u
 eval_delay: {0: {}, 0.0: {}, else: "Evaluations begin with the first epoch, or the first eval_steps."}
 metric_for_best_model: {loss: {}, eval_loss: {}, else: "The best model is that with the least eval_loss; leave it out."}
 greater_is_better: {false: {}, else: "The best model is that with the least eval_loss; leave it out."}
-save_only_model: {false: {}, note: "Checkpoints hold the optimizer as well, so that a run can go on; save_strategy no writes only the last."}
+save_only_model: {false: {}, note: "Checkpoints include the optimizer state, so that a run can resume; save_strategy no writes only the last."}
 save_safetensors save_on_each_node enable_jit_checkpoint: {else: {}}
-ignore_data_skip restore_callback_states_from_checkpoint: {false: {}, note: "A resumed run finds its place by itself, bit for bit."}
+ignore_data_skip restore_callback_states_from_checkpoint: {false: {}, note: "A resumed run always restores its exact state and position in the data."}
 push_to_hub: {false: {}, later: "the model was not uploaded; hone push {out}/model {hub_model_id|'org/name'} does it"}
 hub_model_id hub_strategy hub_token hub_private_repo hub_always_push hub_revision hub_model_revision push_to_hub_revision push_to_hub_model_id push_to_hub_organization push_to_hub_token: {else: {}}
 trackio_space_id trackio_bucket_id trackio_static_space_id wandb_project wandb_entity wandb_run_group: {else: {}}
-logging_dir: {note: "TensorBoard files lie in out."}
+logging_dir: {note: "TensorBoard files are written to out."}
 disable_tqdm log_level log_level_replica log_on_each_node: {else: {}}
 
 # -------- preferences --------
 
-label_smoothing_factor: {0: {}, 0.0: {}, else: "Where the loss of a method has it, it is called label_smoothing."}
-precompute_ref_log_probs precompute_ref_batch_size: {false: {}, note: "The reference's log-probs are always computed once and kept."}
-generate_during_eval: {false: {}, note: "The report shows what the model writes before and after; samples says how many."}
+label_smoothing_factor: {0: {}, 0.0: {}, else: "Methods that support it call it label_smoothing."}
+precompute_ref_log_probs precompute_ref_batch_size: {false: {}, note: "The reference model's log-probs are always computed once and cached."}
+generate_during_eval: {false: {}, note: "The report shows completions before and after training; samples sets their number."}
 prompt_sample_size: {1024: {}, note: "All prompts are compared."}
 force_use_ref_model: {else: {}}
-sync_ref_model: {false: {}, else: "With this method the reference stays as it is; ref_model names another one. That of hone dpo can follow the policy."}
+sync_ref_model: {false: {}, else: "This method does not update the reference model; hone dpo can. ref_model selects another reference model."}
 ref_model_mixup_alpha ref_model_sync_steps: {else: {}}
 gamma_beta_ratio: {else: {simpo_gamma: "= {} * {beta|'2'}"}}
 
@@ -166,10 +166,10 @@ batch_size micro_batch_size: {else: {per_device_train_batch_size: "{}"}}
 mini_batch_size local_batch_size local_mini_batch_size num_total_batches: {note: "It follows from per_device_train_batch_size, gradient_accumulation_steps and num_mini_batches."}
 local_rollout_forward_batch_size: {else: {}}
 num_generations_eval: {1: {}, else: "Held-out prompts are answered once."}
-repetition_penalty: {1: {}, 1.0: {}, else: "Answers are drawn from what the policy itself says; the reward repetition_penalty makes it repeat less."}
-generation_kwargs: {else: "Write temperature, top_p, top_k, min_p, min_new_tokens and stop_strings as keys of their own."}
-stop_token: {eos: {}, else: "An answer ends with the model's end token; stop_strings has further ends."}
-stop_token_id: {else: "An answer ends with the model's end token; stop_strings has further ends."}
+repetition_penalty: {1: {}, 1.0: {}, else: "Completions are sampled from the policy's own distribution; the reward repetition_penalty discourages repetition."}
+generation_kwargs: {else: "Write temperature, top_p, top_k, min_p, min_new_tokens and stop_strings as top-level keys."}
+stop_token: {eos: {}, else: "A completion ends with the model's end token; add other endings with stop_strings."}
+stop_token_id: {else: "A completion ends with the model's end token; add other endings with stop_strings."}
 sft_model_path: {else: {model: "{}<{?model}>", num_iterations: 4, temperature: 0.7}}
 reward_funcs reward:
   each:
@@ -185,16 +185,16 @@ reward_funcs reward:
 scale_rewards: {true: {scale_rewards: group}, false: {scale_rewards: none}}
 loss_type: {chunked_nll: {loss_type: nll}, nll: {}, sigmoid: {}, else: "This method has one form of its loss."}
 multi_objective_aggregation: {sum_then_normalize: {}, else: "Rewards are added up first, by their weights, then compared."}
-use_adaptive_entropy: {false: {}, else: "The weight of the entropy bonus stays as entropy_coef says."}
+use_adaptive_entropy: {false: {}, else: "The weight of the entropy bonus is constant: entropy_coef."}
 entropy_coef_min entropy_coef_max entropy_coef_delta entropy_target: {else: {}}
 max_tool_calling_iterations: {else: "Answers call no tools."}
 log_completions_hub_repo log_unique_prompts log_multimodal num_completions_to_print num_sample_generations wandb_log_unique_prompts:
   true: {}
   false: {}
   10: {}
-  note: rollouts.jsonl holds every answer with its rewards.
-use_vllm use_transformers_continuous_batching use_transformers_paged: {false: {}, note: "Hone writes answers itself, many at a time, from the policy's own weights."}
-vllm_structured_outputs_regex vllm_guided_decoding_regex: {else: "Answers are drawn freely; the reward regex asks for a form."}
+  note: rollouts.jsonl holds every completion with its rewards.
+use_vllm use_transformers_continuous_batching use_transformers_paged: {false: {}, note: "Hone generates completions itself, in batches, with the policy's own weights."}
+vllm_structured_outputs_regex vllm_guided_decoding_regex: {else: "Sampling is not constrained; use the reward regex to encourage a format."}
 transformers_continuous_batching_config vllm_mode vllm_model_impl vllm_device vllm_dtype vllm_enable_prefix_caching vllm_enable_sleep_mode vllm_server_base_url vllm_server_host vllm_server_port vllm_server_timeout vllm_group_port vllm_gpu_memory_utilization vllm_max_model_length vllm_max_model_len vllm_importance_sampling_correction vllm_importance_sampling_mode vllm_importance_sampling_cap vllm_importance_sampling_clip_max vllm_importance_sampling_clip_min: {else: {}}
 
 # -------- tools whose files are sections --------

@@ -148,7 +148,7 @@ class CheckpointFolderTest {
     private void assertPassedOver(String where) {
         warnings.clear();
         assertThat(newest()).hasValue(1L);
-        assertThat(warnings).singleElement().asString().contains("is passed over").contains(where).contains("expected");
+        assertThat(warnings).singleElement().asString().contains("is ignored").contains(where).contains("expected");
     }
 
     private CheckpointFolder checkpoints() { return new CheckpointFolder(folder, warnings::add); }

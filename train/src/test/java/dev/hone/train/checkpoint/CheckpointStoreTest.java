@@ -223,7 +223,7 @@ class CheckpointStoreTest {
         Path file = Files.writeString(folder.resolve("out"), "x");
         assertThatThrownBy(() -> CheckpointStore.open(file, 1, CheckpointSamples.NO_WARNING))
                 .isInstanceOf(CheckpointException.class)
-                .hasMessageContaining("a file stands where the folder should be");
+                .hasMessageContaining("a file has the name of the folder");
     }
 
     @Test

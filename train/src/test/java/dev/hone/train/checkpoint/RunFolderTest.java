@@ -120,9 +120,9 @@ class RunFolderTest {
         run.requireOwn();
         Path weights = write("model/model.safetensors");
         assertThatThrownBy(run::requireOwn).isInstanceOf(CheckpointException.class)
-                .hasMessageContaining("model, which no run wrote");
+                .hasMessageContaining("model, which was not written by a run");
         Files.delete(weights);
         write("checkpoint-500/trainer_state.json");
-        assertThatThrownBy(run::requireOwn).hasMessageContaining("checkpoint-500, which no run wrote");
+        assertThatThrownBy(run::requireOwn).hasMessageContaining("checkpoint-500, which was not written by a run");
     }
 }

@@ -38,7 +38,7 @@ class StateDictTest {
     @Test
     void whatIsMissingIsNamed() {
         assertThatThrownBy(() -> StateDict.NONE.number("cycle")).isInstanceOf(CheckpointException.class)
-                .hasMessageContaining("no cycle").hasMessageContaining("another kind of run");
+                .hasMessageContaining("no cycle").hasMessageContaining("another method");
         assertThatThrownBy(() -> StateDict.NONE.records("rows", Row.class)).isInstanceOf(CheckpointException.class)
                 .hasMessageContaining("no tensor rows");
         assertThatThrownBy(() -> StateDict.ofValues(Map.of("a", "x")).numbers())

@@ -148,7 +148,7 @@ class MixtureTest {
     void dataThatCannotBeDrawnIsRefused() {
         assertThatThrownBy(() -> mixture("large.jsonl(priority=colour)")).isInstanceOf(DataException.class)
                 .hasMessageContainingAll("large.jsonl, line 1: found nothing in the column colour", "at least 0");
-        assertThatThrownBy(() -> mixture("large.jsonl(priority=none)")).hasMessageContaining("never drawn");
+        assertThatThrownBy(() -> mixture("large.jsonl(priority=none)")).hasMessageContaining("never sampled");
         assertThatThrownBy(() -> mixture("large.jsonl(size=2)", "large.jsonl")).hasMessageContaining("has no row");
     }
 }

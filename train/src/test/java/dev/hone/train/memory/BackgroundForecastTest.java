@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class BackgroundForecastTest {
     private static final Path MODEL = Golden.path("runs", "init");
     private static final String COPIES = "copies of the policy";
-    private static final String CACHE = "cache of 8 answers";
+    private static final String CACHE = "KV cache of 8 completions";
 
     private static ParameterCount census() { return ParameterCount.of(HubConfig.read(MODEL)); }
 

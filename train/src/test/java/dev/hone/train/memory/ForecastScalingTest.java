@@ -98,7 +98,7 @@ class ForecastScalingTest {
     void thePageHasChartsAndSources(@TempDir Path folder) throws IOException {
         ForecastScaling scaling = scaling(1e12, "2", "8");
         scaling.page(1e12).write(folder.resolve("plan.html"));
-        assertThat(Files.readString(folder.resolve("plan.html"))).contains("Seconds of a step", "data-chart",
+        assertThat(Files.readString(folder.resolve("plan.html"))).contains("Seconds per step", "data-chart",
                 "between devices", "1000 GB/s in all-reduces (given)");
     }
 }

@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a forecast is made of; how near it comes is measured by {@code ForecastStudy} in bench. */
 class ForecastTest {
-    private static final String BEGINNING = "before the first step, where codes are made";
+    private static final String BEGINNING = "before the first step, during quantisation";
     private static final Path MODEL = Golden.path("runs", "init");
 
     private static List<Part> writing(String... settings) {
@@ -52,9 +52,9 @@ class ForecastTest {
         String[] together = Stream.concat(Stream.of(alone), Stream.of("--tensor_parallel_size", "2"))
                 .toArray(String[]::new);
         double layers = 2.0 * census().projected();
-        assertThat(part(writing(alone), "weights that other devices keep")).isBetween(0.5 * layers, 0.75 * layers);
-        assertThat(part(writing(together), "own part of every layer")).isCloseTo(0.5 * layers, within(1e-6));
-        assertThat(part(writing(together), "cache of 4")).isEqualTo(part(writing(alone), "cache of 2"));
+        assertThat(part(writing(alone), "weights gathered from other devices")).isBetween(0.5 * layers, 0.75 * layers);
+        assertThat(part(writing(together), "this device's shard of every layer")).isCloseTo(0.5 * layers, within(1e-6));
+        assertThat(part(writing(together), "KV cache of 4")).isEqualTo(part(writing(alone), "KV cache of 2"));
         double sums = 2 * census().load().layers() * 256 * (Forecast.LATENCY + 4 * 32 * 2 / 1e9);
         assertThat(forecast("ppo", alone).seconds().get("rollout") - forecast("ppo", together).seconds().get("rollout"))
                 .isCloseTo(256 * 0.5 * layers / 1e9 - sums, within(1e-9));
@@ -168,7 +168,7 @@ class ForecastTest {
             double all = numbers(heads.parameters().toList());
             double trained = all - numbers(heads.followers());
             List<Part> parts = moment(memory, "during the backward pass");
-            assertThat(part(parts, "heads for Q and V: weights and slow copies")).isCloseTo(4 * all, within(0.5));
+            assertThat(part(parts, "heads for Q and V: weights and target copies")).isCloseTo(4 * all, within(0.5));
             assertThat(part(parts, "heads for Q and V: optimizer")).isCloseTo(8 * trained, within(0.5));
             assertThat(part(parts, "heads for Q and V: gradients")).isCloseTo(4 * trained, within(0.5));
             double saved = part(moment(forecast("ilql"), "during the backward pass"), "checkpoint");
@@ -202,8 +202,8 @@ class ForecastTest {
 
     @Test
     void aMaskPolicyReadsAlong() {
-        List<Part> masked = moment(forecast("nlpo"), "while answers are generated");
-        List<Part> plain = moment(forecast("ppo"), "while answers are generated");
+        List<Part> masked = moment(forecast("nlpo"), "while completions are generated");
+        List<Part> plain = moment(forecast("ppo"), "while completions are generated");
         assertThat(names("nlpo")).containsExactly("policy", "critic", "reference", "mask policy");
         assertThat(part(masked, "mask policy: weights")).isEqualTo(census().parameters() * 2.0);
         assertThat(part(masked, "key-value cache")).isEqualTo(2 * part(plain, "key-value cache"));
@@ -239,7 +239,7 @@ class ForecastTest {
         Forecast forecast = planned("sft", "--devices", "" + devices, "--sharding", "zero3");
         List<Part> parts = moment(forecast, "during the backward pass");
         long largest = Collections.max(census().matrices());
-        double found = part(parts, "policy") + part(parts, "gradients on their way")
+        double found = part(parts, "policy") + part(parts, "gradient buffers")
                 - GradientSum.underWay(census().parameters(), largest, devices, true);
         assertThat(found).isCloseTo(Collections.max(kept), withinPercentage(3)); // norms are not dealt out by the plan
     }
@@ -255,8 +255,8 @@ class ForecastTest {
                 "during the backward pass");
         assertThat(part(one, "policy: gradients")).isBetween(0.5 * all, 0.6 * all);
         assertThat(part(several, "policy: gradients")).isEqualTo(all); // they are summed over ranks after the last
-        assertThat(part(one, "gradients on their way")).isGreaterThan(all);
-        assertThat(part(moment(planned("sft"), "during the backward pass"), "gradients on their way")).isZero();
+        assertThat(part(one, "gradient buffers")).isGreaterThan(all);
+        assertThat(part(moment(planned("sft"), "during the backward pass"), "gradient buffers")).isZero();
     }
 
     @Test
@@ -265,11 +265,11 @@ class ForecastTest {
         assertThat(planned("sft", spread).moments()).extracting(Forecast.Moment::name).doesNotContain(BEGINNING);
         List<Part> codes = moment(planned("sft", Stream.concat(Stream.of(spread), Stream.of("--train_mode", "qlora"))
                 .toArray(String[]::new)), BEGINNING);
-        assertThat(part(codes, "weights that other devices keep")).isPositive();
+        assertThat(part(codes, "weights gathered from other devices")).isPositive();
     }
 
     private static double copied(String... settings) {
-        return part(moment(forecast("grpo", settings), "while answers are generated"), "copy of weights");
+        return part(moment(forecast("grpo", settings), "while completions are generated"), "copy of weights");
     }
 
     private static long numbers(List<Parameter> parameters) {
@@ -312,8 +312,8 @@ class ForecastTest {
         Forecast there = forecast("sft", "--device", "a100-40");
         assertThat(part(here, "checkpoint")).isPositive();
         assertThat(part(there, "checkpoint")).isZero();
-        assertThat(part(here, "process: gaps in its memory")).isPositive();
-        assertThat(part(there, "process: gaps in its memory")).isZero();
+        assertThat(part(here, "process: memory fragmentation")).isPositive();
+        assertThat(part(there, "process: memory fragmentation")).isZero();
         assertThat(part(there, "policy: weights")).isEqualTo(part(here, "policy: weights"));
     }
 

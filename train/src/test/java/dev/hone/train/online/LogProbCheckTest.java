@@ -57,14 +57,14 @@ class LogProbCheckTest {
     @Test
     void aBrokenSamplerIsRefused() {
         assertThatThrownBy(() -> first(0.01f, Map.of())).isInstanceOf(ModelException.class)
-                .hasMessageContaining("the sampler's log-probs differ from the trainer's by 0.0100 nats a token");
+                .hasMessageContaining("the sampler's log-probs differ from the trainer's by 0.0100 nats per token");
         assertThatThrownBy(() -> first(Float.NaN, Map.of())).isInstanceOf(ModelException.class);
     }
 
     @Test
     void aPolicyThatIsFarFromItselfIsRefused() {
         assertThatThrownBy(() -> first(0, Map.of(KlLimit.DISTANCE, 0.5, "completions/mean_length", 10.0)))
-                .isInstanceOf(ModelException.class).hasMessageContaining("0.0500 nats a token away");
+                .isInstanceOf(ModelException.class).hasMessageContaining("reference model by 0.0500 nats per token");
         assertThatThrownBy(() -> first(0, Map.of("val/ratio", Double.NaN, KlLimit.DISTANCE, Double.NaN)))
                 .isInstanceOf(ModelException.class);
     }

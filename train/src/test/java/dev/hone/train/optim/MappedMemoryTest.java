@@ -174,7 +174,7 @@ class MappedMemoryTest {
             assertThat(folder.resolve("out/activations.mapped")).doesNotExist();
         }
         all.forEach(each -> assertThat(each).as(line).isEqualTo(all.getFirst()));
-        assertThat(runs.told().toString()).contains("1 of 2 layers computed twice", "2 of 2 layers computed twice");
+        assertThat(runs.told().toString()).contains("1 of 2 layers recomputed", "2 of 2 layers recomputed");
     }
 
     @Test

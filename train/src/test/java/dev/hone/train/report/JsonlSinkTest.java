@@ -109,7 +109,7 @@ class JsonlSinkTest {
                 InstantSource.system()))
                 .isInstanceOf(UncheckedIOException.class)
                 .hasMessageContaining(blocked.toString())
-                .hasMessageContaining("a file stands where the folder should be")
+                .hasMessageContaining("a file has the name of the folder")
                 .hasMessageContaining("expected").hasMessageContaining("make the folder writable or give another one");
     }
 }

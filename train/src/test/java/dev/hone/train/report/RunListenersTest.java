@@ -46,7 +46,7 @@ class RunListenersTest {
             all.metrics(1, Map.of("loss", 2.0));
             all.metrics(2, Map.of("loss", 1.5));
         }
-        assertThat(calls).containsExactly("warning: Failing failed, the run goes on without it: TrackerClient",
+        assertThat(calls).containsExactly("warning: Failing failed, the run continues without it: TrackerClient",
                 "1{loss=2.0}", "2{loss=1.5}", "closed");
         assertThat(failing.called).isEqualTo(11);
     }

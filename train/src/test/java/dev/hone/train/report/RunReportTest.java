@@ -64,7 +64,7 @@ class RunReportTest {
                 Map.of("train_loss", 1.2345678)).page("SFT of a model", "The loss fell", "models/base").html();
         Document page = Markup.parse(html);
         assertThat(texts(page, "h1")).containsExactly("The loss fell");
-        assertThat(texts(page, "h2")).containsExactly("Warnings", "Before and after", "How it went");
+        assertThat(texts(page, "h2")).containsExactly("Warnings", "Before and after", "Training curves");
         assertThat(texts(page, "summary")).containsExactly("All other curves", "Final numbers", "Data",
                 "Machine and versions", "Settings");
         assertThat(Markup.elements(page, "details")).noneMatch(details -> details.hasAttribute("open"));
@@ -140,7 +140,7 @@ class RunReportTest {
         String html = new RunReport(history(40), manifest(Map.of(), ""), List.of(), List.of(), file, shares, Map.of())
                 .page("x", "The loss fell", "").html();
         Document page = Markup.parse(html);
-        assertThat(texts(page, "summary")).contains("Answers and what they earned", "Where the time went");
+        assertThat(texts(page, "summary")).contains("Completions and their rewards", "Time per phase");
         assertThat(html).containsOnlyOnce("<script").doesNotContain("<b>");
         assertThat(texts(page, "pre")).contains("<script>said 8</script>", "asked 0");
         assertThat(texts(page, "li")).contains("reward 8", "advantage 0.5000");
@@ -214,6 +214,6 @@ class RunReportTest {
         Path metrics = Files.writeString(folder.resolve("metrics.jsonl"), "torn\n");
         Document page = Markup.parse(html(RunHistory.read(metrics)));
         assertThat(texts(page, "h2")).containsExactly("Warnings");
-        assertThat(texts(page, "li").getFirst()).startsWith("Lines of the metrics file").endsWith(": 1");
+        assertThat(texts(page, "li").getFirst()).startsWith("Unreadable lines in the metrics file").endsWith(": 1");
     }
 }

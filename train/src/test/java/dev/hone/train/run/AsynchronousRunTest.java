@@ -125,7 +125,7 @@ class AsynchronousRunTest {
         };
         assertThatThrownBy(() -> run("grpo --num_generations 4 --max_steps 9 --max_staleness " + staleness, "run",
                 () -> false, failing)).isInstanceOf(DataException.class)
-                .hasMessageContaining("no answer that could be learned from").hasMessageContaining("the judge is down");
+                .hasMessageContaining("no completion to learn from").hasMessageContaining("the judge is down");
         assertThat(curve("run", "reward")).hasSizeLessThanOrEqualTo(2); // later generations can be scored first
     }
 

@@ -275,7 +275,7 @@ class DistillationRunTest {
         assertThatThrownBy(() -> losses("missing", folder.resolve("nobody"))).isInstanceOf(SafetensorsException.class)
                 .hasMessageContaining("nobody");
         assertThatThrownBy(() -> losses("foreign", FOREIGN)).isInstanceOf(ModelException.class)
-                .hasMessageContaining("another vocabulary").hasMessageContaining("hone gold");
+                .hasMessageContaining("a different vocabulary").hasMessageContaining("hone gold");
         Path texts = runs.write("texts", List.of("{\"text\": \"One two three\"}", "{\"text\": \"Four five six\"}"));
         assertThatThrownBy(() -> runs.run("gkd", "texts", RecipeRuns.POLICY, texts, "--teacher_model",
                 TEACHER.toString())).isInstanceOf(DataException.class).hasMessageContaining("--lmbda 0");

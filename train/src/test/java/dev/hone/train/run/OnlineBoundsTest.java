@@ -121,7 +121,7 @@ class OnlineBoundsTest {
                     .isEqualTo(-1);
         }
         assertThat(runs.runs().told().toString()).contains("the run ends: after step ", "kl_limit (2.00)",
-                "back to the weights after step " + summary.steps());
+                "restored the weights after step " + summary.steps());
     }
 
     private dev.hone.tensor.safetensors.SafetensorsFile model(String out) {

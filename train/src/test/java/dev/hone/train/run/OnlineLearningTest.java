@@ -92,7 +92,7 @@ class OnlineLearningTest {
             List<String> lines = java.nio.file.Files.readAllLines(folder.resolve(name + "/rollouts.jsonl"));
             assertThat(lines).hasSize(3 * 8).noneMatch(line -> line.contains("Please"));
         }
-        assertThat(runs.told().toString()).contains("3 of 8 prompts are worth");
+        assertThat(runs.told().toString()).contains("estimated the values of 3 of 8 prompts");
         assertThat(runs.history("first").curve("v_star").ys()).isEqualTo(runs.history("second").curve("v_star").ys());
         try (Stream<Path> kept = java.nio.file.Files.walk(folder.resolve("values"))) {
             assertThat(kept.filter(java.nio.file.Files::isRegularFile)).hasSize(1);

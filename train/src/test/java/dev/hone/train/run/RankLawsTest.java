@@ -335,8 +335,8 @@ class RankLawsTest {
         Files.delete(part);
         words.add("--resume");
         assertThatThrownBy(() -> runs.run("dpo", () -> false, words)).isInstanceOf(CheckpointException.class)
-                .hasMessageContaining("1 checkpoints of which none can be read, as told above");
-        assertThat(runs.told().toString(StandardCharsets.UTF_8)).contains("checkpoint-1 is passed over")
+                .hasMessageContaining("1 checkpoints, none of which can be read (see above)");
+        assertThat(runs.told().toString(StandardCharsets.UTF_8)).contains("checkpoint-1 is ignored")
                 .contains(part + " cannot be read (no such file or folder)");
     }
 
@@ -354,12 +354,12 @@ class RankLawsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"grpo, 'policy,critic', sit on the same devices", "ppo, 'critic,policy', one of policy",
+    @CsvSource({"grpo, 'policy,critic', must be on the same devices", "ppo, 'critic,policy', one of policy",
             "ppo, 'policy,critc', Did you mean critic?",
             "ppo, 'policy,critic,reference', a number of devices that divides 2",
-            "dpo, 'policy,reference', sit on the same devices",
+            "dpo, 'policy,reference', must be on the same devices",
             "ppo, 'policy,critic,reward', 'one of the models of this run: policy, critic'",
-            "trpo, 'policy,critic', The search moves all weights"})
+            "trpo, 'policy,critic', The line search updates all weights"})
     void modelsThatCannotBeApartAreToldBeforeOneIsRead(String command, String models, String told) {
         OnlineRuns runs = OnlineRuns.in(folder);
         Path data = command.equals("dpo") ? RecipeRuns.in(folder).data("dpo") : runs.prompts();

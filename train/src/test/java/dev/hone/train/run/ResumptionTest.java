@@ -139,7 +139,7 @@ class ResumptionTest {
         begun();
         RunSummary summary = run(out, 0, "--max_steps", "6", "--learning_rate", "1e-3", "--resume", "--resume_anyway");
         assertThat(summary.steps()).isEqualTo(6);
-        assertThat(told.toString()).contains("warning: the run goes on with other settings",
+        assertThat(told.toString()).contains("warning: the run resumes with different settings",
                 "learning_rate: found 0.001, expected 2.0E-5", "resuming after step 4");
         assertThat(run(out, 0, "--max_steps", "6", "--learning_rate", "1e-3", "--resume").steps()).isEqualTo(6);
     }
@@ -158,7 +158,7 @@ class ResumptionTest {
         begun(with(first));
         assertThat(run(out, 0, with(second, "--resume")).steps()).isEqualTo(8);
         SftJobTest.near(out, folder.resolve("whole"));
-        assertThat(told.toString()).contains("other arithmetic than it began with",
+        assertThat(told.toString()).contains("resumes with different arithmetic",
                 "dtype: found " + second + ", expected " + first);
     }
 
@@ -166,7 +166,7 @@ class ResumptionTest {
     void byItselfARunKeepsTheTypeThatItBeganWith() throws IOException {
         begun(with("fp32"));
         run(out, 0, with("auto", "--resume"));
-        assertThat(told.toString()).contains("computing in fp32: the run began so").doesNotContain("other arithmetic");
+        assertThat(told.toString()).contains("computing in fp32: the run was started in fp32").doesNotContain("different arithmetic");
         assertThat(out.resolve("manifest.json")).content().contains("\"dtype\" : \"fp32\"");
         assertThat(out.resolve("report.html")).content().containsPattern("dtype\\W[^%]{0,40}fp32");
     }

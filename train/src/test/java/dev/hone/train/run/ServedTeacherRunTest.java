@@ -87,7 +87,7 @@ class ServedTeacherRunTest {
         losses("gkd", "whole", served(""), line);
         server.codes = number -> number > 24 + 3 * 4 ? 401 : 200;
         assertThatThrownBy(() -> losses("gkd", "broken", served(""), line)).isInstanceOf(UnavailableException.class)
-                .hasMessageContaining("HTTP 401").hasMessageContaining("3 steps is kept")
+                .hasMessageContaining("HTTP 401").hasMessageContaining("3 steps is saved")
                 .hasMessageContaining("--resume");
         server.codes = number -> 200;
         losses("gkd", "broken", served("--resume true"), line);

@@ -159,7 +159,7 @@ public class SftJobTest {
                 "--weight_decay", "1e30",
                 "--max_grad_norm", "0",
                 "--optim", "sgd", "--max_skipped_steps", "2")).isInstanceOf(NonFiniteException.class)
-                .hasMessageContaining("2 steps in a row").hasMessageContaining("row ")
+                .hasMessageContaining("2 consecutive steps").hasMessageContaining("row ")
                 .hasMessageContaining("learning_rate");
         assertThat(told.toString()).contains("no step was taken").containsPattern("loss (NaN|-?Infinity)");
     }

@@ -49,7 +49,7 @@ class TrainedRewardsTest {
                 .satisfies(rewards -> assertThat(Arrays.stream(rewards)).allMatch(mean -> mean > 0.01 && mean < 0.99));
         assertThatThrownBy(() -> learned("gated", "--reward_model", model.toString(), "--gate_data",
                 RecipeRuns.in(folder).data("reward").toString())).isInstanceOf(ConfigException.class)
-                .hasMessageContaining("judges steps");
+                .hasMessageContaining("scores solution steps");
     }
 
     @Test
