@@ -117,8 +117,8 @@ final class DatasetReader {
         if (late.isEmpty() || !known.fields().values().stream().allMatch(row.fields()::has)) { return known; }
         if (wider.shape() != known.shape() || !wider.fields().entrySet().containsAll(known.fields().entrySet())) {
             throw new DataException(row.origin() + ": the column " + String.join(", ", late)
-                    + " first occurs here. With it, the rows are no longer " + known.parts() + " but "
-                    + wider.parts() + "; write it into every row, or name the columns");
+                    + " first occurs here. It changes the row format from " + known.parts() + " to " + wider.parts()
+                    + "; add it to every row, or name the columns");
         }
         Schema found = wider.withDialogues(known.dialogues()).using(options.fields());
         if (first == known) { first = found; }

@@ -26,8 +26,8 @@ final class PairReader extends PassageReader {
         JsonNode chosen = AnswerText.of(row.required(chosenField));
         JsonNode rejected = AnswerText.of(row.required(rejectedField));
         if (isTurns(chosen) != isTurns(rejected)) {
-            throw row.bad(rejectedField, "found " + Row.describe(rejected) + " where " + chosenField + " is "
-                    + Row.describe(chosen) + ", expected both alike");
+            throw row.bad(rejectedField, "found " + Row.describe(rejected) + " while " + chosenField + " is "
+                    + Row.describe(chosen) + ", expected the same type for both");
         }
         if (schema.notes().contains(Schema.Note.WHOLE) && !marked) {
             return pair(prompt(), cut(chosen, chosenField), cut(rejected, rejectedField), field -> answer("reference"));

@@ -67,9 +67,8 @@ public record ReplyProperties(List<String> names, double dropout, boolean apart)
             samples.add(withProperties(sample, new SplittableRandom(samples.size()), found));
         }
         names.stream().filter(name -> !found.contains(name)).findFirst().ifPresent(name -> {
-            throw new DataException("properties: no reply has " + name
-                    + ", expected a column of the rows, a field of their messages, a label of a message tree, or"
-                    + " length. The data must be dialogues, or prompts with completions");
+            throw new DataException("properties: no reply has " + name + ", expected a column, a message field, a label"
+                    + " of a message tree, or length. The data must be dialogues, or prompts with completions");
         });
         return new Dataset(samples, data.schema(), data.skipped());
     }

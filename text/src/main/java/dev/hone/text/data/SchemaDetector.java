@@ -114,7 +114,7 @@ public final class SchemaDetector {
                     case DEMONSTRATIONS -> "columns: dataset_text_field for texts, messages_field for dialogues, or"
                             + " prompt_field and completion_field";
                     case PROMPTS -> "column of the prompts with prompt_field";
-                    default -> "columns of the parts with columns, such as chosen=better_answer";
+                    default -> "columns with the setting columns, such as chosen=better_answer";
                 });
     }
 

@@ -15,9 +15,9 @@ public final class Seams {
         List<Sample> bare = pairs.stream().filter(Seams::isBare).toList();
         if (bare.size() <= MOST * pairs.size()) { return Optional.empty(); }
         return Optional.of(String.format(Locale.ROOT,
-                "%,d of %,d completions follow their prompt without a blank or line break, as in \"%s\": without a"
-                        + " chat template, prompt and completion are joined directly. Begin the completions with a blank,"
-                        + " or choose a chat_template",
+                "%,d of %,d completions follow their prompt without a space or line break, as in \"%s\": without a chat"
+                        + " template, prompt and completion are joined directly. Begin the completions with a space, or"
+                        + " choose a chat_template",
                 bare.size(), pairs.size(), excerpt(bare.getFirst())));
     }
 

@@ -34,8 +34,9 @@ record TwoAnswers(SampledColumns columns, Map<String, String> named, String wher
         if (better.isEmpty() && scores.isEmpty()) {
             if (!wanted) { return false; }
             throw new DataException(where + ": the columns " + String.join(" and ", answers)
-                    + " seem to be two answers to one prompt, but no column has the better one: add a column"
-                    + " winner with the name of the better answer, or scores such as score_a and score_b; the rows have "
+                    + " seem to be two answers to one prompt, but no column identifies the better one: add a column"
+                    + " winner with the name of the better answer, or scores such as score_a and score_b; the rows"
+                    + " have "
                     + String.join(", ", columns.all()));
         }
         fields.put("first", answers.getFirst());
@@ -81,11 +82,11 @@ record TwoAnswers(SampledColumns columns, Map<String, String> named, String wher
         Optional<String> clear = found.stream()
                 .filter(column -> columns.fits(column, value -> place(value, answers).isPresent())).findFirst();
         if (clear.isEmpty() && !found.isEmpty()) {
-            throw new DataException(where + ": the column " + found.getFirst() + " seems to have the better one of "
+            throw new DataException(where + ": the column " + found.getFirst() + " seems to identify the better one of "
                     + String.join(" and ", answers) + ", but its values are ambiguous: "
                     + columns.values(found.getFirst()).findFirst().map(Object::toString).orElse("")
-                    + ". Write the name of the better column or tie into it, or put the better answer into a"
-                    + " column chosen and the other one into rejected");
+                    + ". Fill it with the name of the better column or with tie, or put the answers into the columns"
+                    + " chosen and rejected");
         }
         return clear;
     }

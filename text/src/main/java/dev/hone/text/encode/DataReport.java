@@ -240,9 +240,9 @@ public record DataReport(Schema schema, Map<String, String> facts, Map<String, D
             answers(other, worst);
             int most = Math.max(longer, shorter);
             warn(most > LOPSIDED_LENGTH * rows.size(), "the " + (longer > shorter ? "longer" : "shorter")
-                    + " answer is the better one in " + percent((double) most / rows.size())
-                    + " of the rows: the model may learn only the length. Compare it with a model that reads only"
-                    + " the length, balance the data, or choose a loss that divides by the length");
+                    + " answer is the better one in " + percent((double) most / rows.size()) + " of the rows: the model"
+                    + " may learn only the length. Compare it with a length-only baseline, balance the data, or choose"
+                    + " a loss that divides by the length");
         }
 
         private void judged() {

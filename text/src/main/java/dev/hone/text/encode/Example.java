@@ -94,7 +94,8 @@ public record Example(Packed packed, int promptLength, Map<Label, List<Double>> 
     /** @throws IllegalArgumentException if the column is missing */
     public float[] column(Column column) {
         return Optional.ofNullable(columns.get(column)).orElseThrow(
-                () -> new IllegalArgumentException("an example without " + column + ": " + columns.keySet()));
+                () -> new IllegalArgumentException(
+                        "the example has no column " + column + "; it has " + columns.keySet()));
     }
 
     /** The numbers of the answers; empty if there are none. */

@@ -279,8 +279,8 @@ public final class ExampleEncoder {
                         .map(problem -> String.valueOf(problem.getMessage())).toList());
         if (rows.isEmpty()) {
             throw new DataException("none of the " + dataset.size() + " samples can be used: " + counts.equal()
-                    + " pairs of equal answers, " + counts.tooLong() + " longer than max_length "
-                    + options.maxLength() + "); the first: "
+                    + " pairs of equal answers, " + counts.tooLong() + " longer than max_length " + options.maxLength()
+                    + "; the first: "
                     + String.join("", counts.problems().stream().limit(1).toList()));
         }
         return new EncodedDataset(rows.stream().map(Fitted::example).toList(), places, origins(dataset, places),

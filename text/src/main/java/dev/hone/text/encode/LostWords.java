@@ -49,12 +49,13 @@ public final class LostWords {
         rows.forEach(losses -> losses.forEach(loss -> kinds.add(loss.kind())));
         Loss first = rows.getFirst().getFirst();
         return Optional.of(String.format(Locale.ROOT,
-                "the chat template omits words of %,d of %,d rows%s: %s; the first are \"%s\" (%s). The model"
-                        + " cannot learn them: %s",
+                "the chat template omits words of %,d of %,d rows%s: %s; the first omitted words are \"%s\" (%s). The"
+                        + " model cannot learn them: %s",
                 rows.size(), looked, looked < dataset.size() ? " that were compared" : "",
                 kinds.stream().map(kind -> kind.name).collect(Collectors.joining(", ")), excerpt(first.words()),
                 first.origin(), kinds.equals(Set.of(Kind.EARLIER_REASONING))
-                        ? "make a row of each reply with the turns before it, or choose a chat_template that writes them"
+                        ? "make each reply a separate row with its preceding turns, or choose a chat_template that"
+                                + " writes them"
                         : "choose a chat_template that writes them, or remove them from the data"));
     }
 

@@ -22,7 +22,7 @@ public record Packed(int[] ids, int[] starts, float[] weight, int[] parents, int
     public Packed {
         if (weight.length != ids.length || starts.length < 1 || starts[0] != 0
                 || starts[starts.length - 1] != ids.length) {
-            throw new IllegalArgumentException("packed rows disagree: " + ids.length + " ids, " + weight.length
+            throw new IllegalArgumentException("inconsistent packed rows: " + ids.length + " ids, " + weight.length
                     + " weights, starts from " + starts[0] + " to " + starts[starts.length - 1]);
         }
         if (parents.length != starts.length - 1 || shared.length != parents.length) {

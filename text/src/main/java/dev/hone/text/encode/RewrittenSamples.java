@@ -30,9 +30,9 @@ public final class RewrittenSamples {
         return found.isEmpty()
                 ? Optional.empty()
                 : Optional.of(String.format(Locale.ROOT,
-                        "%,d of %,d rows already went through a chat template, the first %s: its markers were"
-                                + " removed, so that the template is not applied twice; set chat_template: none to train on these"
-                                + " texts as they are",
+                        "%,d of %,d rows already went through a chat template, the first %s. Its markers were removed,"
+                                + " so that the template is not applied twice; set chat_template: none to train on"
+                                + " these texts as they are",
                         found.size(), dataset.size(), found.getFirst().origin()));
     }
 

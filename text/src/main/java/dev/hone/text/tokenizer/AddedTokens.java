@@ -29,7 +29,7 @@ public final class AddedTokens {
         List<String> fresh = Stream.concat(tokens.stream(), roles.values().stream()).distinct()
                 .filter(token -> !known.contains(token)).toList();
         if (fresh.contains("")) {
-            throw new DataException("an empty text as a special token: expected a text such as <|end|>");
+            throw new DataException("a special token is empty: expected a text such as <|end|>");
         }
         boolean listed = !new VocabularyReader(folder).isTrie();
         if (listed && !Files.isRegularFile(folder.resolve(TOKENIZER))) { write(folder, Tokenizer.json(folder)); }

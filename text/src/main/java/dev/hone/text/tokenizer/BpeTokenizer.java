@@ -91,8 +91,8 @@ public record BpeTokenizer(BpeSettings settings, List<String> tokens, List<Merge
             write(folder.resolve("tokenizer_config.json"), config);
             write(folder.resolve("special_tokens_map.json"), roles(JSON.createObjectNode()));
         } catch (IOException e) {
-            throw new DataException("cannot write the tokenizer into " + folder + ": " + e.getMessage()
-                    + "; choose a folder that can be written to", e);
+            throw new DataException("cannot write the tokenizer into " + folder + ": " + e.getMessage() + "; choose a"
+                    + " writable folder", e);
         }
     }
 

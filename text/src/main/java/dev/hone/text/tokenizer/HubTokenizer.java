@@ -42,8 +42,8 @@ public final class HubTokenizer implements Tokenizer {
                             Map.of("padding", "false", "truncation", "false"));
             return new HubTokenizer(loaded, vocabulary);
         } catch (Exception e) { // the binding throws the errors of the Rust library
-            throw new DataException(file + " is not a tokenizer that can be used (" + e.getMessage()
-                    + "): it is damaged or newer than this program; save it again with a current transformers", e);
+            throw new DataException(file + " is not a usable tokenizer (" + e.getMessage() + "): it is damaged or newer"
+                    + " than this program; save it again with a current transformers", e);
         }
     }
 

@@ -16,8 +16,7 @@ final class PatternCheck {
     private static final int MOST_POSITIONS = 500;
     private static final int MOST_STEPS = 5_000_000;
     private static final int WRITTEN_OUT = 8;
-    private static final String ENDLESS = "repeats a part that can be read in more than one way, which can take"
-            + " exponential time";
+    private static final String ENDLESS = "repeats an ambiguous subpattern, which can take exponential time";
     private static final String TOO_LARGE = "is nested more than " + DEEPEST + " deep or too large";
     private static final int FLAGS = Pattern.UNICODE_CHARACTER_CLASS | Pattern.DOTALL | Pattern.CASE_INSENSITIVE;
     private static final Part EMPTY = new Part(true, new BitSet(), new BitSet());

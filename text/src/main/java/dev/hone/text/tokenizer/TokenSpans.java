@@ -11,7 +11,7 @@ package dev.hone.text.tokenizer;
 public record TokenSpans(int[] ids, int[] starts, int[] ends) {
     public TokenSpans {
         if (starts.length != ids.length || ends.length != ids.length) {
-            throw new IllegalArgumentException("token spans disagree: " + ids.length + " ids, " + starts.length
+            throw new IllegalArgumentException("inconsistent token spans: " + ids.length + " ids, " + starts.length
                     + " starts, " + ends.length + " ends");
         }
     }

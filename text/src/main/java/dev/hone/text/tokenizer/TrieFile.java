@@ -62,9 +62,9 @@ final class TrieFile {
             int length = line.matches() && line.group(5) != null ? Integer.parseInt(line.group(5)) : -1;
             while (pieces.size() <= id) { pieces.add(NONE); }
             if (piece.length == 0 || length != (numbered ? piece.length : -1) || pieces.get(id).length > 0) {
-                throw new DataException(file + ", line " + (i + 1) + ": found " + lines.get(i)
-                        + ", expected an id of its own, a byte string as Python writes it and the number of its bytes,"
-                        + " such as 261 '\\n\\n' 2, or the string alone; copy the file again");
+                throw new DataException(file + ", line " + (i + 1) + ": found " + lines.get(i) + ", expected a unique"
+                        + " id, a Python byte string and its length in bytes, such as 261 '\\n\\n' 2, or only the"
+                        + " string; copy the file again");
             }
             if (id > 0) { pieces.set(id, piece); }
             if (id > 0 && piece.length == 1) { single.set(Byte.toUnsignedInt(piece[0])); }

@@ -57,7 +57,8 @@ final class VocabularyReader {
                 .filter(name -> Files.exists(folder.resolve(name))).findFirst();
         if (old.isPresent()) { throw SlowTokenizer.other(folder, old.get()); }
         throw new DataException(folder
-                + " has no tokenizer.json: expected one beside config.json; copy it from the model's page or from the model that this one was trained from");
+                + " has no tokenizer.json: expected one next to config.json; copy it from the model's page or from its"
+                + " base model");
     }
 
     Path file() { return file; }
@@ -199,8 +200,8 @@ final class VocabularyReader {
             try {
                 PatternCheck.require(pattern.path("Regex").stringValue());
             } catch (DataException e) {
-                throw new DataException("the pattern of " + step + " in " + file + " " + e.getMessage()
-                        + "; take the tokenizer.json that the model was published with", e);
+                throw new DataException("the pattern of " + step + " in " + file + " " + e.getMessage() + "; use the"
+                        + " tokenizer.json that the model was published with", e);
             }
         }
         part.forEach(inner -> requirePatterns(step, inner));

@@ -148,7 +148,7 @@ class BadDataTest {
         refused(folder + "/*.jsonl").hasMessageContaining("no file matches");
         refused(folder + "/nowhere/*.jsonl").hasMessageContaining("no file matches");
         refused(folder.toString()).hasMessageContaining("has no data file").hasMessageContaining(".parquet");
-        refused("a.xml", "<a/>").hasMessageContaining("a.xml is not a kind of data file")
+        refused("a.xml", "<a/>").hasMessageContaining("a.xml is not a supported type of data file")
                 .hasMessageContaining(".jsonl");
     }
 
@@ -156,9 +156,9 @@ class BadDataTest {
     void damagedJson() throws IOException {
         refused("a.json", "[\n{\"text\": \"a\"},\n{\"text\": \n").hasMessageContaining("a.json, line")
                 .hasMessageContaining("not valid JSON");
-        refused("a.json", "[{\"text\": \"a\"}] {}").hasMessageContaining("more after the end of the list");
+        refused("a.json", "[{\"text\": \"a\"}] {}").hasMessageContaining("more data after the end of the list");
         refused("a.json", "42").hasMessageContaining("a.json, line 1: found the number 42, expected a list of objects");
-        refused("a.json", "{\"text\": \"a\", \"text\": \"b\"}").hasMessageContaining("field text stands twice");
+        refused("a.json", "{\"text\": \"a\", \"text\": \"b\"}").hasMessageContaining("field text occurs twice");
         refused("a.json", "[{\"text\": \"a\"},\n7]").hasMessageContaining("line 2: found the number 7");
     }
 

@@ -258,13 +258,13 @@ class LabelledDataTest {
                 .hasMessageContaining("field margin: found the number")
                 .hasMessageContaining("expected a finite number");
         refused(DataKind.PREFERENCES, good + good.replace(": 1}", ": true}"))
-                .hasMessageContaining("field margin: found the truth value true");
+                .hasMessageContaining("field margin: found the boolean true");
         refused(DataKind.PREFERENCES, good + good.replace(": 1}", ": \"much\"}"))
                 .hasMessageContaining("line 2: field margin: found the text \"much\", expected a number");
         refused(DataKind.PREFERENCES, good + good.replace("\"b\"", "\" \"")).hasMessageContaining("line 2")
                 .hasMessageContaining("field rejected: the answer is empty");
         refused(DataKind.PREFERENCES, good + good.replace("\"b\"", BLUE)).hasMessageContaining("line 2")
-                .hasMessageContaining("field rejected: found a list of 1 where chosen is the text");
+                .hasMessageContaining("field rejected: found a list of 1 while chosen is the text");
         refused(DataKind.PREFERENCES,
                 "{\"prompt\": " + USER + ", \"chosen\": " + BLUE + ", \"rejected\": " + USER + "}")
                 .hasMessageContaining("field rejected: it ends with a message of the user");

@@ -123,7 +123,7 @@ class ShapeReaderTest {
             PREFERENCES § {'prompt': 'Sky?', 'responses': ['Green.', 'Blue.'], 'points': [1, 2]} § scores=points
             PREFERENCES § {'prompt': 'Sky?', 'responses': [{'text': 'Green.', 'points': 1}, {'text': 'Blue.', 'points': 2}]} § scores=responses.points
             PREFERENCES § {'prompt': 'Sky?', 'response_a': 'Green.', 'response_b': 'Blue.', 'label': 0} § its values are ambiguous
-            PREFERENCES § {'prompt': 'Sky?', 'response_1': 'Green.', 'response_2': 'Blue.', 'strength': -2} § no column has the better one
+            PREFERENCES § {'prompt': 'Sky?', 'response_1': 'Green.', 'response_2': 'Blue.', 'strength': -2} § no column identifies the better one
             DEMONSTRATIONS § {'role': 'user', 'content': 'Sky?'} § add a column conversation_id
             DEMONSTRATIONS § {'question': 'Sky?', 'answer': ['Blue.', 'blue']} § found a list of 2 texts, expected one answer
             PREFERENCES § {'id': 1, 'data': {'prompt': 'Sky?'}, 'annotations': []} § Label Studio

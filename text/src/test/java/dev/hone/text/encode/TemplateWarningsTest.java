@@ -49,7 +49,7 @@ class TemplateWarningsTest {
         assertThat(LostWords.warning(dataset(talk(Message.user("Sum?"), thought, Message.user("Sure?"),
                 new Message(Role.ASSISTANT, "Yes.", Map.of("thinking", "I count")))), newest))
                 .hasValueSatisfying(warning -> assertThat(warning).contains("the reasoning of earlier replies",
-                        "make a row of each reply"));
+                        "make each reply a separate row"));
     }
 
     @Test

@@ -219,8 +219,8 @@ class JinjaSemanticsTest {
             l[::0]                ¦ slice step cannot be zero
             {[1]: 2}              ¦ unhashable type: 'list'
             raise_exception('No!') ¦ No!
-            [1]|map('int')        ¦ generator has no text
-            s.upper               ¦ the function 'upper' has no text
+            [1]|map('int')        ¦ generator cannot be printed
+            s.upper               ¦ the function 'upper' cannot be printed
             s|trim(1)             ¦ must be str, not int
             s|replace('a')        ¦ missing required argument: 'new'
             s|trim('a', 'b')      ¦ takes at most 1 arguments
@@ -243,11 +243,11 @@ class JinjaSemanticsTest {
             {% include 'a' %}              ¦ the tag 'include' needs another template
             {% extends 'a' %}              ¦ 'extends' needs another template
             {% trans %}{% endtrans %}      ¦ the tag 'trans' is not supported; supported are autoescape, block
-            {% endif %}                    ¦ the tag 'endif' closes nothing
+            {% endif %}                    ¦ the tag 'endif' has no matching opening tag
             {% if a %}                     ¦ expected elif, else, endif
             {% autoescape true %}          ¦ only {% autoescape false %} is supported
-            {% break %}                    ¦ 'break' stands outside of a loop
-            {% for a in b %}{% generation %}{% continue %}{% endgeneration %}{% endfor %} ¦ 'continue' stands outside
+            {% break %}                    ¦ 'break' is outside of a loop
+            {% for a in b %}{% generation %}{% continue %}{% endgeneration %}{% endfor %} ¦ 'continue' is outside
             {% set loop = 1 %}             ¦ cannot assign to 'loop'
             {% set 1 = 1 %}                ¦ expected a name to assign to, found '1'
             {% macro m(a=1, b) %}          ¦ the parameter 'b' without a default

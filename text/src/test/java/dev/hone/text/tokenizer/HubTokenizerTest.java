@@ -123,7 +123,7 @@ public class HubTokenizerTest {
         Files.writeString(folder.resolve("tokenizer.json"),
                 "{\"model\": {\"type\": \"Unheard\", \"vocab\": {\"a\": 0}}, \"added_tokens\": []}");
         assertThatThrownBy(() -> HubTokenizer.load(folder)).isInstanceOf(DataException.class)
-                .hasMessageContaining("not a tokenizer that can be used");
+                .hasMessageContaining("not a usable tokenizer");
     }
 
     /** In a fresh JVM without any property: touching the class alone must switch telemetry and downloads off. */

@@ -28,7 +28,7 @@ class PatternCheckTest {
             "(x+x+)+y", "(a{1,30}){1,30}$", "(?:a?){30}a{30}", "(?:a*a?)*b"})
     void patternsThatReadATextInTooManyWaysAreRefused(String pattern) {
         assertThatThrownBy(() -> PatternCheck.require(pattern)).isInstanceOf(DataException.class)
-                .hasMessageContaining("more than one way");
+                .hasMessageContaining("ambiguous subpattern");
     }
 
     @ParameterizedTest

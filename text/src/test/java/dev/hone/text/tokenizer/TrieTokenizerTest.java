@@ -144,7 +144,7 @@ class TrieTokenizerTest {
     void aLineThatIsNoByteStringIsNamed(String line) throws IOException {
         Files.writeString(folder.resolve(NAME), resource(NAME) + line + "\n");
         assertThatThrownBy(() -> Tokenizer.load(folder)).isInstanceOf(DataException.class)
-                .hasMessageContaining(NAME + ", line 323: found " + line + ", expected an id");
+                .hasMessageContaining(NAME + ", line 323: found " + line + ", expected a unique id");
     }
 
     @Test

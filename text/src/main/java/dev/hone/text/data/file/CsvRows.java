@@ -71,7 +71,7 @@ final class CsvRows extends RowReader {
         }
         Origin origin = lines.here();
         if (file.toString().toLowerCase(Locale.ROOT).contains(".txt")) {
-            notes = "its first line has names of columns";
+            notes = "its first line is read as a header";
         }
         if (!above.isEmpty()) {
             notes = "the header is on line " + origin.number() + ", the lines above it are ignored: "
@@ -81,8 +81,8 @@ final class CsvRows extends RowReader {
         Cells header = cells.read(line, lines::text);
         if (lines.ahead(1).stream().findFirst().filter(next -> RULE.matcher(next).matches()).isPresent()) {
             throw new DataException(
-                    origin + ": there is a line below the names of the columns, as in a table for reading;"
-                            + " expected a row; export the table as CSV");
+                    origin + ": the header is followed by a separator line, as in a Markdown table; expected a row;"
+                            + " export the table as CSV");
         }
         quotedHeader = !header.quoted().isEmpty();
         if (numbersRows(header.texts().size())) { name("", 0); }
@@ -96,7 +96,7 @@ final class CsvRows extends RowReader {
         }
         if (columns.stream().noneMatch(ColumnNames::isUsual)
                 && columns.stream().anyMatch(name -> TEXT.matcher(name).find())) {
-            notes = "the names of its columns are " + CellReader.shortened(String.join(", ", columns))
+            notes = "the header is read as " + CellReader.shortened(String.join(", ", columns))
                     + "; if these are values, add a first line with names";
         }
     }
@@ -146,8 +146,9 @@ final class CsvRows extends RowReader {
             String column = columns.get(i);
             String text = row.texts().get(i);
             if (!row.quoted().get(i) && NO_VALUE.matcher(text).matches()) {
-                throw new BadRowException(origin, "column " + column + ": the cell is " + text
-                        + ", which programs write if there is no value; leave the cell empty, or put it in quotes if this is its text");
+                throw new BadRowException(origin, "column " + column + ": the cell is " + text + ", a common"
+                        + " placeholder for a missing value; leave the cell empty, or put it in quotes if this is its"
+                        + " text");
             }
             boolean none = text.equals("\\N") && !row.quoted().get(i); // MySQL, PostgreSQL and Hive
             if (!unnamed.contains(column) || !text.isBlank()) { fields.put(column, none ? "" : text); }

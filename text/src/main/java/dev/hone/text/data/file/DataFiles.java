@@ -103,8 +103,8 @@ public final class DataFiles {
     private static Matcher name(Path file) {
         Matcher name = matched(file);
         if (!name.matches()) {
-            throw new DataException(file + " is not a kind of data file that is read: expected a name ending in "
-                    + KNOWN + "; " + OtherFormat.advice(file).orElse("rename or convert it"));
+            throw new DataException(file + " is not a supported type of data file: expected a name ending in " + KNOWN
+                    + "; " + OtherFormat.advice(file).orElse("rename or convert it"));
         }
         return name;
     }

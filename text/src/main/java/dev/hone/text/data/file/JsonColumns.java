@@ -45,7 +45,8 @@ final class JsonColumns extends RowReader {
                 JsonToken value = parser.nextToken();
                 if (columns.putIfAbsent(name, parser) != null || value != START_OBJECT && value != START_ARRAY) {
                     throw new DataException(JsonRows.here(file, parser) + ": found " + value + " in the field " + name
-                            + ", expected a column in each field, as in those before it; write the rows one by one (pandas: orient=\"records\", lines=True)");
+                            + ", expected a whole column, as in the preceding fields; write the rows one by one"
+                            + " (pandas: orient=\"records\", lines=True)");
                 }
             }
         } catch (JacksonException e) {
@@ -78,8 +79,9 @@ final class JsonColumns extends RowReader {
         }
         if (keys.size() > 1) {
             throw new DataException(Origin.row(file, number) + ": the columns " + String.join(", ", columns.keySet())
-                    + " have different rows here (" + String.join(", ", keys)
-                    + "), expected the same in each; write the rows one by one (pandas: orient=\"records\", lines=True)");
+                    + " have different row keys here (" + String.join(", ", keys)
+                    + "), expected the same keys in every column; write the rows one by one (pandas:"
+                    + " orient=\"records\", lines=True)");
         }
         return fields.isEmpty() ? Optional.empty() : Optional.of(new Row(fields, Origin.row(file, number)));
     }

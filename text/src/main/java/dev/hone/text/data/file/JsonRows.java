@@ -113,7 +113,7 @@ final class JsonRows extends RowReader {
             String name = parser.currentName();
             parser.nextToken();
             if (fields.replace(name, parser.readValueAsTree()) != null) {
-                throw new DataException(origin + ": field " + name + " stands twice in one object; keep one of them");
+                throw new DataException(origin + ": field " + name + " occurs twice in one object; keep one of them");
             }
         }
         return Row.of(fields, origin);
@@ -123,7 +123,8 @@ final class JsonRows extends RowReader {
     private void end() {
         end = Optional.empty();
         if (layout.kind() == Kind.IN_EXPORT && nextField()) {
-            throw new DataException(here(file, parser) + ": found a second table, expected one; export each by itself");
+            throw new DataException(here(file, parser) + ": found a second table, expected one; export each table to"
+                    + " its own file");
         }
         if (layout.kind() == Kind.IN_FIELD || layout.kind() == Kind.SPLIT) {
             while (parser.nextToken() == PROPERTY_NAME) {
@@ -136,8 +137,8 @@ final class JsonRows extends RowReader {
                 if (parser.nextToken() == START_ARRAY && parser.nextToken() != END_ARRAY) {
                     if (JsonLayout.holdsRows(name, before, parser.readValueAsTree())) {
                         throw new DataException(here(file, parser) + ": found rows in the field " + name + " and in "
-                                + layout.field()
-                                + ", expected one list of rows in a file; save each in a file of its own");
+                                + layout.field() + ", expected one list of rows in a file; save each list in its own"
+                                + " file");
                     }
                     while (parser.nextToken() != END_ARRAY) { parser.skipChildren(); }
                 }
@@ -146,7 +147,7 @@ final class JsonRows extends RowReader {
         }
         if (parser.nextToken() != null) {
             throw new DataException(
-                    here(file, parser) + ": found more after the end of the list, expected one list in the file");
+                    here(file, parser) + ": found more data after the end of the list, expected one list in the file");
         }
     }
 

@@ -13,7 +13,8 @@ enum OtherFormat {
             "write its rows as JSON Lines: load_from_disk(\"FOLDER\").to_json(\"rows.jsonl\") with Hugging Face Datasets,"
                     + " for each split of a DatasetDict"),
     /** Includes the files of {@code torch.save}. */
-    PICKLE("pkl|pickle|pt|pth|npy|npz", "a file of Python objects", "\u0080[\2-\5][c}(\\].\u0095]|\u0093NUMPY",
+    PICKLE("pkl|pickle|pt|pth|npy|npz",
+            "a file of serialized Python objects", "\u0080[\2-\5][c}(\\].\u0095]|\u0093NUMPY",
             "write its rows as JSON Lines in Python: json.dumps(row) for each, or DataFrame.to_json(\"rows.jsonl\","
                     + " orient=\"records\", lines=True)"),
     /** Databases. */
@@ -22,20 +23,21 @@ enum OtherFormat {
                     + " 'rows.parquet' in DuckDB"),
     /** Texts with a layout. */
     DOCUMENT("docx?|odt|rtf|pdf|epub|html?", "a document", "%PDF|\\{\\\\rtf|(?i:<!doctype html|<html)",
-            "save its text as .txt, a text a line"),
+            "save its text as .txt, one text per line"),
     /** Archives. */
     ARCHIVE("zip|tar|tgz|7z|rar|bz2|xz|lz4|br", "an archive",
             "PK\3\4|BZh[1-9]1AY|\u00fd7zXZ|7z\u00bc\u00af|Rar!|\4\"M\u0018",
             "unpack it and name the files in it; .gz and .zst are read as they are"),
     /** Old Excel files and others of that time. */
-    OFFICE("ppt|pptx|msg", "a file of an office program", "\u00d0\u00cf\u0011\u00e0",
+    OFFICE("ppt|pptx|msg", "an office document", "\u00d0\u00cf\u0011\u00e0",
             "save the rows as CSV (in Excel: Save As, \"CSV UTF-8\")"),
     /** Tables of other systems. */
-    TABLE("avro|orc|h5|hdf5|rds|rdata|rda|sav|dta|sas7bdat|tfrecord|lance|msgpack", "a table of another program",
+    TABLE("avro|orc|h5|hdf5|rds|rdata|rda|sav|dta|sas7bdat|tfrecord|lance|msgpack",
+            "a table in another program's format",
             "Obj\1|ORC|\u0089HDF|RDX[23]|RDA[23]",
             "convert it to Parquet, CSV or JSON Lines with the program that wrote it"),
     /** Settings and markup. */
-    MARKUP("xml|ya?ml|toml", "markup", "<\\?xml", "write its rows as JSON Lines, a JSON object a line");
+    MARKUP("xml|ya?ml|toml", "markup", "<\\?xml", "write its rows as JSON Lines, one JSON object per line");
 
     /** The number of bytes needed to detect a format. */
     static final int LONGEST = 64;
@@ -63,7 +65,7 @@ enum OtherFormat {
     static void refuse(Path file, String first) {
         Arrays.stream(values()).filter(format -> format.begins.matcher(first).lookingAt()).findFirst()
                 .ifPresent(format -> {
-                    throw new DataException(file + " is " + format.what + " in spite of its name: " + format.way);
+                    throw new DataException(file + " is " + format.what + " despite its name: " + format.way);
                 });
     }
 }

@@ -73,8 +73,9 @@ final class QuoteDetector {
                 .collect(Collectors.toCollection(TreeSet::new));
         if (found.isEmpty() || !found.stream().allMatch(escape -> escape.matches("\\\\" + signs))) { return false; }
         if (found.stream().anyMatch(escape -> !escape.matches("\\\\[ntr]"))) { return true; }
-        throw new DataException(where + ": " + String.join(" and ", found) + " may be a line break or tab, as databases"
-                + " write it, or these two characters; save the table as CSV with the texts in quotes, or as JSON Lines");
+        throw new DataException(where + ": " + String.join(" and ", found) + " is ambiguous: it may be an escaped line"
+                + " break or tab, as in database exports, or two literal characters; save the table as CSV with the"
+                + " texts in quotes, or as JSON Lines");
     }
 
     /** Whether a table without quoting has a backslash before each separator and quote inside a cell. */

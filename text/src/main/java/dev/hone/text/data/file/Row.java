@@ -147,7 +147,7 @@ public record Row(ObjectNode fields, Origin origin) {
             case OBJECT -> "an object with the fields " + String.join(", ", value.propertyNames());
             case STRING -> "the text " + shortened(value);
             case NUMBER -> "the number " + shortened(value);
-            case BOOLEAN -> "the truth value " + value;
+            case BOOLEAN -> "the boolean " + value;
             case NULL -> "null";
             default -> "nothing";
         };

@@ -69,7 +69,7 @@ final class JinjaNumbers {
             default -> {
                 double power = Math.pow(left, right);
                 if (!Double.isFinite(power) && Double.isFinite(left) && Double.isFinite(right)) {
-                    throw new JinjaError("the result of ** is no number that a float can hold");
+                    throw new JinjaError("the result of ** cannot be represented as a float");
                 }
                 yield power;
             }

@@ -122,13 +122,14 @@ final class JinjaParser extends JinjaExpressions {
                 yield new JinjaNode<>(line, scope -> JinjaNode.all(body, scope.inner()));
             }
             case "break", "continue" -> {
-                if (loops == 0) { throw JinjaError.at(line, "'" + tag + "' stands outside of a loop"); }
+                if (loops == 0) { throw JinjaError.at(line, "'" + tag + "' is outside of a loop"); }
                 yield new JinjaNode<>(line, scope -> tag.equals("break") ? Flow.BREAK : Flow.CONTINUE);
             }
-            case "extends", "import", "from", "include" -> throw JinjaError.at(line, "the tag '" + tag
-                    + "' needs another template, and a chat template is read alone: copy the other one's text into it");
+            case "extends", "import", "from", "include" -> throw JinjaError.at(line, "the tag '" + tag + "' needs"
+                    + " another template, but a chat template must be self-contained: copy the other template's text"
+                    + " into it");
             default -> throw JinjaError.at(line, tag.startsWith("end") || tag.equals("else") || tag.equals("elif")
-                    ? "the tag '" + tag + "' closes nothing that is open here"
+                    ? "the tag '" + tag + "' has no matching opening tag"
                     : "the tag '" + tag + "' is not supported; supported are autoescape, block, break, call, continue, "
                             + "filter, for, generation, if, macro, raw, set, with");
         };
@@ -241,7 +242,7 @@ final class JinjaParser extends JinjaExpressions {
         String name = name("the name of the block");
         if (!blocks.add(name)) { throw JinjaError.at(line, "the block '" + name + "' is defined twice"); }
         boolean scoped = skip("scoped");
-        if (skip("required")) { throw JinjaError.at(line, "the required block '" + name + "' is filled by nothing"); }
+        if (skip("required")) { throw JinjaError.at(line, "the required block '" + name + "' is never filled"); }
         List<JinjaNode<Flow>> body = closed("endblock", 0, name);
         return statement(line, scope -> JinjaNode.all(body, scoped ? scope.scoped() : scope.ofBlocks().inner()));
     }
@@ -347,7 +348,7 @@ final class JinjaParser extends JinjaExpressions {
                     ? expression()
                     : constant(line, new JinjaValue.Undefined("parameter '" + name + "' was not provided"));
             if (parameters.put(name, value) != null) {
-                throw JinjaError.at(line, "the parameter '" + name + "' stands twice");
+                throw JinjaError.at(line, "the parameter '" + name + "' is declared twice");
             }
             return name;
         });

@@ -29,8 +29,8 @@ final class JinjaRun {
     void steps(long count) {
         steps -= count;
         if (steps < 0) {
-            throw new JinjaError("the template did more than " + MAX_STEPS
-                    + " operations for one conversation: look for a loop that runs away");
+            throw new JinjaError("the template did more than " + MAX_STEPS + " operations for one conversation: look"
+                    + " for an endless loop");
         }
     }
 
@@ -46,8 +46,8 @@ final class JinjaRun {
     /** Checks the length of a new text. */
     void length(long length) {
         if (length > MAX_TEXT) {
-            throw new JinjaError("the template makes too much text: at most " + MAX_TEXT
-                    + " characters in one text and " + MAX_TOTAL_TEXT + " in all are allowed");
+            throw new JinjaError("the template produces too much text: the limits are " + MAX_TEXT + " characters per"
+                    + " string and " + MAX_TOTAL_TEXT + " in total");
         }
     }
 

@@ -62,7 +62,7 @@ public record JinjaTemplate(List<JinjaNode<Flow>> body, boolean generates) {
             }
             case Collection<?> list -> list.stream().map(item -> value(where, item, depth + 1)).toList();
             default -> throw new TemplateException("the variable '" + where + "' holds a " + value.getClass().getName()
-                    + ": expected what JSON has (text, number, true, false, null, list, map)");
+                    + ": expected a JSON value (text, number, true, false, null, list, map)");
         };
     }
 }

@@ -88,9 +88,9 @@ final class JinjaWriter {
                     ? "Object of type " + JinjaValue.type(value) + " is not JSON serializable"
                             + (value instanceof JinjaValue.Undefined undefined ? ": " + undefined.why() : "")
                     : value instanceof JinjaValue.Function function
-                            ? "the function '" + function.name() + "' has no text: call it"
-                            : "a " + JinjaValue.type(value)
-                                    + " has no text: turn it into a list with the filter 'list'");
+                            ? "the function '" + function.name() + "' cannot be printed: call it"
+                            : "a " + JinjaValue.type(value) + " cannot be printed: turn it into a list with the filter"
+                                    + " 'list'");
         };
     }
 

@@ -98,13 +98,14 @@ class CsvRowsTest {
         assertThat(tsv("prompt\tcompletion\nWhich angle?\t$\\theta = \\pi$\n"))
                 .containsExactly("{\"prompt\":\"Which angle?\",\"completion\":\"$\\\\theta = \\\\pi$\"}");
         TestRows.refused(folder, "a.tsv", "prompt\tcompletion\n3+4?\t7\nWho?\tAnn\\nBob\n")
-                .hasMessageContaining("a.tsv, line 3: \\n may be a line break or tab").hasMessageContaining("as CSV");
+                .hasMessageContaining("a.tsv, line 3: \\n is ambiguous: it may be an escaped line break or tab")
+                .hasMessageContaining("as CSV");
     }
 
     @Test
     void tablesMadeForReadingAreRefused() throws IOException {
         refused("| prompt | completion |\n|---|---|\n| 3+4? | 7 |\n")
-                .hasMessageContaining("there is a line below the names");
+                .hasMessageContaining("the header is followed by a separator line");
     }
 
     /** A quote may come first long after the rows that are looked at for the separator. */

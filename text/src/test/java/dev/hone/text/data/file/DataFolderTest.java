@@ -70,7 +70,8 @@ class DataFolderTest {
         Path values = Files.writeString(folder.resolve("c.csv"), "3+4?,7\n5+5?,10\n");
         assertThat(DataFolder.notes(List.of(table.toString(), text.toString(), values.toString()))).containsExactly(
                 table + ": reading a table: the header is on line 3, the lines above it are ignored: Our questions,",
-                text + ": reading a table: its first line has names of columns",
-                values + ": reading a table: the names of its columns are 3+4?, 7; if these are values, add a first line with names");
+                text + ": reading a table: its first line is read as a header",
+                values + ": reading a table: the header is read as 3+4?, 7;"
+                        + " if these are values, add a first line with names");
     }
 }

@@ -82,7 +82,7 @@ class JsonRowsTest {
                 + ",\"truncated_cells\":[]},{\"row_idx\":1,\"row\":" + SUM + "}],\"num_rows_total\":2}");
         TestRows.refused(folder, "a.json", "{\"train\": [" + TREE + "],\n\"test\": [" + SUM + "]}")
                 .hasMessageContaining("a.json, line 2: found rows in the field test and in train")
-                .hasMessageContaining("each in a file of its own");
+                .hasMessageContaining("each list in its own file");
         TestRows.refused(folder, "a.json", "{\"data\": [{\"text\": \"Sums\"}], \"question\": \"3+4?\"}")
                 .hasMessageContaining("found the field question next to data");
     }
@@ -91,11 +91,11 @@ class JsonRowsTest {
     void columnsOfDifferentRowsAreRefused() throws IOException {
         TestRows.refused(folder, "a.json",
                 "{\"prompt\":{\"0\":\"Which tree?\",\"1\":\"3+4?\"},\"completion\":{\"0\":\"An oak.\",\"2\":\"7\"}}")
-                .hasMessageContaining("row 2: the columns prompt, completion have different rows here (1, 2)")
+                .hasMessageContaining("row 2: the columns prompt, completion have different row keys here (1, 2)")
                 .hasMessageContaining("orient=\"records\"");
         TestRows.refused(folder, "a.json", "{\"prompt\":{\"0\":\"3+4?\"},\"completion\":{\"0\":\"7\"},\"id\":3}")
                 .hasMessageContaining("field id")
-                .hasMessageContaining("expected a column in each field");
+                .hasMessageContaining("expected a whole column");
     }
 
     @Test
