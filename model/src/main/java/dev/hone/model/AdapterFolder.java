@@ -31,20 +31,19 @@ public final class AdapterFolder {
     public static Path baseFolder(Path folder) {
         HubConfig config = HubConfig.readFile(folder.resolve(CONFIG));
         String name = base(folder).orElseThrow(() -> new ModelException(folder.resolve(CONFIG)
-                + " has no base_model_name_or_path: expected the folder of the model that the adapter belongs to. Add it"
-                + " there, or merge the adapter with hone merge --base"));
+                + " has no base_model_name_or_path: expected the folder of the adapter's base model. Add it there, or"
+                + " merge the adapter with hone merge --base"));
         Path found = Stream.of(folder.resolve(name), Path.of(name)).map(GgufFolder::of).filter(Files::isDirectory)
                 .findFirst()
                 .orElseGet(() -> fetched(folder, name + config.text("revision").map(each -> "@" + each).orElse("")));
         if (!Files.isDirectory(found)) {
-            throw new ModelException("no folder " + name + ", which base_model_name_or_path of "
-                    + folder.resolve(CONFIG)
-                    + " names: expected the model that the adapter belongs to. Write its folder there, or its name on the"
+            throw new ModelException("no folder " + name + " (base_model_name_or_path in " + folder.resolve(CONFIG)
+                    + "): expected the adapter's base model. Set that field to the model's folder or to its name on the"
                     + " Hugging Face hub");
         }
         if (isAdapter(found)) {
-            throw new ModelException("the base " + found + " of the adapter " + folder
-                    + " is an adapter itself: expected" + " a whole model. Make one of it with hone merge");
+            throw new ModelException("the base " + found + " of the adapter " + folder + " is an adapter itself:"
+                    + " expected a full model. Merge it first with hone merge");
         }
         return found;
     }
@@ -90,9 +89,9 @@ public final class AdapterFolder {
     /** @throws ModelException if the folder has no {@code adapter_model.safetensors} */
     public static void requireWeights(Path folder) {
         if (!Files.isRegularFile(folder.resolve(WEIGHTS))) {
-            throw new ModelException("no " + WEIGHTS + " in " + folder + ": expected the adapter's tensors beside "
-                    + CONFIG
-                    + ". An older adapter_model.bin has to be saved again with PEFT (safe_serialization=True)");
+            throw new ModelException("no " + WEIGHTS + " in " + folder + ": expected the adapter's tensors next to "
+                    + CONFIG + ". An older adapter_model.bin has to be saved again with PEFT"
+                    + " (safe_serialization=True)");
         }
     }
 }

@@ -67,7 +67,7 @@ public final class DefaultConfigs {
                 ? " in every key"
                 : " but for " + own.stream().limit(SHOWN).collect(Collectors.joining(", "))
                         + (own.size() > SHOWN ? " and " + (own.size() - SHOWN) + " more" : ""))
-                + "; where it computes the same, write \"model_type\": \"" + nearest.getKey() + "\" there";
+                + "; if the architecture is the same, set \"model_type\": \"" + nearest.getKey() + "\" in config.json";
     }
 
     private static Set<String> keys(JsonNode config) {

@@ -78,7 +78,7 @@ public enum GgufArchitecture {
                 .orElseThrow(() -> new ModelException(file.path() + " holds a model of the architecture '"
                         + name.replaceAll("\\p{Cntrl}", "?")
                         + (file.metadata().has(name + ".expert_count") ? "' with experts" : "'") + ", expected one of "
-                        + titles() + ": take the model's safetensors release"));
+                        + titles() + ": use the model's safetensors release"));
     }
 
     /** The architecture for a configuration's {@code model_type}. */
@@ -136,9 +136,8 @@ public enum GgufArchitecture {
         int parts = file.metadata().path("split.count").asInt(1);
         if (parts > 1) {
             throw new ModelException(file.path() + " is part " + (file.metadata().path("split.no").asInt(0) + 1)
-                    + " of "
-                    + parts + ", expected a whole model: join the parts with llama-gguf-split --merge, or take the"
-                    + " model's safetensors release");
+                    + " of " + parts + ", expected a whole model: join the parts with llama-gguf-split --merge, or use"
+                    + " the model's safetensors release");
         }
         Map<String, long[]> shapes = file.tensors().stream()
                 .collect(Collectors.toMap(GgufFile.Entry::name, GgufFile.Entry::shape));
@@ -236,15 +235,16 @@ public enum GgufArchitecture {
         ModelSpec.Attention attention = spec.attention();
         int columns = attention.heads() * attention.headSize();
         if ((this == QWEN2 || this == PHI3) && columns != spec.size().hidden()) {
-            throw new ModelException("the heads have " + columns + " columns, expected the hidden_size "
-                    + spec.size().hidden() + ": llama.cpp opens no other " + title);
+            throw new ModelException("the attention heads have a total width of " + columns + ", expected the"
+                    + " hidden_size " + spec.size().hidden() + ": llama.cpp requires this for the"
+                    + " architecture " + title);
         }
         if (this == PHI3) {
             attention.windows().stream().filter(window -> window > 0 && window < spec.size().positions()).findFirst()
                     .ifPresent(window -> {
                         throw new ModelException("the model looks back " + window + " tokens of "
-                                + spec.size().positions() + " (sliding_window): llama.cpp lets this architecture look"
-                                + " back to the start, so that longer texts would get other answers. Export a model"
+                                + spec.size().positions() + " (sliding_window), but llama.cpp uses full attention for"
+                                + " this architecture, so longer texts would give different outputs. Export a model"
                                 + " without a window, or one whose max_position_embeddings is at most the window");
                     });
         }

@@ -40,8 +40,8 @@ public final class GgufFolder {
             if (!Files.isDirectory(folder)) { make(file, folder); }
             return folder;
         } catch (IOException e) {
-            throw new ModelException("no folder could be made for " + path + " (" + e
-                    + "): expected room in the cache. Set HF_HOME to a folder that can be written to", e);
+            throw new ModelException("cannot create a cache folder for " + path + " (" + e + "). Free some space, or"
+                    + " set HF_HOME to a writable folder", e);
         }
     }
 

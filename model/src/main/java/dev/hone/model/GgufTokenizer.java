@@ -79,14 +79,15 @@ public final class GgufTokenizer {
         List<String> tokens = keys.path(KEYS + "tokens").valueStream().map(token -> token.asString("")).toList();
         List<Integer> types = keys.path(KEYS + "token_type").valueStream().map(type -> type.asInt(NORMAL)).toList();
         if (tokens.isEmpty() || !types.isEmpty() && types.size() != tokens.size()) {
-            throw new DataException("the file has %d tokens with %d types, expected one type for each: fetch it again"
+            throw new DataException(
+                    "the file has %d tokens with %d types, expected one type for each: download it again"
                     .formatted(tokens.size(), types.size()));
         }
         ObjectNode root = switch (kind) {
             case "gpt2" -> byteLevel(keys);
             case "llama" -> sentencePiece(keys, tokens);
-            default -> throw new DataException("the file's tokenizer is of the kind '" + kind
-                    + "', expected gpt2 (byte-level BPE) or llama (SentencePiece): take the model's safetensors release");
+            default -> throw new DataException("the file's tokenizer has the type '" + kind + "', expected gpt2"
+                    + " (byte-level BPE) or llama (SentencePiece): use the model's safetensors release");
         };
         ObjectNode vocabulary = root.withObject("/model").putObject("vocab");
         ArrayNode added = root.putArray("added_tokens");
@@ -123,7 +124,7 @@ public final class GgufTokenizer {
         String name = keys.path(KEYS + "pre").asString("");
         return CUTS.stream().filter(cut -> List.of(cut.names().split("\\|")).contains(name)).findFirst()
                 .orElseThrow(() -> new DataException(
-                        "the file's tokenizer cuts texts as '%s', expected one of %s: take the model's safetensors release"
+                        "the file's pre-tokenizer is '%s', expected one of %s: use the model's safetensors release"
                                 .formatted(name, CUTS.stream().map(Cut::name).collect(Collectors.joining(", ")))));
     }
 
@@ -150,7 +151,7 @@ public final class GgufTokenizer {
     private static ObjectNode sentencePiece(ObjectNode keys, List<String> tokens) {
         List<Float> scores = keys.path(KEYS + "scores").valueStream().map(score -> score.floatValue()).toList();
         if (scores.size() != tokens.size()) {
-            throw new DataException("the file has %d tokens with %d scores, expected one for each: fetch it again"
+            throw new DataException("the file has %d tokens with %d scores, expected one for each: download it again"
                     .formatted(tokens.size(), scores.size()));
         }
         ObjectNode root = JSON.readTree("""
@@ -217,8 +218,8 @@ public final class GgufTokenizer {
         Vocabulary vocabulary = tokenizer.vocabulary();
         Path file = Tokenizer.file(folder).orElseThrow();
         if (!file.endsWith("tokenizer.json") || vocabulary.size() > rows) {
-            throw new DataException(file + " has " + vocabulary.size() + " tokens for " + rows
-                    + " rows of the model, expected a tokenizer.json with at most as many");
+            throw new DataException(file + " has " + vocabulary.size() + " tokens, but the model has " + rows
+                    + " embedding rows: expected a tokenizer.json with at most one token per row");
         }
         ObjectNode root = JSON.readTree(file.toFile()).asObject();
         boolean pieces = root.path("model").path("byte_fallback").asBoolean(false);
@@ -288,7 +289,7 @@ public final class GgufTokenizer {
         }
         steps.remove("Replace");
         if (!steps.isEmpty() && !steps.equals(List.of("Prepend"))) {
-            throw unknown(file, "prepares texts with " + steps);
+            throw unknown(file, "normalizes text with " + steps);
         }
         return !steps.isEmpty();
     }
@@ -298,7 +299,8 @@ public final class GgufTokenizer {
         for (JsonNode step : steps(root, "pre_tokenizer")) {
             switch (step.path("type").asString("")) {
                 case "Split" -> patterns.add(step.path("pattern").path("Regex").asString("")
-                        + (step.path("behavior").asString("").equals("Isolated") ? "" : " with other borders"));
+                        + (step.path("behavior").asString("").equals("Isolated") ? "" : " with a behavior other than"
+                        + " Isolated"));
                 case "Digits" -> patterns.add(step.path("individual_digits").asBoolean(false) ? DIGIT : DIGIT + "+");
                 case "ByteLevel" -> {
                     if (step.path("use_regex").asBoolean(true)) { patterns.add(GPT2); }
@@ -312,8 +314,8 @@ public final class GgufTokenizer {
                 && steps(root, "normalizer").stream().allMatch(step -> step.path("type").asString("").equals("NFC"));
         return CUTS.stream().filter(cut -> plain && cut.patterns().equals(patterns) && cut.wholeFirst() == wholeFirst)
                 .findFirst().orElseThrow(() -> unknown(file, plain
-                        ? "cuts texts by the pattern " + String.join(" and ", patterns)
-                        : "is of the kind " + root.path("model").path("type").asString("")));
+                        ? "splits text with the pattern " + String.join(" and ", patterns)
+                        : "has the type " + root.path("model").path("type").asString("")));
     }
 
     private static List<JsonNode> steps(ObjectNode root, String key) {
@@ -326,7 +328,7 @@ public final class GgufTokenizer {
 
     private static DataException unknown(Path file, String what) {
         return new DataException(
-                file + " " + what + ", which llama.cpp has no name for: expected a tokenizer like that of "
+                file + " " + what + ", which llama.cpp does not support: expected a tokenizer like that of "
                         + CUTS.stream().map(Cut::name).collect(Collectors.joining(", ")) + " or SentencePiece's BPE");
     }
 }

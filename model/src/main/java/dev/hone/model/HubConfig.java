@@ -118,7 +118,7 @@ public final class HubConfig {
     /** Throws an exception if the flag is set to the other value. */
     public void requireFlag(String key, boolean expected) {
         if (flag(key, expected) != expected) {
-            throw wrong(key, !expected, expected + ": the other form of this family is not there");
+            throw wrong(key, !expected, expected + ": other variants of this family are not supported");
         }
     }
 
@@ -183,7 +183,7 @@ public final class HubConfig {
         int columns = (int) (headSize * turned);
         if (turned > 1 || columns == 0 || columns % 2 != 0) {
             throw wrong("partial_rotary_factor", turned,
-                    "a share that makes pairs of a head's " + headSize + " columns");
+                    "a fraction that selects an even number of a head's " + headSize + " dimensions");
         }
         return new RopeSpec(base, columns, false, scaling(given, columns / 2, positions));
     }
@@ -236,7 +236,8 @@ public final class HubConfig {
     private List<Double> factors(JsonNode given, String key, int pairs) {
         List<Double> factors = new ArrayList<>();
         given.path(key).forEach(factor -> factors.add(positive(key, factor)));
-        if (factors.size() != pairs) { throw wrong(key, given.path(key), pairs + " numbers, one for each pair"); }
+        if (factors.size() != pairs) { throw wrong(key, given.path(key), pairs + " numbers, one for each pair of rotary"
+                + " dimensions"); }
         return factors;
     }
 

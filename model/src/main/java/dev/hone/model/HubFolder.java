@@ -61,7 +61,7 @@ public final class HubFolder {
             Files.createDirectories(folder);
         } catch (IOException e) {
             throw new ModelException(
-                    "cannot create " + folder + ": " + e + ". Choose an output folder that can be written", e);
+                    "cannot create " + folder + ": " + e + ". Choose a writable output folder", e);
         }
     }
 

@@ -144,8 +144,8 @@ public record TokenBatch(Tensor ids, Tensor positions, Packed packed, Tensor tar
      */
     public void requireSeparate(String who) {
         if (packed.isBranched()) {
-            throw new IllegalArgumentException("sequences that share their first tokens: " + who
-                    + ". Write them out with Packed.separate()");
+            throw new IllegalArgumentException("the batch has sequences with a shared prefix, but " + who + ". Expand"
+                    + " them with Packed.separate()");
         }
     }
 }

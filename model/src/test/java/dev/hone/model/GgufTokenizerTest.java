@@ -68,7 +68,7 @@ class GgufTokenizerTest {
     @ValueSource(strings = {"bert_wordpiece", "t5_unigram"})
     void othersAreRefused(String name) {
         assertThatThrownBy(() -> GgufTokenizer.keys(Golden.path("tokenizers", name), 520))
-                .hasMessageContaining("which llama.cpp has no name for").hasMessageContaining("gpt-2, smollm");
+                .hasMessageContaining("which llama.cpp does not support").hasMessageContaining("gpt-2, smollm");
     }
 
     /** llama-vocab.cpp has both names for one way of cutting: capitals begin a word, and digits stand alone. */
@@ -90,10 +90,10 @@ class GgufTokenizerTest {
         assertThatThrownBy(() -> GgufTokenizer.write(keys("{}"), folder)).hasMessageContaining("0 tokens");
         assertThatThrownBy(() -> GgufTokenizer.write(keys("""
                 {"tokenizer.ggml.model": "rwkv", "tokenizer.ggml.tokens": ["a"]}"""), folder))
-                .hasMessageContaining("kind 'rwkv', expected gpt2");
+                .hasMessageContaining("type 'rwkv', expected gpt2");
         assertThatThrownBy(() -> GgufTokenizer.write(keys("""
                 {"tokenizer.ggml.model": "gpt2", "tokenizer.ggml.pre": "odd", "tokenizer.ggml.tokens": ["a"]}"""),
-                folder)).hasMessageContaining("as 'odd', expected one of gpt-2");
+                folder)).hasMessageContaining("pre-tokenizer is 'odd', expected one of gpt-2");
         assertThatThrownBy(() -> GgufTokenizer.write(
                 keys("""
                         {"tokenizer.ggml.model": "llama", "tokenizer.ggml.tokens": ["a"], "tokenizer.ggml.token_type": [1, 1]}"""),

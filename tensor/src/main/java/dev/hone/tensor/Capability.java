@@ -48,7 +48,7 @@ public record Capability(String kernels, boolean bf16, String reason) {
         if (BF16_INSTRUCTIONS.stream().noneMatch(has::contains)) {
             return new Capability(kernels, false, "this processor has no bf16 instructions");
         }
-        return limit.map(given -> new Capability(kernels, false, given + " leaves out the bf16 instructions"))
+        return limit.map(given -> new Capability(kernels, false, given + " disables the bf16 instructions"))
                 .orElseGet(() -> new Capability(kernels, true, "this processor has bf16 instructions"));
     }
 

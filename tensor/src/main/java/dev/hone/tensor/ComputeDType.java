@@ -28,8 +28,8 @@ public enum ComputeDType {
     Optional<String> note(Capability device) {
         return switch (this) {
             case AUTO -> Optional.of("computing in " + settled(device) + ": " + device.reason());
-            case BF16 -> Optional.of("warning: computing in bf16 is slow here: " + device.reason()
-                    + "; fp32 is faster, and what --dtype auto takes").filter(slow -> !device.bf16());
+            case BF16 -> Optional.of("warning: computing in bf16 is slow here: " + device.reason() + "; fp32 is faster,"
+                    + " and --dtype auto selects it").filter(slow -> !device.bf16());
             case FP32, FP64 -> Optional.empty();
         };
     }

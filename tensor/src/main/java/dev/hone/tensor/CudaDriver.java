@@ -53,8 +53,8 @@ final class CudaDriver {
             MemorySegment bytes = arena.allocate(UUID_BYTES);
             int error = CLibrary.call(driver, "cuInit", 0) | CLibrary.call(driver, "cuDeviceGetUuid_v2", bytes, device);
             if (error != 0) {
-                throw new IllegalStateException("the CUDA driver does not identify device " + device
-                        + ": see whether nvidia-smi lists it");
+                throw new IllegalStateException("cannot read the identity of device " + device + " from the CUDA"
+                        + " driver: check that nvidia-smi lists it");
             }
             return HexFormat.of().formatHex(bytes.toArray(ValueLayout.JAVA_BYTE));
         }
@@ -70,8 +70,9 @@ final class CudaDriver {
             int first = CLibrary.call(driver, "cuDeviceGetAttribute", major, MAJOR, device);
             int second = CLibrary.call(driver, "cuDeviceGetAttribute", minor, MINOR, device);
             if (begun != 0 || first != 0 || second != 0) {
-                throw new IllegalStateException("the CUDA driver tells nothing of device " + device + " (errors "
-                        + begun + ", " + first + ", " + second + "): see whether nvidia-smi lists it");
+                throw new IllegalStateException("cannot read the compute capability of device " + device + " from the"
+                        + " CUDA driver (errors " + begun + ", " + first + ", " + second + "): check that nvidia-smi"
+                        + " lists it");
             }
             return new Version(major.get(ValueLayout.JAVA_INT, 0), minor.get(ValueLayout.JAVA_INT, 0));
         }
@@ -89,8 +90,8 @@ final class CudaDriver {
             int error = CLibrary.call(driver, "cuInit", 0)
                     | CLibrary.call(driver, "cuDeviceTotalMem_v2", bytes, device);
             if (error != 0) {
-                throw new IllegalStateException("the CUDA driver does not tell the memory of device " + device
-                        + ": see whether nvidia-smi lists it");
+                throw new IllegalStateException("cannot read the memory size of device " + device + " from the CUDA"
+                        + " driver: check that nvidia-smi lists it");
             }
             return bytes.get(ValueLayout.JAVA_LONG, 0);
         }
@@ -115,8 +116,8 @@ final class CudaDriver {
             error |= CLibrary.call(driver, "cuCtxPopCurrent_v2", context);
             error |= CLibrary.call(driver, "cuDevicePrimaryCtxRelease_v2", device);
             if (error != 0) {
-                throw new IllegalStateException("the CUDA driver does not tell the free memory of device " + device
-                        + ": see whether nvidia-smi lists it");
+                throw new IllegalStateException("cannot read the free memory of device " + device + " from the CUDA"
+                        + " driver: check that nvidia-smi lists it");
             }
             return free.get(ValueLayout.JAVA_LONG, 0) + cached(device);
         }

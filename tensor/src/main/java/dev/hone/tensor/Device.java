@@ -83,7 +83,8 @@ public record Device(Kind kind, int index) {
         new Checks().require(free >= LEAST_MEMORY, "device", toString(), String.format(Locale.ROOT,
                 "a GPU with free memory: %.1f of %.1f GiB are free", free / (double) (1 << 30),
                 all / (double) (1 << 30)),
-                "Another process fills it: nvidia-smi shows which. End it, or choose another device.").done();
+                "Another process is using its memory: nvidia-smi shows which. Stop it, or choose another"
+                        + " device.").done();
     }
 
     /**

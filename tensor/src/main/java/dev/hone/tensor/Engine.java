@@ -110,8 +110,8 @@ public final class Engine {
         try {
             return Loader.getCacheDir().toPath();
         } catch (IOException e) {
-            throw new UncheckedIOException("no folder to unpack the natives into could be made: set the system property"
-                    + " org.bytedeco.javacpp.cachedir to one that can be written", e);
+            throw new UncheckedIOException("cannot create a folder for unpacking the native libraries: set the system"
+                    + " property org.bytedeco.javacpp.cachedir to a writable folder", e);
         }
     }
 

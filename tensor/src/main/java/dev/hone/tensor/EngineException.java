@@ -34,16 +34,15 @@ public final class EngineException extends RuntimeException {
         } else if (reasons.contains("musl") || reasons.contains("ld-linux")) {
             advice = "Hone needs Linux with glibc 2.35 or newer; this system has another C library.";
         } else if (free < UNPACKED) {
-            advice = cache + " has " + (free >> 20) + " MB free, and the libraries need " + (UNPACKED >> 20)
-                    + " MB when they are unpacked. Make room, or choose another folder with the JVM option"
+            advice = cache + " has " + (free >> 20) + " MB free, and the libraries need " + (UNPACKED >> 20) + " MB"
+                    + " when they are unpacked. Free some space, or choose another folder with the JVM option"
                     + " -Dorg.bytedeco.javacpp.cachedir=FOLDER (for the hone command: in HONE_JAVA_OPTS).";
         } else if (reasons.contains("failed to map segment") || reasons.contains("Operation not permitted")) {
             advice = "Programs in " + cache + " may not be executed. Choose another folder with the JVM option"
                     + " -Dorg.bytedeco.javacpp.cachedir=FOLDER (for the hone command: in HONE_JAVA_OPTS).";
         } else {
-            advice = "Delete " + cache
-                    + ", then start again: the libraries are unpacked anew. Hone runs on Linux x86-64"
-                    + " with glibc 2.35 or newer, macOS on arm64, and Windows.";
+            advice = "Delete " + cache + ", then start again: the libraries are unpacked again. Hone runs on Linux"
+                    + " x86-64 with glibc 2.35 or newer, macOS on arm64, and Windows.";
         }
         return new EngineException("libtorch did not load. " + advice + " (" + reasons + ")", failure);
     }

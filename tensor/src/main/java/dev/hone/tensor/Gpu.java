@@ -60,13 +60,14 @@ public record Gpu(boolean natives, boolean loaded, List<String> missing, Optiona
         if (!natives) {
             return found == 0
                     ? Optional.empty()
-                    : Optional.of(new Problem("this machine has " + gpus(found) + ", but libtorch is the one for"
-                            + " processors",
-                            "Build with the natives for GPUs (HONE_BUILD_OPTS=-Pcuda ./hone doctor), or add the"
+                    : Optional.of(new Problem(
+                            "this machine has " + gpus(found) + ", but the CPU build of libtorch is loaded",
+                            "Build with the CUDA libraries (HONE_BUILD_OPTS=-Pcuda ./hone doctor), or add the"
                                     + " dependency dev.hone:hone-natives-cuda"));
         }
         if (driver.isEmpty()) {
-            return Optional.of(new Problem("the natives for GPUs are here, but no NVIDIA driver (libcuda.so.1)",
+            return Optional.of(new Problem(
+                    "the CUDA libraries are installed, but there is no NVIDIA driver (libcuda.so.1)",
                     "Install the driver 580 or newer; in a container start it with --gpus all"));
         }
         if (driver.getAsInt() < DRIVER) {
@@ -75,7 +76,7 @@ public record Gpu(boolean natives, boolean loaded, List<String> missing, Optiona
         }
         if (found == 0) {
             return Optional.of(new Problem("the NVIDIA driver sees no GPU",
-                    "See whether nvidia-smi lists one, and whether CUDA_VISIBLE_DEVICES hides it"));
+                    "Check that nvidia-smi lists one, and that CUDA_VISIBLE_DEVICES does not hide it"));
         }
         if (!missing.isEmpty()) {
             return Optional.of(new Problem("CUDA libraries are missing: " + String.join(", ", missing),

@@ -75,7 +75,7 @@ public final class SelfTest {
             double seconds = (System.nanoTime() - begun) / 1e9 / products;
             if (value != left.size(1) * 0.125) { // size · 0.5 · 0.25, which both types hold exactly
                 throw new IllegalStateException("a matrix product gave " + value + ", expected " + left.size(1) * 0.125
-                        + ": the natives do not compute rightly on this processor");
+                        + ": the native libraries give wrong results on this processor");
             }
             return seconds;
         }

@@ -318,8 +318,8 @@ public final class Tensor implements AutoCloseable {
     /** A view of {@code length} entries from {@code start} along an axis. */
     public Tensor narrow(int axis, long start, long length) {
         if (start < 0 || length < 0 || start + length > size(axis)) {
-            throw new IllegalArgumentException("narrow(axis " + axis + ", start " + start + ", length " + length
-                    + ") leaves the tensor " + describe());
+            throw new IllegalArgumentException("narrow(axis " + axis + ", start " + start + ", length " + length + ")"
+                    + " is out of bounds for the tensor " + describe());
         }
         return wrap(raw().narrow(axis, start, length));
     }

@@ -35,7 +35,7 @@ public final class Tensors {
      */
     public static Tensor pinned(DType dtype, long... shape) {
         if (Engine.cudaDevices() == 0) {
-            throw new IllegalStateException("page-locked memory without a CUDA device, which alone has a use for it");
+            throw new IllegalStateException("page-locked memory needs a CUDA device, but there is none");
         }
         try (BoolOptional pinned = new BoolOptional(true);
                 TensorOptions options = Types.options(dtype, Device.CPU).pinned_memory(pinned)) {

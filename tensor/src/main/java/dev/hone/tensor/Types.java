@@ -37,7 +37,7 @@ public final class Types {
 
     public static DType of(ScalarType type) {
         DType own = OURS.get(type.intern());
-        if (own == null) { throw new IllegalStateException("libtorch type " + type + " has no counterpart in Hone"); }
+        if (own == null) { throw new IllegalStateException("libtorch type " + type + " is not supported by Hone"); }
         return own;
     }
 

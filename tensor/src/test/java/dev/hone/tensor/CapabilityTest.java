@@ -62,7 +62,7 @@ class CapabilityTest {
         Capability played = linux(ZEN_4, limit);
         assertThat(played.bf16()).isEqualTo(expected == null);
         if (expected != null) {
-            assertThat(played.reason()).isEqualTo(expected + " leaves out the bf16 instructions");
+            assertThat(played.reason()).isEqualTo(expected + " disables the bf16 instructions");
             assertThat(linux(ZEN_2, limit).reason()).isEqualTo("this processor has no bf16 instructions");
         }
     }

@@ -190,9 +190,9 @@ public final class Adapter implements ModuleTree.ActiveAdapter {
     /** @throws ModelException for virtual tokens, because they cannot be merged into weights */
     public static void requireMergeable(AdapterSpec spec) {
         if (spec.virtualTokens() > 0) {
-            throw new ModelException("an adapter of virtual tokens (" + AdapterConfig.type(spec)
-                    + ") cannot be merged: its tokens stand before every sequence and change no weight of the model. Use"
-                    + " the adapter's folder as it is, wherever a model's folder is asked for");
+            throw new ModelException("an adapter of virtual tokens (" + AdapterConfig.type(spec) + ") cannot be merged:"
+                    + " its tokens are prepended to every sequence and change no model weights. Use the adapter's"
+                    + " folder in place of a model folder");
         }
     }
 

@@ -47,9 +47,10 @@ final class AdapterBuilder {
     /** The model's decoder; throws an exception for encoders, which do not support virtual tokens. */
     static Decoder decoder(Model model, AdapterSpec spec) {
         if (model.backbone() instanceof Decoder decoder) { return decoder; }
-        throw new ModelException("virtual tokens (" + AdapterConfig.type(spec) + ") for an encoder, model_type "
-                + model.backbone().config().modelType() + ": expected a causal decoder, since its first token, at"
-                + " which an encoder is read, would no longer be the first. Train a LoRA adapter instead");
+        throw new ModelException("virtual tokens (" + AdapterConfig.type(spec) + ") cannot be used with an encoder"
+                + " (model_type " + model.backbone().config().modelType() + "): expected a causal decoder. An encoder's"
+                + " output is read at its first token, which the virtual tokens would displace. Train a LoRA adapter"
+                + " instead");
     }
 
     /** Creates all parts. If one fails, closes the parts created before it. */
@@ -98,8 +99,8 @@ final class AdapterBuilder {
         String module = embedding.held().modules().getFirst();
         if (!matcher.targets(module)) { return; }
         if (spec.dora() || spec.start() instanceof LoraSpec.Pissa) {
-            throw new ModelException((spec.dora() ? "use_dora" : "pissa") + " for the embedding " + module
-                    + ": expected projections only. Leave the embedding out of target_modules, or train it whole"
+            throw new ModelException((spec.dora() ? "use_dora" : "pissa") + " for the embedding " + module + ":"
+                    + " expected projections only. Leave the embedding out of target_modules, or train it fully"
                     + " (modules_to_save)");
         }
         Tensor table = embedding.held().own().value();
@@ -130,15 +131,14 @@ final class AdapterBuilder {
         Tensor table = held.own().value();
         if (matcher.saves(module) || matcher.targets(module)) {
             throw new ModelException(
-                    "trainable_token_indices and another change (target_modules or modules_to_save) for "
-                            + module + ": expected one of them");
+                    "trainable_token_indices cannot be combined with target_modules or modules_to_save for " + module
+                            + ": choose one of them");
         }
         int largest = IntStream.of(ids).max().orElseThrow();
         if (largest >= table.size(0)) {
-            throw new ModelException("trainable_token_indices names token " + largest + ", and " + module + " has "
-                    + table.size(0)
-                    + " rows: give the base that the adapter was trained on, with its added tokens (hone"
-                    + " new --keep_weights --add_tokens)");
+            throw new ModelException("trainable_token_indices names token " + largest + ", but " + module + " has "
+                    + table.size(0) + " rows: use the base model that the adapter was trained on, with its added tokens"
+                    + " (hone new --keep_weights --add_tokens)");
         }
         Parameter rows = make(prefix + module + ".token_adapter.trainable_tokens_delta", Start.constant(0), ids.length,
                 table.size(1));
@@ -173,7 +173,7 @@ final class AdapterBuilder {
         int rank = spec.ranks().rank(module);
         if (rank > side) {
             throw new ModelException("the adapter's rank (lora_r) is " + rank + " for " + module + ", expected at most "
-                    + side + ", the longer side of its matrix. Give a smaller one: 8 to 64 is usual");
+                    + side + ", the longer side of its matrix. Choose a smaller rank: 8 to 64 is usual");
         }
         return rank;
     }
@@ -222,15 +222,15 @@ final class AdapterBuilder {
     private LoraFactors initial(Linear linear, LoraFactors factors, OptionalInt iterations) {
         if (seed.isPresent()) { return factors.startPrincipal(linear, iterations, seed.getAsLong()); }
         if (linear.held().quantised().findAny().isPresent()) {
-            throw new ModelException("init_lora_weights is pissa in a saved adapter without its start, which is then"
-                    + " computed from the base's own weights, and this base is quantised: open it without quantisation,"
-                    + " or save the adapter with PEFT's path_initial_model_for_weight_conversion, which stores the"
-                    + " start");
+            throw new ModelException("init_lora_weights is pissa, but the saved adapter lacks its initial weights. They"
+                    + " cannot be recomputed, because the base model is quantised: open it without quantisation, or"
+                    + " save the adapter with PEFT's path_initial_model_for_weight_conversion, which stores the initial"
+                    + " weights");
         }
         if (iterations.isPresent()) {
             throw new ModelException("init_lora_weights is pissa_niter_" + iterations.getAsInt() + " in a saved"
-                    + " adapter: its start was drawn at random and is not in the file. Save the adapter with PEFT's"
-                    + " path_initial_model_for_weight_conversion, which stores it for the original base");
+                    + " adapter: its initial weights were random and are not in the file. Save the adapter with PEFT's"
+                    + " path_initial_model_for_weight_conversion, which converts it for the original base model");
         }
         LoraFactors scratch = factors.copy(1);
         try {
@@ -257,7 +257,7 @@ final class AdapterBuilder {
         if (saved == 0) { return; }
         if (saved < names.size()) {
             throw new ModelException("modules_to_save names some of " + String.join(", ", names) + ", which this model"
-                    + " computes as one product: name all of them, or give them adapters (target_modules)");
+                    + " fuses into one matrix: name all of them, or give them adapters (target_modules)");
         }
         WeightStorage own = held.weight();
         List<Part> wanted = IntStream.range(0, names.size()).mapToObj(i -> {

@@ -166,8 +166,8 @@ public record AdapterConfig(AdapterSpec spec, ObjectNode json) {
     public static AdapterConfig read(Path folder) {
         Path file = folder.resolve(AdapterFolder.CONFIG);
         if (!Files.isRegularFile(file)) {
-            throw new ModelException("no " + AdapterFolder.CONFIG + " in " + folder + ": expected an adapter as PEFT"
-                    + " saves it. Give the folder that holds it and " + AdapterFolder.WEIGHTS);
+            throw new ModelException("no " + AdapterFolder.CONFIG + " in " + folder + ": expected an adapter in PEFT"
+                    + " format. Give the folder that contains this file and " + AdapterFolder.WEIGHTS);
         }
         HubConfig config = HubConfig.readFile(file);
         List<String> saved = config.texts("modules_to_save").stream().distinct().toList();
@@ -176,7 +176,7 @@ public record AdapterConfig(AdapterSpec spec, ObjectNode json) {
             case "LORA" -> lora(config, saved);
             case "PROMPT_TUNING" -> new PromptSpec(virtualTokens(config), promptStart(config), saved);
             case "PREFIX_TUNING" -> new PrefixSpec(virtualTokens(config), config.flag(PROJECTION, false)
-                    ? OptionalInt.of(required(config, PROJECTION_WIDTH, "the inner width of the projection"))
+                    ? OptionalInt.of(required(config, PROJECTION_WIDTH, "the hidden size of the projection"))
                     : OptionalInt.empty(), saved);
             default -> throw config.wrong("peft_type", type, "LORA, PROMPT_TUNING or PREFIX_TUNING");
         }, config.json());
@@ -207,7 +207,7 @@ public record AdapterConfig(AdapterSpec spec, ObjectNode json) {
     private static LoraSpec lora(HubConfig config, List<String> saved) {
         ObjectNode json = config.json();
         if (!json.path("bias").asString("none").equals("none")) {
-            throw config.wrong("bias", json.path("bias"), "none: train the modules whole (modules_to_save) instead");
+            throw config.wrong("bias", json.path("bias"), "none: train the modules fully (modules_to_save) instead");
         }
         REFUSED.stream().filter(key -> isOn(json.path(key))).findFirst().ifPresent(key -> {
             throw config.wrong(key, json.path(key), "none: it is not supported");
@@ -234,7 +234,7 @@ public record AdapterConfig(AdapterSpec spec, ObjectNode json) {
     private static List<Integer> ids(HubConfig config, JsonNode list) {
         return list.valueStream().map(id -> {
             if (!id.isIntegralNumber() || !id.canConvertToInt() || id.intValue() < 0) {
-                throw config.wrong(ROWS, list, "a list of token ids, or such lists by the names of modules");
+                throw config.wrong(ROWS, list, "a list of token ids, or a map from module names to such lists");
             }
             return id.intValue();
         }).toList();
@@ -256,7 +256,7 @@ public record AdapterConfig(AdapterSpec spec, ObjectNode json) {
         JsonNode value = config.json().path("layers_to_transform");
         return (value.isNumber() ? Stream.of(value) : value.valueStream()).map(layer -> {
             if (!layer.isIntegralNumber()) {
-                throw config.wrong("layers_to_transform", value, "the number of a layer, or a list of them");
+                throw config.wrong("layers_to_transform", value, "a layer index, or a list of them");
             }
             return layer.intValue();
         }).toList();
@@ -277,7 +277,8 @@ public record AdapterConfig(AdapterSpec spec, ObjectNode json) {
                 if (name.matches("pissa_niter_[1-9]\\d{0,3}")) {
                     yield new Pissa(OptionalInt.of(Integer.parseInt(name.substring("pissa_niter_".length()))));
                 }
-                throw config.wrong("init_lora_weights", value, "true, gaussian or pissa: other starts change the base");
+                throw config.wrong("init_lora_weights", value,
+                        "true, gaussian or pissa: other initialisations modify the base model");
             }
         };
     }

@@ -45,9 +45,8 @@ record LoraFactors(Parameter a, List<Part> parts) {
         private Singular decompose(Tensor matrix, OptionalInt iterations, long seed) {
             long most = Math.min(matrix.size(0), matrix.size(1));
             if (rank > most) {
-                throw new ModelException("rank " + rank + " for " + module + ": pissa expects at most " + most
-                        + ", the smaller size of its matrix. Lower lora_r, or give the module a rank of its own"
-                        + " (rank_pattern)");
+                throw new ModelException("rank " + rank + " for " + module + ": pissa expects at most " + most + ", the"
+                        + " smaller size of its matrix. Lower lora_r, or give the module its own rank (rank_pattern)");
             }
             if (iterations.isEmpty()) { return Decompositions.singular(matrix); }
             Tensor start = RandomKey.of(seed, module.hashCode()).normal(1, DType.FLOAT32, Device.CPU, matrix.size(1),

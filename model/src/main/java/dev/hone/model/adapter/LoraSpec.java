@@ -19,8 +19,8 @@ public record LoraSpec(Targets targets, Ranks ranks, double dropout, boolean dor
             throw new ModelException("lora_dropout is " + dropout + ", expected at least 0 and less than 1");
         }
         if (dora && start instanceof Pissa) {
-            throw new ModelException("use_dora together with the start pissa: both change what the length of a row is."
-                    + " Choose one of them");
+            throw new ModelException("use_dora cannot be combined with the initialisation pissa: both change the row"
+                    + " norms of the weights. Choose one of them");
         }
     }
 
@@ -101,8 +101,8 @@ public record LoraSpec(Targets targets, Ranks ranks, double dropout, boolean dor
                 throw new ModelException("exclude_modules is all-linear: expected names or a pattern");
             }
             if (!layers.isEmpty() && chosen instanceof Pattern) {
-                throw new ModelException("layers_to_transform together with a pattern for target_modules: say the"
-                        + " layers in the pattern");
+                throw new ModelException("layers_to_transform cannot be combined with a pattern for target_modules:"
+                        + " select the layers in the pattern");
             }
         }
     }
@@ -128,7 +128,7 @@ public record LoraSpec(Targets targets, Ranks ranks, double dropout, boolean dor
             try {
                 return java.util.regex.Pattern.compile(regex);
             } catch (PatternSyntaxException e) {
-                throw new ModelException("the pattern " + regex + " for names of modules is no regular expression: "
+                throw new ModelException("the module name pattern " + regex + " is not a valid regular expression: "
                         + e.getDescription(), e);
             }
         }

@@ -51,7 +51,7 @@ record PromptRows(Decoder decoder, Parameter table) implements AdapterPart, Toke
         }
         IntStream.of(ids).filter(id -> id >= vocabulary).findFirst().ifPresent(id -> {
             throw new ModelException("token id " + id + " of prompt_tuning_init_text: expected 0 to " + (vocabulary - 1)
-                    + ", the model's vocabulary. Take the tokenizer that belongs to this model");
+                    + ", the model's vocabulary. Use the tokenizer that belongs to this model");
         });
         return IntStream.range(0, count).map(i -> ids[i % ids.length]).toArray();
     }

@@ -94,16 +94,16 @@ record TargetMatcher(Optional<LoraSpec.Targets> targets, List<String> named, Lis
                     modules.stream().anyMatch(module -> named(name, module)), modules));
         }
         if (modules.stream().noneMatch(this::targets)) {
-            throw new ModelException("target_modules " + wanted.chosen() + " chooses no module of this model:"
-                    + " expected some of " + known(modules));
+            throw new ModelException("target_modules " + wanted.chosen() + " matches no module of this model: expected"
+                    + " some of " + known(modules));
         }
     }
 
     private static void require(String key, String name, boolean there, List<String> modules) {
         if (!there) {
             throw new ModelException(
-                    key + " names " + name + ", which this model lacks: expected the end of the name of"
-                            + " one of its modules, for example of " + known(modules));
+                    key + " names " + name + ", which this model lacks: expected a suffix of a module name, for example"
+                            + " of " + known(modules));
         }
     }
 

@@ -237,7 +237,7 @@ public final class Families {
         String type = config.modelType();
         return Optional.ofNullable(known.get(type)).orElseThrow(() -> config.wrong("model_type", type, "one of "
                 + String.join(", ", known.keySet()) + (ENCODERS.containsKey(type)
-                        ? ": this one writes nothing, and serves as a reward model (hone reward)"
+                        ? ": this model is an encoder and cannot generate text; use it as a reward model (hone reward)"
                         : DefaultConfigs.nearest(config))))
                 .apply(config);
     }
@@ -333,7 +333,7 @@ public final class Families {
                         case "silu" -> Activation.SILU;
                         default ->
                             throw config.wrong("feed_forward_proj", inner,
-                                    "relu, gelu or silu, or gated- and one of them");
+                                    "relu, gelu or silu, optionally with the prefix gated-");
                     };
                     spec.gated = gated;
                     spec.scoreFactor = 1;
@@ -441,7 +441,7 @@ public final class Families {
         config.requireOneOf("hidden_act", "sqrelu");
         if (config.json().hasNonNull("attn")) {
             throw config.wrong("attn", config.json().get("attn"),
-                    "null: layers of attention among others are not there");
+                    "null: hybrid models with attention layers are not supported");
         }
         config.numbers("value_dim").stream().filter(width -> width != spec.hidden).findFirst()
                 .ifPresent(width -> {

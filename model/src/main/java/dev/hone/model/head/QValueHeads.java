@@ -73,9 +73,8 @@ public record QValueHeads(ScalarHead value, List<QHead> heads, List<QHead> targe
 
     private static QValueHeads load(Path folder, Decoder policy, boolean learning) {
         if (!areIn(folder)) {
-            throw new ModelException("no " + FILE + " in " + folder
-                    + ": expected the folder of a model that hone ilql trained, which has heads for Q and V beside its"
-                    + " weights");
+            throw new ModelException("no " + FILE + " in " + folder + ": expected the folder of a model that hone ilql"
+                    + " trained, with Q and V heads next to its weights");
         }
         try (CheckpointSource source = CheckpointSource.beside(folder.resolve(FILE),
                 learning ? List.of() : List.of(Q), policy.dtype().wide(), policy.device())) {

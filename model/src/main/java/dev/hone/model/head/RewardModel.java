@@ -157,8 +157,8 @@ public final class RewardModel implements Model {
     private static void requireLabels(long[] shape, HubConfig config, HeadOptions options, Path folder) {
         if (shape.length != 2 || shape[0] != options.labels()) {
             throw new ModelException(output(config) + " in " + folder + " is " + Arrays.toString(shape) + ", expected "
-                    + options.labels() + " rows, one per label: ask for as many labels as the model has, or start from"
-                    + " the model without a score head");
+                    + options.labels() + " rows, one per label: use the model's number of labels, or start from the"
+                    + " model without a score head");
         }
     }
 
@@ -166,13 +166,13 @@ public final class RewardModel implements Model {
         options.padToken().ifPresent(id -> {
             int vocabulary = config.count("vocab_size");
             if (id < 0 || id >= vocabulary) {
-                throw new ModelException("padding token " + id + ": expected 0 to " + (vocabulary - 1)
-                        + ", the model's vocabulary. Take the tokenizer that belongs to this model");
+                throw new ModelException("padding token " + id + ": expected 0 to " + (vocabulary - 1) + ", the model's"
+                        + " vocabulary. Use the tokenizer that belongs to this model");
             }
             int first = Families.of(config).spec().apply(config).embedding().firstPosition();
             if (first > 0 && id != first - 1) {
                 throw new ModelException("padding token " + id + ": expected " + (first - 1) + ", the model's own"
-                        + " pad_token_id, since its positions are counted from it. Take the tokenizer that belongs to"
+                        + " pad_token_id, since its positions are counted from it. Use the tokenizer that belongs to"
                         + " this model");
             }
         });
@@ -214,10 +214,10 @@ public final class RewardModel implements Model {
         if (pooling == Pooling.LAST) { padNote().ifPresent(notes::add); }
         if (pooling != Pooling.usual(backbone.config())) {
             notes.add("pooling is " + pooling + ": " + family.label() + "ForSequenceClassification of transformers"
-                    + " knows only " + Pooling.usual(backbone.config()) + " and will give other scores");
+                    + " supports only " + Pooling.usual(backbone.config()) + " and will give different scores");
         }
         if (roles.isPresent()) {
-            notes.add("it has role embeddings, which transformers passes over: it will give other scores there");
+            notes.add("the model has role embeddings, which transformers ignores: it will give different scores");
         }
         return notes;
     }
@@ -227,10 +227,9 @@ public final class RewardModel implements Model {
             return Optional.of("there is no pad_token_id: transformers will score this model one row at a time only");
         }
         return backbone.config().tokenIds("eos_token_id").contains(padToken.getAsInt())
-                ? Optional.of("pad_token_id " + padToken.getAsInt()
-                        + " is the end token too: transformers scores the last"
-                        + " token that is not padding, so a text that ends in it is scored one token early there. Give"
-                        + " the tokenizer a padding token of its own")
+                ? Optional.of("pad_token_id " + padToken.getAsInt() + " is the end token too: transformers scores the"
+                        + " last non-padding token, so it scores a text that ends in this token one position early."
+                        + " Give the tokenizer a separate padding token")
                 : Optional.empty();
     }
 
@@ -240,7 +239,7 @@ public final class RewardModel implements Model {
     /** Sets the normaliser. It is saved with the model and applied by {@link RewardScorer}. */
     public void normaliser(ScoreNormaliser given) {
         if (given.labels() != labels()) {
-            throw new IllegalArgumentException("a normaliser of " + given.labels() + " labels for a model of "
+            throw new IllegalArgumentException("the normaliser has " + given.labels() + " labels, but the model has "
                     + labels());
         }
         normaliser = Optional.of(given);
@@ -264,7 +263,7 @@ public final class RewardModel implements Model {
      */
     public Tensor scores(Tape tape, TokenBatch rows, ForwardOptions options, int sequences) {
         if (pooling != Pooling.LAST) {
-            rows.requireSeparate("a score that is read at " + pooling + " needs the rows of the whole sequence");
+            rows.requireSeparate("pooling at " + pooling + " needs the hidden states of the whole sequence");
         }
         return head.scores(tape, pooling.pool(tape, hidden(tape, rows, options),
                 Arrays.copyOf(rows.starts(), sequences + 1)));

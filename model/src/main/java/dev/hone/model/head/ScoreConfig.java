@@ -44,8 +44,8 @@ public final class ScoreConfig {
                 : scores(HubConfig.read(folder));
         if (scores) {
             throw new ModelException("the model in " + folder + " scores texts (" + SCORES + " in its configuration),"
-                    + " expected one that writes them. hone score reads it, and so do rewards: it is no model to chat"
-                    + " with or to train to write");
+                    + " expected one that writes text. Use it with hone score or as a reward; it cannot chat or be"
+                    + " trained as a policy");
         }
     }
 

@@ -130,14 +130,14 @@ public final class GgufExport {
             }
             Written written = new Written(Files.size(aside), difference(aside, expected));
             if (!(written.difference() <= kind.bound)) {
-                throw new ModelException("the file that was written gives tokens other log-probs than " + folder
-                        + ": found a mean difference of " + written.difference() + ", expected at most " + kind.bound
-                        + " for " + kind + ". It was removed; take a type with more bits");
+                throw new ModelException("the exported file's log-probs differ from those of " + folder + ": found a"
+                        + " mean difference of " + written.difference() + ", expected at most " + kind.bound + " for "
+                        + kind + ". The file was removed; choose a type with more bits");
             }
             Files.move(aside, out, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
             return written;
         } catch (IOException e) {
-            throw new ModelException(out + " cannot be written (" + e + "): choose a folder that can be", e);
+            throw new ModelException(out + " cannot be written (" + e + "): choose a writable folder", e);
         } finally {
             HubFolder.remove(aside);
         }
@@ -159,7 +159,7 @@ public final class GgufExport {
                 HubFolder.entry(name, DType.FLOAT32, new long[]{values.size()}, () -> Tensors.of(values)))));
         for (SafetensorsEntry tensor : tensors) {
             String name = architecture.inFile(tensor.name()).orElseThrow(() -> new ModelException(tensor.name()
-                    + " has no place in a GGUF file: expected the tensors of a plain " + config.modelType()));
+                    + " cannot be stored in a GGUF file: expected the tensors of a plain " + config.modelType()));
             entries.add(new GgufWriter.Entry(kind.of(name, tensor.shape()), new SafetensorsEntry(name, DType.FLOAT32,
                     tensor.shape(), reader -> tensor.source().lend(memory -> {
                         try (Scope scope = Scope.open()) {
@@ -179,8 +179,8 @@ public final class GgufExport {
     private static void requireSame(ModelSpec spec, HubConfig read) {
         difference("model", spec, Families.decoder(read).spec().apply(read)).findFirst().ifPresent(difference -> {
             throw new ModelException(
-                    "llama.cpp would compute something else than the model does, for it has no word for "
-                            + difference + ": expected a model of the usual form of its family");
+                    "llama.cpp would give different results, because GGUF has no word for " + difference + ": expected"
+                            + " the standard architecture of the model's family");
         });
     }
 
@@ -248,9 +248,9 @@ public final class GgufExport {
             for (int i = 0; i < found.size(); i++) {
                 Reading one = expected.get(i);
                 if (!Arrays.equals(one.ids(), found.get(i).ids())) {
-                    throw new ModelException("the tokenizer that was written reads \"" + TEXTS.get(i) + "\" as "
-                            + Arrays.toString(found.get(i).ids()) + ", expected " + Arrays.toString(one.ids())
-                            + ": the model's own is one that GGUF files cannot hold");
+                    throw new ModelException("the exported tokenizer encodes \"" + TEXTS.get(i) + "\" as "
+                            + Arrays.toString(found.get(i).ids()) + ", expected " + Arrays.toString(one.ids()) + ":"
+                            + " GGUF cannot represent this model's tokenizer");
                 }
                 for (int n = 0; n < one.logProbs().length; n++) {
                     sum += Math.abs(one.logProbs()[n] - found.get(i).logProbs()[n]);

@@ -52,9 +52,8 @@ public final class ModelFolder {
     public static void save(Model model, Path folder, Format format, Function<Parameter, Tensor> weights) {
         if (!model.quantised().isEmpty()) {
             throw new ModelException("the model's layers are quantised, so it has no full weights to save in " + folder
-                    + ": save what was trained beside them (the adapter), or write the dequantised values, with the"
-                    + " adapter that is on merged, which are not those that it was opened with, on purpose"
-                    + " (saveDequantised)");
+                    + ". Save the adapter instead, or call saveDequantised to write the dequantised weights with the"
+                    + " active adapter merged. These differ from the original weights");
         }
         saveDequantised(model, folder, format, weights);
     }

@@ -44,7 +44,7 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
     private enum Owner {
         MODEL("config.json says", "config.json and the weights in %s disagree",
                 "Check that both come from the same model and that the family in config.json is the right one."), ADAPTER(
-                        "the model and adapter_config.json say", "the adapter in %s and this model disagree",
+                        "the model and adapter_config.json specify", "the adapter in %s and this model disagree",
                         "Give the base model that the adapter was trained on (base_model_name_or_path in"
                                 + " adapter_config.json).");
 
@@ -316,8 +316,8 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
     private void requireFinite() {
         if (broken.isEmpty()) { return; }
         throw new ModelException("the weights in " + where + " hold NaN or infinite numbers in " + broken.size()
-                + " tensors, the first " + broken.getFirst() + ": expected finite ones. The training that made them"
-                + " went astray, or the file is damaged: take an earlier checkpoint, or fetch the model again");
+                + " tensors, the first " + broken.getFirst() + ": expected finite ones. The training diverged, or the"
+                + " file is damaged: use an earlier checkpoint, or download the model again");
     }
 
     @Override public void close() { stored.close(); }

@@ -28,7 +28,7 @@ public final class ModuleWeight {
     /** The model's own weight, for embeddings, norms, biases and heads, which are always dense. */
     public Parameter own() {
         return parameters().findFirst().orElseThrow(() -> new IllegalStateException(names
-                + " is quantised and no parameter"));
+                + " is quantised, so it is not a parameter"));
     }
 
     /** The model's own weight if it is dense. */

@@ -48,7 +48,7 @@ public record Quantisation(Kind kind, int block, boolean nested) {
     /** Creates a quantised copy of a matrix [rows, columns]. */
     QuantisedMatrix quantise(Tensor values, Device device) {
         return switch (kind) {
-            case NONE, STORED -> throw new IllegalStateException(kind + " is no way to quantise numbers");
+            case NONE, STORED -> throw new IllegalStateException(kind + " is not a quantisation method");
             case NF4 -> Kernels.nf4(values, block, nested, device);
             case INT8 -> Int8Matrix.quantise(values, device);
         };

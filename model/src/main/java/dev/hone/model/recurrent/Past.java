@@ -135,7 +135,7 @@ public interface Past {
         }
 
         @Override public Tensor after(Tensor gradient) {
-            throw new IllegalStateException("the gradient of a step with a cache: expected whole sequences");
+            throw new IllegalStateException("cannot backpropagate through a cached step: expected whole sequences");
         }
 
         @Override public void remember(Tensor x, int layer, int half) {
@@ -157,7 +157,7 @@ public interface Past {
         public Tensor before(Tensor x, int layer, int half) { return cache.rows(layer, half, first, count); }
 
         @Override public Tensor after(Tensor gradient) {
-            throw new IllegalStateException("the gradient of a step with a cache: expected whole sequences");
+            throw new IllegalStateException("cannot backpropagate through a cached step: expected whole sequences");
         }
 
         @Override

@@ -118,10 +118,9 @@ public final class StateCache extends DecodeCache {
     @Override protected void copy(int from, int to, int count, int length) {
         boolean all = length == length(from) + before();
         if (!all && length != prompt(from)) {
-            throw new IllegalArgumentException("the first " + (length - before()) + " tokens of slot " + from
-                    + ", whose state is known after its prompt of " + (prompt(from) - before())
-                    + " tokens and after all "
-                    + length(from) + ": expected one of these");
+            throw new IllegalArgumentException("cannot copy the first " + (length - before()) + " tokens of slot "
+                    + from + ": its state is stored only after its prompt of " + (prompt(from) - before()) + " tokens"
+                    + " and after all " + length(from) + " tokens");
         }
         try (Scope scope = Scope.open()) {
             for (int layer = 0; layer < newest.size(); layer++) {

@@ -49,14 +49,15 @@ class AdapterMistakesTest {
                 "embed_tokens");
         refused(AdapterTest.saving(LoraSpec.of(2, 2, List.of("q_proj")), List.of("score")),
                 "modules_to_save names score", "lm_head");
-        refused(LoraSpec.of(2, 2, List.of()), "chooses no module");
+        refused(LoraSpec.of(2, 2, List.of()), "matches no module");
         refused(LoraSpec.of(2, 2, List.of()).with(new LoraSpec.Targets(new LoraSpec.Pattern("q_proj"),
-                new LoraSpec.Names(List.of()), List.of())), "chooses no module");
+                new LoraSpec.Names(List.of()), List.of())), "matches no module");
     }
 
     @Test
     void whatCannotBe() {
-        refused(AdapterTest.saving(LoraSpec.of(2, 2, List.of("v_proj")), List.of("q_proj")), "one product", "k_proj");
+        refused(AdapterTest.saving(LoraSpec.of(2, 2, List.of("v_proj")), List.of("q_proj")),
+                "fuses into one matrix", "k_proj");
         refused(LoraSpec.of(2, 2, List.of("embed_tokens")).withDora(true), "use_dora", "embed_tokens");
         int width = Golden.json(Golden.path("models", "llama", "config.json")).get("hidden_size").asInt();
         refused(LoraSpec.of(width + 1, 2, List.of("q_proj")).with(new LoraSpec.Pissa(OptionalInt.empty())),

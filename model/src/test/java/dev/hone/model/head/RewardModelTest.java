@@ -292,7 +292,7 @@ class RewardModelTest {
             assertThatThrownBy(() -> scorer.score(List.of(new Encoded(new int[0], new float[0]))))
                     .isInstanceOf(ModelException.class).hasMessageContaining("row 0 has no tokens");
             assertThatThrownBy(() -> encoder.normaliser(ScoreNormaliser.empty(2)))
-                    .hasMessageContaining("2 labels for a model of 1");
+                    .hasMessageContaining("2 labels, but the model has 1");
         }
     }
 

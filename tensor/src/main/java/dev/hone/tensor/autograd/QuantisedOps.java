@@ -50,8 +50,8 @@ public final class QuantisedOps {
     /** The gradient of the input, [T, I], from the gradient of the product, [T, O], without recording. */
     public static Tensor inputGradient(Tensor gradient, List<? extends QuantisedMatrix> parts) {
         if (parts.isEmpty() || gradient.rank() != 2 || gradient.size(1) != rows(parts)) {
-            throw new IllegalArgumentException("input gradient of " + gradient.describe() + " and " + parts
-                    + ": expected the gradient of a product [T, O], O the rows of all matrices");
+            throw new IllegalArgumentException("input gradient of " + gradient.describe() + " and " + parts + ":"
+                    + " expected the gradient of a product [T, O], where O is the total number of matrix rows");
         }
         return Scope.tidy(() -> Kernels.of(gradient.device()).quantisedGradient(gradient, parts));
     }

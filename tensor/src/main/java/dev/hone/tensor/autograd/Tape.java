@@ -230,7 +230,7 @@ public final class Tape {
         Slot slot = slots.remove(input);
         if (slot == null) {
             throw new IllegalStateException(
-                    "no gradient was asked for " + input + ": track it before the forward pass");
+                    "no gradient was requested for " + input + ": track it before the forward pass");
         }
         return slot.gradient == null ? Tensors.zerosLike(input) : Scope.adopt(slot.gradient.sum);
     }

@@ -103,9 +103,9 @@ public final class ProcessGroup implements Collective {
             if (contextSize > 1) { all.context = all.split(rank.rank() / contextSize); }
             return all;
         } catch (RuntimeException e) {
-            throw new LostPeerException(String.format(Locale.ROOT, "rank %d of %d found no way to the others at %s:%d"
-                    + " within %d s (%s), expected all %d ranks there. Look at their output; see that the port is free and"
-                    + " open between the hosts, and where a host has several networks name the one to use in %s",
+            throw new LostPeerException(String.format(Locale.ROOT, "rank %d of %d could not reach the other ranks at"
+                    + " %s:%d within %d s (%s), expected all %d ranks there. Check their output, and that the port is"
+                    + " free and open between the hosts. If a host has several networks, name the interface in %s",
                     rank.rank(), rank.size(), rank.masterAddress(), rank.masterPort(), arrival.toSeconds(), reason(e),
                     rank.size(), INTERFACE), e);
         }
@@ -371,7 +371,7 @@ public final class ProcessGroup implements Collective {
     }
 
     private Work begin(Supplier<Work> call, long bytes) {
-        if (lost) { throw lost("nothing was heard of it for " + silence.toSeconds() + " s", null); }
+        if (lost) { throw lost("no heartbeat for " + silence.toSeconds() + " s", null); }
         try {
             sent += bytes;
             return call.get();
@@ -387,7 +387,7 @@ public final class ProcessGroup implements Collective {
     }
 
     @Override public Optional<byte[]> heard(String key) {
-        if (gone) { throw lost("nothing more is heard", null); }
+        if (gone) { throw lost("the connection is lost", null); }
         try (StringVector keys = new StringVector(key)) {
             if (!store.check(keys)) { return Optional.empty(); }
             try (ByteVector bytes = store.get(key)) {
@@ -410,7 +410,7 @@ public final class ProcessGroup implements Collective {
                 heard = now;
                 if (silent == CHECKS) {
                     lost = true;
-                    throw lost("nothing was heard of it for " + silence.toSeconds() + " s", null);
+                    throw lost("no heartbeat for " + silence.toSeconds() + " s", null);
                 }
             }
             work.close();
@@ -436,8 +436,8 @@ public final class ProcessGroup implements Collective {
     private LostPeerException lost(String reason, @Nullable Throwable cause) {
         gone = true;
         return new LostPeerException("rank " + rank.rank() + " of " + rank.size() + " lost another rank (" + reason
-                + "): it ended or cannot be reached. Its own output says why; start all ranks again with --resume, and"
-                + " the run goes on from its last checkpoint", cause);
+                + "): it ended or cannot be reached. Check its output for the cause. Restart all ranks with --resume to"
+                + " continue from the last checkpoint", cause);
     }
 
     /** The first line of the binding's message, without its C++ source position and stack trace. */

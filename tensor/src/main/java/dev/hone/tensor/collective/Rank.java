@@ -77,7 +77,8 @@ public record Rank(int rank, int size, int localRank, int localSize, String mast
             checks.done();
             int size = number("WORLD_SIZE", 1);
             for (String name : List.of("MASTER_ADDR", "MASTER_PORT")) {
-                checks.require(size <= 1 || has(name), name, Optional.empty(), "where " + size + " ranks meet", ADVICE);
+                checks.require(size <= 1 || has(name), name, Optional.empty(),
+                        "the rendezvous address of the " + size + " ranks", ADVICE);
             }
             checks.done();
             return new Rank(number("RANK", 0), size, number("LOCAL_RANK", 0), number("LOCAL_WORLD_SIZE", 1),

@@ -67,7 +67,7 @@ final class Rendezvous {
         while (true) {
             Optional<TCPStore> store = reach(host, port, ranks, left(end));
             if (store.isPresent()) { return store.get(); }
-            pause(end, "nothing listens there");
+            pause(end, "no process listens on this port");
         }
     }
 
@@ -155,7 +155,7 @@ final class Rendezvous {
                     if (ours && store.get().add(JOINED + rank.rank(), 1) == 1) { return store.get(); }
                     awaitEnd(store.get(), () -> ours && published.get().equals(place));
                 }
-                pause(end, "the first rank has not come");
+                pause(end, "the first rank has not joined");
             }
         }
     }

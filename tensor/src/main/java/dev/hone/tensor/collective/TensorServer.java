@@ -130,7 +130,8 @@ public final class TensorServer implements AutoCloseable {
             if (near != place) { place.copyFrom(near); }
         } catch (IOException e) {
             throw new LostPeerException("rank " + ranks.rank() + " of " + ranks.size() + " cannot read " + name
-                    + " from rank " + rank + " (" + e + "): it ended or cannot be reached. Its own output says why", e);
+                    + " from rank " + rank + " (" + e + "): it ended or cannot be reached. Check its output for the"
+                    + " cause", e);
         }
     }
 

@@ -30,7 +30,7 @@ final class BlockEncoder {
                 case F16 -> blocks.putShort(floatToFloat16(values[at]));
                 case Q8_0 -> eightBits(values, at, blocks);
                 case Q4_K -> fourBits(values, at, blocks);
-                default -> throw new IllegalArgumentException(type + " is read and not written");
+                default -> throw new IllegalArgumentException(type + " can be read but not written");
             }
         }
         return blocks.array();

@@ -48,7 +48,7 @@ final class Blocks {
                 case Q4_K -> groups(blocks, at + 16, -1, codes, to);
                 case Q5_K -> groups(blocks, at + 48, at + 16, codes, to);
                 case Q6_K -> sixBits(blocks, at, codes, to);
-                default -> throw new IllegalArgumentException(type + " has no codes");
+                default -> throw new IllegalArgumentException(type + " is not a quantised type");
             }
             switch (type) {
                 case Q4_K, Q5_K -> {

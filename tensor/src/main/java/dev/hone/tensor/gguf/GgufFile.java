@@ -31,7 +31,7 @@ public final class GgufFile implements AutoCloseable {
     private static final int MOST_TENSORS = 1 << 20;
     private static final int MOST_DIMENSIONS = 4;
     private static final int PIECE = 1 << 16;
-    private static final String AGAIN = ". The file is damaged or cut short: fetch it again";
+    private static final String AGAIN = ". The file is damaged or truncated: download it again";
     private static final ValueLayout.OfShort SHORT = little(ValueLayout.JAVA_SHORT_UNALIGNED);
     private static final ValueLayout.OfInt INT = little(ValueLayout.JAVA_INT_UNALIGNED);
     private static final ValueLayout.OfLong LONG = little(ValueLayout.JAVA_LONG_UNALIGNED);
@@ -100,10 +100,10 @@ public final class GgufFile implements AutoCloseable {
     }
 
     private void read() {
-        require(all.byteSize() >= 24 && int32() == MAGIC, "no GGUF at its beginning", "the four letters GGUF");
+        require(all.byteSize() >= 24 && int32() == MAGIC, "no GGUF signature at the start", "the four letters GGUF");
         int version = int32();
         require(version == 2 || version == 3, "version " + Integer.toUnsignedString(version),
-                "2 or 3, with the lowest byte first");
+                "2 or 3, little-endian");
         int count = count(MOST_TENSORS, "tensors");
         int keys = count(MOST_TENSORS, "keys");
         for (int i = 0; i < keys; i++) {
@@ -133,13 +133,13 @@ public final class GgufFile implements AutoCloseable {
         for (int i = dimensions - 1; i >= 0; i--) { // innermost dimension first
             shape[i] = int64();
             require(shape[i] > 0 && shape[i] <= Long.MAX_VALUE / 8 / values, "a size of " + shape[i] + " in "
-                    + shown(name), "a shape of less than 2^60 numbers");
+                    + shown(name), "a shape with fewer than 2^60 elements");
             values *= shape[i];
         }
         int id = int32();
         GgmlType type = GgmlType.of(id).orElseThrow(() -> new GgufException("tensor " + shown(name) + " of " + path
-                + " is " + GgmlType.name(id) + ", expected one of " + Arrays.toString(GgmlType.values())
-                + ": take a file of the same model in one of these, such as Q4_K_M or Q8_0"));
+                + " is " + GgmlType.name(id) + ", expected one of " + Arrays.toString(GgmlType.values()) + ": use a"
+                + " file of the same model with one of these types, such as Q4_K_M or Q8_0"));
         require(shape[dimensions - 1] % type.count() == 0, shown(name) + " as " + type + " in rows of "
                 + shape[dimensions - 1], "whole blocks of " + type.count());
         long begin = int64();
@@ -152,7 +152,8 @@ public final class GgufFile implements AutoCloseable {
         long end = 0;
         long room = all.byteSize() - at;
         for (Entry entry : tensors.values().stream().sorted(Comparator.comparingLong(Entry::begin)).toList()) {
-            require(entry.begin() >= end, shown(entry.name()) + " over the tensor before it", "a place of its own");
+            require(entry.begin() >= end, shown(entry.name()) + " overlapping the previous"
+                    + " tensor", "separate byte ranges");
             require(entry.bytes() <= room - entry.begin(), shown(entry.name()) + " beyond the end of the file",
                     entry.bytes() + " bytes from byte " + entry.begin() + " of " + Math.max(0, room));
             end = entry.begin() + entry.bytes();
@@ -181,7 +182,7 @@ public final class GgufFile implements AutoCloseable {
     }
 
     private ArrayNode array(int type, int depth) {
-        require(depth < 4, "lists in lists in lists", "fewer");
+        require(depth < 4, "lists nested too deeply", "fewer");
         int length = count(MOST_ENTRIES, "values");
         ArrayNode array = JsonNodeFactory.instance.arrayNode();
         for (int i = 0; i < length; i++) { array.add(value(type, depth + 1)); }
@@ -206,7 +207,7 @@ public final class GgufFile implements AutoCloseable {
     private long int64() { return all.get(LONG, take(8)); }
 
     private long take(int bytes) {
-        require(bytes <= all.byteSize() - at, "its end at byte " + all.byteSize(), "more of its header");
+        require(bytes <= all.byteSize() - at, "the end of the file at byte " + all.byteSize(), "a complete header");
         at += bytes;
         return at - bytes;
     }

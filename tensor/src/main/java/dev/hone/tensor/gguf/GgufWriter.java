@@ -59,7 +59,8 @@ public final class GgufWriter {
             }
             channel.force(true);
         } catch (IOException | UncheckedIOException e) {
-            throw new GgufException(file + " cannot be written (" + e + "), expected a folder with room for it", e);
+            throw new GgufException(file + " cannot be written (" + e + "), expected a writable folder with enough free"
+                    + " space", e);
         }
     }
 

@@ -32,8 +32,8 @@ record Numbers(Tensor flat) {
 
     static float finite(float largest) {
         if (!Float.isFinite(largest)) {
-            throw new IllegalArgumentException("quantising a matrix that holds NaN or an infinite number: expected"
-                    + " finite numbers only. Check the file that it comes from");
+            throw new IllegalArgumentException("cannot quantise a matrix that contains NaN or infinity: expected finite"
+                    + " numbers only. Check the file that it comes from");
         }
         return largest;
     }

@@ -142,7 +142,8 @@ abstract class VectorColumns {
         });
         return new Kernels.Result(out, gradient -> {
             if (before.isPresent()) {
-                throw new IllegalStateException("the gradient of sequences that go on: expected whole ones");
+                throw new IllegalStateException("cannot backpropagate through sequences that continue from a cached"
+                        + " state: expected whole sequences");
             }
             Tensor plain = gradient.to(all.dtype()).contiguous();
             Tensor by = Tensors.empty(all.dtype(), all.device(), all.shape());

@@ -56,9 +56,9 @@ public final class SafetensorsFile implements AutoCloseable {
     private static final String CONVERT = "Pickle files can run code when they are opened, so Hone does not read them: "
             + "open the model with Python and save it with safe serialization: "
             + "model.save_pretrained(folder, safe_serialization=True).";
-    private static final String AGAIN = "Fetch or save the model again.";
-    private static final String DAMAGED = "The file is damaged or was not written as safetensors: fetch or save it "
-            + "again.";
+    private static final String AGAIN = "Download or save the model again.";
+    private static final String DAMAGED = "The file is damaged or was not written as safetensors: download or save it"
+            + " again.";
 
     private final Path path;
     private final Arena arena = Arena.ofShared();
@@ -110,7 +110,7 @@ public final class SafetensorsFile implements AutoCloseable {
                     Files.exists(file)
                             ? "something that is not a regular file"
                             : Files.isSymbolicLink(file) ? "a link to a file that is missing" : "no such file",
-                    "a safetensors file", file, "Check the path, or fetch the file again.");
+                    "a safetensors file", file, "Check the path, or download the file again.");
         }
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
             long size = channel.size();
@@ -143,12 +143,13 @@ public final class SafetensorsFile implements AutoCloseable {
         long most = Math.min(LONGEST_HEADER, room);
         if (length < 0 || length > most) {
             throw found("a header of " + Long.toUnsignedString(length) + " bytes", "at most " + most
-                    + (room < LONGEST_HEADER ? " (what the file has after the length)" : " (the limit of the format)"),
+                    + (room < LONGEST_HEADER ? " (the file size after the length"
+                    + " field)" : " (the limit of the format)"),
                     file, forFile(first));
         }
         byte[] json = in.readNBytes((int) length);
         if (json.length < length) {
-            throw found("a file that became shorter while it was read", "a file at rest", file,
+            throw found("a file that became shorter while it was read", "a file that does not change", file,
                     "Wait for the program that writes it.");
         }
         if (length == 0 || json[0] != '{') {
@@ -162,8 +163,8 @@ public final class SafetensorsFile implements AutoCloseable {
         if (place == null || !place.file().equals(path.resolve(shard))) {
             throw found(
                     "tensor " + quoted(name) + (place == null ? " in no shard" : " in " + place.file().getFileName()),
-                    "it in " + shard + ", where " + INDEX + " says it is", path,
-                    "Fetch or save the model again: index and shards are not of one save.");
+                    "it in " + shard + ", as listed in " + INDEX, path,
+                    "Download or save the model again: the index and the shards come from different saves.");
         }
     }
 
@@ -193,8 +194,8 @@ public final class SafetensorsFile implements AutoCloseable {
     public MemorySegment data(String name) {
         Place place = place(name);
         if (!arena.scope().isAlive()) {
-            throw new IllegalStateException("tensor " + quoted(name) + " was asked for after " + path
-                    + " was closed: keep the file open as long as its tensors are used");
+            throw new IllegalStateException("tensor " + quoted(name) + " was requested after " + path + " was closed:"
+                    + " keep the file open as long as its tensors are used");
         }
         return place.bytes();
     }
@@ -219,22 +220,23 @@ public final class SafetensorsFile implements AutoCloseable {
     private static String forFile(byte[] first) {
         String text = new String(first, StandardCharsets.ISO_8859_1);
         if (text.startsWith("version ")) {
-            return "It looks like a Git LFS pointer, which stands for the file: run 'git lfs pull' in its folder.";
+            return "It looks like a Git LFS pointer instead of the actual file: run 'git lfs pull' in its folder.";
         }
         if (text.startsWith("PK") || text.startsWith("\u0080")) {
             return "It looks like a pickle file of PyTorch. " + CONVERT;
         }
-        if (text.startsWith("GGUF")) { return "It is a GGUF file: give its own path as that of the model."; }
+        if (text.startsWith("GGUF")) { return "It is a GGUF file: give the path of the file itself as the model."; }
         if (text.startsWith("<")) {
-            return "It looks like a web page that was saved in its place: fetch the file itself.";
+            return "It looks like a web page that was saved instead of the file: download the file itself.";
         }
-        return "The file is damaged or not in safetensors format: fetch or save it again.";
+        return "The file is damaged or not in safetensors format: download or save it again.";
     }
 
     /** Describes the existing names for an error message: their number and the most similar one. */
     private static String nearest(String name, Collection<String> known) {
         return known.stream().max(Comparator.comparingInt(candidate -> likeness(name, candidate)))
-                .map(best -> "one of its " + known.size() + " tensors, of which " + quoted(best) + " is the most alike")
+                .map(best -> "one of its " + known.size() + " tensors, of which " + quoted(best) + " is the closest"
+                        + " match")
                 .orElse("a file that holds tensors");
     }
 
@@ -259,7 +261,7 @@ public final class SafetensorsFile implements AutoCloseable {
         Map<String, String> shards = index(folder.resolve(INDEX));
         shards.values().stream().filter(shard -> !Files.exists(folder.resolve(shard))).findFirst().ifPresent(shard -> {
             throw found("no shard " + quoted(shard), "every shard of its " + INDEX, folder,
-                    "Fetch or save the model again: it is not complete.");
+                    "Download or save the model again: it is not complete.");
         });
         return shards;
     }
@@ -277,8 +279,8 @@ public final class SafetensorsFile implements AutoCloseable {
         if (!safe.isEmpty()) {
             boolean shards = safe.stream().anyMatch(name -> name.matches("model-\\d+-of-\\d+\\.safetensors"));
             return found("only " + some(safe), expected, folder, shards
-                    ? "Its index is missing, so the save or the download was interrupted: save or fetch the model "
-                            + "again."
+                    ? "Its index is missing, so the save or the download was interrupted: save or download the model"
+                            + " again."
                     : "If it holds the whole model, rename it to " + SINGLE
                             + "; an adapter needs its base model's folder.");
         }
@@ -288,7 +290,7 @@ public final class SafetensorsFile implements AutoCloseable {
             return found("only pickle weights (" + some(pickles) + ")", expected, folder, CONVERT);
         }
         return found("no weights" + (names.isEmpty() ? " (the folder is empty)" : ", only " + some(names)), expected,
-                folder, "Check the path, or fetch the model again.");
+                folder, "Check the path, or download the model again.");
     }
 
     private static String some(List<String> names) {
@@ -323,7 +325,8 @@ public final class SafetensorsFile implements AutoCloseable {
             if (!plain(shard)) {
                 throw found("the shard " + quoted(shard) + where,
                         "the plain name of a .safetensors file in the same folder", index,
-                        "Do not use this model unless its author explains it; a correct save names plain files.");
+                        "Do not use this model unless its author explains this; a valid index contains only plain file"
+                                + " names.");
             }
             shards.put(entry.getKey(), shard);
         }
@@ -438,8 +441,8 @@ public final class SafetensorsFile implements AutoCloseable {
                     + Stream.of(DType.values()).map(DType::safetensorsName).collect(Collectors.joining(", "));
             return UNSUPPORTED.contains(dtype)
                     ? found("the dtype " + dtype + ", which Hone does not support", known, where,
-                            "Take a release of the model in BF16 or F32, or convert the tensor with the tool that made "
-                                    + "it.")
+                            "Use a release of the model in BF16 or F32, or convert the tensor with the tool that made"
+                                    + " it.")
                     : found("the unknown dtype " + quoted(dtype), known, where, DAMAGED);
         }
 
@@ -468,7 +471,7 @@ public final class SafetensorsFile implements AutoCloseable {
             String range = "the data_offsets [" + begin + ", " + end + "] of tensor " + quoted(name);
             if (end > dataBytes) {
                 throw found(range, "an end of at most " + dataBytes + " (the bytes after the header)", file,
-                        "The file is cut short or its header was edited: fetch or save it again.");
+                        "The file is truncated or its header was edited: download or save it again.");
             }
             long bytes;
             try {

@@ -88,7 +88,7 @@ public final class SafetensorsWriter {
             throw found("an older " + other,
                     "a folder without one: the new model has "
                             + (shards.size() == 1 ? "one file" : shards.size() + " shards")
-                            + ", and readers would take the older one",
+                            + ", and readers would load the older one",
                     folder, "Choose another folder, or remove the older model's weights.");
         }
         Staged.requireRoom(folder, total);
@@ -169,9 +169,9 @@ public final class SafetensorsWriter {
     }
 
     private static SafetensorsException disagreement(SafetensorsEntry entry, String lent, Staged staged) {
-        return found(lent + " bytes lent for tensor " + quoted(entry.name()),
-                entry.bytes() + " bytes for its type and shape", staged.file,
-                "Hand over a contiguous tensor of that type and shape.");
+        return found(lent + " bytes supplied for tensor " + quoted(entry.name()), entry.bytes() + " bytes for its type"
+                + " and shape", staged.file,
+                "Pass a contiguous tensor of that type and shape.");
     }
 
     private static void removeOlder(Path index) {
@@ -352,7 +352,7 @@ public final class SafetensorsWriter {
             try {
                 Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
             } catch (IOException e) {
-                throw failure(e, file, "a file that can be put in place");
+                throw failure(e, file, "a file that can be moved to its final name");
             }
             committed = true;
             syncFolder(folder(file));
@@ -395,7 +395,7 @@ public final class SafetensorsWriter {
                 advice = "Choose a folder that this user may write to.";
             }
             return found("a failure to write (" + told + ")", expected, where,
-                    advice + " What was there before is unchanged.").because(e);
+                    advice + " Existing files are unchanged.").because(e);
         }
 
         private static MessageDigest sha256() {

@@ -164,7 +164,7 @@ class CollectiveTest {
                 Thread.getAllStackTraces().keySet().stream().filter(each -> each.getName().equals("hone-heartbeat-1"))
                         .forEach(Thread::interrupt); // its connections stay open, as those of a host without power do
                 assertThatThrownBy(() -> first.sum(1)).isInstanceOf(LostPeerException.class)
-                        .hasMessageContaining("nothing was heard of it for 1 s");
+                        .hasMessageContaining("no heartbeat for 1 s");
             }
         }
     }
@@ -182,7 +182,7 @@ class CollectiveTest {
         try (ServerSocket other = new ServerSocket(0)) {
             assertThatThrownBy(() -> ProcessGroup.join(Rank.local(0, 2, other.getLocalPort()), Duration.ofMinutes(10)))
                     .isInstanceOf(LostPeerException.class)
-                    .hasMessageContaining(":" + other.getLocalPort()).hasMessageContaining("see that the port is free");
+                    .hasMessageContaining(":" + other.getLocalPort()).hasMessageContaining("and that the port is free");
         }
     }
 }

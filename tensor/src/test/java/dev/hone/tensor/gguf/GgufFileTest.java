@@ -51,7 +51,7 @@ class GgufFileTest {
             "33, 13, a value of type 13",
             "50, 0, 0 dimensions", "50, 5, 5 dimensions", "54, 0, a size of 0",
             "66, 1073741824, a size of", "70, 23, is IQ4_XS", "70, 99, of number 99", "70, 12, whole blocks of 256",
-            "74, 1, at byte 1", "107, 32, over the tensor before", "107, 96, beyond the end",
+            "74, 1, at byte 1", "107, 32, overlapping the previous tensor", "107, 96, beyond the end",
             "107, -32, beyond the end"})
     void lies(int at, int value, String what) throws IOException {
         byte[] bytes = good.clone();
@@ -62,7 +62,7 @@ class GgufFileTest {
     @Test
     void filesThatAreCutShort() throws IOException {
         for (int length = 0; length < 128 + 64 + 32; length++) {
-            refused(Arrays.copyOf(good, length), length < 24 ? "no GGUF" : "fetch it again");
+            refused(Arrays.copyOf(good, length), length < 24 ? "no GGUF" : "download it again");
         }
     }
 

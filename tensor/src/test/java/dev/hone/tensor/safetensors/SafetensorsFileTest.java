@@ -172,7 +172,7 @@ class SafetensorsFileTest {
         try (SafetensorsFile file = SafetensorsFile.open(SafetensorsBytes.write(folder, "a", header, 2))) {
             assertThatThrownBy(() -> file.info("wpe.weight")).isInstanceOf(SafetensorsException.class)
                     .hasMessageContaining("no tensor 'wpe.weight', expected one of its 2 tensors")
-                    .hasMessageContaining("'transformer.wpe.weight' is the most alike");
+                    .hasMessageContaining("'transformer.wpe.weight' is the closest match");
         }
     }
 

@@ -127,7 +127,7 @@ class SafetensorsWriterTest {
                 .isInstanceOf(IllegalStateException.class).hasMessage("device lost");
         assertThatThrownBy(() -> SafetensorsWriter.write(path, List.of(bytes("a", 1), interrupting)))
                 .isInstanceOf(SafetensorsException.class).hasMessageContaining("the thread was interrupted")
-                .hasMessageContaining("What was there before is unchanged").hasMessageContaining(path.toString());
+                .hasMessageContaining("Existing files are unchanged").hasMessageContaining(path.toString());
         assertThat(Thread.interrupted()).isTrue();
         assertThat(listing()).containsExactly("a.safetensors");
         assertThat(Files.readAllBytes(path)).isEqualTo(old);
@@ -141,9 +141,10 @@ class SafetensorsWriterTest {
                 MemorySegment.ofArray(new byte[9]));
         assertThatThrownBy(() -> SafetensorsWriter.write(folder.resolve("a"), List.of(less)))
                 .isInstanceOf(SafetensorsException.class)
-                .hasMessageContaining("only 7 bytes lent for tensor 'w', expected 8 bytes");
+                .hasMessageContaining("only 7 bytes supplied for tensor 'w', expected 8 bytes");
         assertThatThrownBy(() -> SafetensorsWriter.write(folder.resolve("a"), List.of(more)))
-                .isInstanceOf(SafetensorsException.class).hasMessageContaining("more than 8 bytes lent for tensor 'w'");
+                .isInstanceOf(SafetensorsException.class)
+                .hasMessageContaining("more than 8 bytes supplied for tensor 'w'");
         assertThat(listing()).isEmpty();
     }
 
