@@ -137,8 +137,8 @@ final class AnnotatedEnvironment implements Environment {
             case Score own -> own;
             case Boolean truth -> Score.of(truth);
             case Number number -> Score.of(number.doubleValue());
-            case null, default -> throw new IllegalArgumentException(method + " returned " + result
-                    + ": expected a number, a truth value or a Score");
+            case null, default -> throw new IllegalArgumentException(method + " returned " + result + ": expected a"
+                    + " number, a boolean or a Score");
         };
     }
 

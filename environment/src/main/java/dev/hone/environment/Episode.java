@@ -26,8 +26,8 @@ public record Episode(int task, int sample, List<Rollout> rows, List<Message> tu
         turns = List.copyOf(turns);
         metrics = Collections.unmodifiableMap(new LinkedHashMap<>(metrics));
         if (rows.isEmpty() && reward.map(Score::usable).orElse(true)) {
-            throw new IllegalArgumentException("episode " + sample + " of task " + task
-                    + " has no tokens and no unusable reward: expected one of them");
+            throw new IllegalArgumentException("episode " + sample + " of task " + task + " has no tokens: expected"
+                    + " tokens, or a reward that is marked unusable");
         }
     }
 

@@ -19,9 +19,9 @@ public record EpisodeLimits(int turns, int calls, int result, Duration callTime,
 
     public EpisodeLimits {
         if (turns < 1 || calls < 0 || result < 1 || !callTime.isPositive() || !time.isPositive() || together < 1) {
-            throw new IllegalArgumentException("episodes of " + turns + " turns, " + calls + " calls, " + result
-                    + " characters, " + callTime + " a call, " + time + ", " + together
-                    + " together: expected positive limits");
+            throw new IllegalArgumentException("episode limits of " + turns + " turns, " + calls + " calls, " + result
+                    + " characters per result, " + callTime + " per call, " + time + " per episode, " + together
+                    + " concurrent episodes: expected positive limits");
         }
     }
 

@@ -53,7 +53,7 @@ public final class EpisodePlayer implements EpisodeSource {
                 }
             }
             policy.engine().drive(() -> left.get() == 0);
-            if (left.get() > 0) { throw new CancellationException("interrupted while episodes were played"); }
+            if (left.get() > 0) { throw new CancellationException("interrupted while running episodes"); }
             return episodes.stream().map(EpisodePlayer::result).toList();
         } finally {
             threads.shutdownNow();
@@ -102,7 +102,7 @@ public final class EpisodePlayer implements EpisodeSource {
             return episode.get();
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
-            throw new CancellationException("interrupted while episodes were played");
+            throw new CancellationException("interrupted while running episodes");
         } catch (ExecutionException failed) {
             switch (failed.getCause()) {
                 case RuntimeException own -> throw own;

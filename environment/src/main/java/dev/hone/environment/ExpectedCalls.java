@@ -35,8 +35,7 @@ final class ExpectedCalls implements Environment {
             this.expected = list.isArray() ? list.valueStream().toList() : List.of(list);
         } catch (JacksonException text) {
             throw new IllegalArgumentException(
-                    "column " + column + " is no JSON: expected a list of calls with name and"
-                            + " arguments",
+                    "column " + column + " is not JSON: expected a list of calls with name and arguments",
                     text);
         }
         for (JsonNode call : expected) {

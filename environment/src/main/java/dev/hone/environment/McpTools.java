@@ -26,7 +26,7 @@ final class McpTools implements Environment {
     /** @param server a command or an http address */
     static EnvironmentFactory factory(String server) {
         if (server.isEmpty()) {
-            throw new IllegalArgumentException("mcp: without a server: add its command or its http address");
+            throw new IllegalArgumentException("mcp: names no server: add its command or its http address");
         }
         try {
             Class.forName("io.modelcontextprotocol.client.McpClient");

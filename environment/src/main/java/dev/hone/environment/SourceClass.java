@@ -18,8 +18,8 @@ final class SourceClass {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         if (compiler == null) {
             throw new IllegalArgumentException(
-                    "this Java has no compiler for " + file + ": run Hone with a JDK, or name"
-                            + " a compiled class");
+                    "this Java runtime has no compiler for " + file + ": run Hone with a JDK, or name a compiled"
+                            + " class");
         }
         try {
             String text = Files.readString(file);
@@ -44,7 +44,7 @@ final class SourceClass {
         } catch (IOException missing) {
             throw new IllegalArgumentException("cannot read " + file + ": expected a Java file", missing);
         } catch (ClassNotFoundException other) {
-            throw new IllegalArgumentException(file + " has no class that is named like the file", other);
+            throw new IllegalArgumentException(file + " has no class with the same name as the file", other);
         }
     }
 }

@@ -59,7 +59,7 @@ class EnvironmentsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"com.example.Missing, there is no class", "java.lang.String, no method with @Tool",
-            "Missing.java, cannot read", "http://localhost, write mcp:http", "mcp:, without a server"})
+            "Missing.java, cannot read", "http://localhost, write mcp:http", "mcp:, names no server"})
     void mistakesAreExplained(String line) {
         String[] parts = line.split(", ");
         assertThatThrownBy(() -> Environments.named(parts[0])).isInstanceOf(IllegalArgumentException.class)
@@ -82,7 +82,7 @@ class EnvironmentsTest {
         assertThat(wrong.reward()).contains(Score.of(false));
         assertThatThrownBy(() -> tools.create(task(columns), 0)).hasMessageContaining("no tools");
         assertThatThrownBy(() -> tools.create(task(Map.of("answers", "5 + 5"), Map.of("name", "f")), 0))
-                .hasMessageContaining("no JSON");
+                .hasMessageContaining("is not JSON");
     }
 
     @Test

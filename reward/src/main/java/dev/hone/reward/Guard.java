@@ -23,7 +23,8 @@ public final class Guard {
             return scores.size() == inputs.size()
                     ? IntStream.range(0, scores.size()).mapToObj(i -> checked(scores.get(i), inputs.get(i))).toList()
                     : all(inputs.size(),
-                            Score.unusable("gave " + scores.size() + " scores for " + inputs.size() + " completions"));
+                            Score.unusable(
+                                    "returned " + scores.size() + " scores for " + inputs.size() + " completions"));
         } catch (Exception | LinkageError | AssertionError | StackOverflowError e) {
             return all(inputs.size(), thrown(e));
         }

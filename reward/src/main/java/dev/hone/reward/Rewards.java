@@ -79,8 +79,8 @@ public record Rewards(List<NamedReward> rewards, RewardLimits limits, MissingSco
     public record RewardLimits(Duration time, int lateAtMost) {
         public RewardLimits {
             if (time.isNegative() || time.isZero() || lateAtMost < 1) {
-                throw new IllegalArgumentException("a time limit of " + time + " and " + lateAtMost
-                        + " late completions: expected more than 0 and at least 1");
+                throw new IllegalArgumentException("a time limit of " + time + " and a maximum of " + lateAtMost
+                        + " timeouts: expected a positive time and at least 1 timeout");
             }
         }
 

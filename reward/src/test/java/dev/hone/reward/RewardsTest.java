@@ -139,7 +139,7 @@ class RewardsTest {
                     throw new IllegalStateException("down");
                 }));
         assertThat(scores.totals()).containsExactly(Score.of(1), Score.of(1));
-        assertThat(scores.unusable()).isEqualTo(Map.of("one", Map.of("gave 1 scores for 2 completions", 2), "late",
+        assertThat(scores.unusable()).isEqualTo(Map.of("one", Map.of("returned 1 scores for 2 completions", 2), "late",
                 Map.of("timeout after 1.0 s", 2), "throws", Map.of("threw IllegalStateException: down", 2)));
     }
 

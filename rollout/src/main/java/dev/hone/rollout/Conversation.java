@@ -84,9 +84,9 @@ public final class Conversation implements AutoCloseable {
     }
 
     private void requireIdle() {
-        if (closed) { throw new IllegalStateException("the conversation is closed: begin another one"); }
+        if (closed) { throw new IllegalStateException("the conversation is closed: start a new one"); }
         if (turn.filter(last -> !last.isDone()).isPresent()) {
-            throw new IllegalStateException("a reply is being written: wait for its future, or cancel it");
+            throw new IllegalStateException("a reply is still being generated: wait for its future, or cancel it");
         }
     }
 
@@ -100,7 +100,8 @@ public final class Conversation implements AutoCloseable {
      */
     public synchronized Rollout rollout() {
         StopReason reason = stop.orElseThrow(
-                () -> new IllegalStateException("a conversation without a reply: call reply and wait for its future"));
+                () -> new IllegalStateException(
+                        "the conversation has no reply yet: call reply and wait for its future"));
         return new Rollout(key.prompt(), key.sample(), prompt, completion, logProbs, policyLogProbs,
                 List.copyOf(supports), reason, words.map(text -> text.text(completion)),
                 observed.stream().mapToInt(place -> place).toArray(), versions);

@@ -5,7 +5,7 @@ package dev.hone.rollout;
  */
 public final class QueueFullException extends RuntimeException {
     QueueFullException(int waiting, int limit) {
-        super(waiting + " requests wait for the engine, which takes " + limit
-                + " at most: try again later, or give EngineLimits a larger waiting");
+        super(waiting + " requests are waiting for the engine, whose limit is " + limit + ": try again later, or raise"
+                + " waiting in EngineLimits");
     }
 }

@@ -102,8 +102,8 @@ final class RequestQueue {
     void requireNotDriving(String action) {
         if (driver == Thread.currentThread()) {
             throw new IllegalStateException(action
-                    + " on the thread that drives the engine, in a listener, a constraint"
-                    + " or a callback, would wait for ever: do it on another thread, or after the call that drives");
+                    + " would deadlock on the thread that drives the engine (in a listener, a constraint or a"
+                    + " callback): do it on another thread, or after the driving call returns");
         }
     }
 }

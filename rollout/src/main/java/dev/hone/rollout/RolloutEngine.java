@@ -70,8 +70,8 @@ public final class RolloutEngine {
      */
     public static RolloutEngine joint(Decoder whole, EngineLimits limits, Optional<TokenText> text, Collective ranks) {
         if (!whole.splits(ranks.size())) {
-            throw new ModelException("the model cannot be split among " + ranks.size()
-                    + " ranks: expected a transformer whose key heads they can share, without virtual tokens");
+            throw new ModelException("the model cannot be split among " + ranks.size() + " ranks: expected a"
+                    + " transformer whose key-value heads can be divided among them, without virtual tokens");
         }
         return new RolloutEngine(whole, limits, text, !whole.device().isCpu(), Optional.of(ranks));
     }
@@ -203,12 +203,12 @@ public final class RolloutEngine {
         int room = roomAfter(prompt);
         GenerationConfig generation = request.generation();
         if (request.adapter().filter(other -> !other.isOf(model)).isPresent()) {
-            throw new IllegalArgumentException("an adapter of another model: open it with Adapter.load on the model"
-                    + " of this engine");
+            throw new IllegalArgumentException(
+                    "the adapter belongs to another model: open it with Adapter.load on the model of this engine");
         }
         if (request.adapter().isPresent() && joint.isPresent()) {
-            throw new IllegalArgumentException("an adapter for one request in an engine of several ranks: switch the"
-                    + " adapter on before they drive, for all requests");
+            throw new IllegalArgumentException("an engine with several ranks does not support an adapter for one"
+                    + " request: activate the adapter for all requests before calling drive");
         }
         if (room < generation.maxNewTokens()) { listener.onShortened(room); }
         ActiveRow row = new ActiveRow(DecodingRules.of(generation, text, onDevice, request.adapter()), request.ids(),
@@ -271,8 +271,8 @@ public final class RolloutEngine {
 
     private void requireFirst() {
         if (joint.isPresent() && !joint.get().isFirst()) {
-            throw new IllegalStateException("a request on rank " + joint.get().rank()
-                    + ": the first rank of a joint engine takes all of them, the others call drive");
+            throw new IllegalStateException("a request was submitted on rank " + joint.get().rank() + ": only the first"
+                    + " rank of a joint engine accepts requests, and the others call drive");
         }
     }
 
@@ -301,7 +301,7 @@ public final class RolloutEngine {
         int length = prompt.ids().length;
         if (length >= positions) {
             throw new ModelException("prompt " + prompt.index() + " has " + length + " tokens, expected fewer than "
-                    + positions + ", the model's positions: shorten the prompt");
+                    + positions + ", the model's context length: shorten the prompt");
         }
         return positions - length;
     }
@@ -361,7 +361,7 @@ public final class RolloutEngine {
             Sampling.require(cacheBytes >= 1, "cache bytes", cacheBytes, "at least 1");
             Sampling.require(layoutBytes >= 0, "layout bytes", layoutBytes, "at least 0");
             Sampling.require(waiting >= 1, "waiting requests", waiting, "at least 1");
-            Sampling.require(readTokens >= 1, "tokens read in one pass", readTokens, "at least 1");
+            Sampling.require(readTokens >= 1, "prompt tokens per forward pass", readTokens, "at least 1");
             Sampling.require(reserved >= 0, "reserved slots", reserved, "at least 0");
         }
 

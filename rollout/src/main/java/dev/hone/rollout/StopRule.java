@@ -17,8 +17,8 @@ final class StopRule {
 
     StopRule(StoppingCriteria stop, Optional<TokenText> text) {
         if (!stop.strings().isEmpty() && text.isEmpty()) {
-            throw new IllegalArgumentException("stop strings " + stop.strings()
-                    + " without a way from tokens to text: give the engine a TokenText");
+            throw new IllegalArgumentException(
+                    "stop strings " + stop.strings() + " need a way to decode tokens: give the engine a TokenText");
         }
         this.stop = stop;
         this.text = text;

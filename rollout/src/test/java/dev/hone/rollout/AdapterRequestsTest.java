@@ -92,7 +92,7 @@ class AdapterRequestsTest {
                 Decoder other = SmallModel.make(4);
                 Adapter adapter = adapter(other, LoraSpec.allLinear(2, 4), 1)) {
             assertThatThrownBy(() -> SmallModel.engine(model, 2).submit(request(0).with(adapter), TokenListener.NONE))
-                    .hasMessageContaining("an adapter of another model");
+                    .hasMessageContaining("the adapter belongs to another model");
         }
     }
 }

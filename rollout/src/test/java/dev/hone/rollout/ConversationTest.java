@@ -125,7 +125,8 @@ class ConversationTest {
             CompletableFuture<Rollout> failing = conversation.reply(TURN, token -> {
                 throw new IllegalStateException("a listener that fails");
             });
-            assertThatThrownBy(() -> conversation.append(new int[]{1})).hasMessageContaining("is being written");
+            assertThatThrownBy(() -> conversation.append(new int[]{1}))
+                    .hasMessageContaining("is still being generated");
             engine.drive(failing::isDone);
             assertThat(failing.exceptionNow()).hasMessage("a listener that fails");
             conversation.reply(TURN, TokenListener.NONE).cancel(true);
@@ -138,7 +139,7 @@ class ConversationTest {
     void wrongUseIsRefused() {
         RolloutEngine engine = SmallModel.engine(model, 2);
         Conversation conversation = engine.converse(new int[]{4}, DrawKey.of(0));
-        assertThatThrownBy(conversation::rollout).hasMessageContaining("without a reply");
+        assertThatThrownBy(conversation::rollout).hasMessageContaining("has no reply yet");
         assertThatThrownBy(() -> conversation.append(new int[]{99})).isInstanceOf(ModelException.class)
                 .hasMessageContaining("token id 99");
         conversation.close();

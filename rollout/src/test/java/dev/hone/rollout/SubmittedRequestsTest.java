@@ -153,7 +153,7 @@ class SubmittedRequestsTest {
         CompletableFuture<Rollout> first = engine.submit(request, TokenListener.NONE);
         engine.submit(request, TokenListener.NONE);
         assertThatThrownBy(() -> engine.submit(request, TokenListener.NONE)).isInstanceOf(QueueFullException.class)
-                .hasMessageContaining("2 requests wait");
+                .hasMessageContaining("2 requests are waiting");
         first.cancel(false);
         assertThat(engine.load().waiting()).isEqualTo(1);
         CompletableFuture<Rollout> third = engine.submit(request, TokenListener.NONE);

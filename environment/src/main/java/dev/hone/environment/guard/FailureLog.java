@@ -11,7 +11,8 @@ public final class FailureLog {
 
     public void add(String what, String reason, Throwable failure) {
         if (known.size() < MOST && known.add(what + reason)) {
-            LOG.log(System.Logger.Level.WARNING, what + ": " + reason + " (further equal failures are only counted)",
+            LOG.log(System.Logger.Level.WARNING, what + ": " + reason + " (further identical failures are only"
+                    + " counted)",
                     failure);
         }
     }

@@ -82,7 +82,7 @@ final class AnswerParser {
             return new Words(words());
         }
         Answer all = list(",");
-        if (!token().is(Kind.END) && !prose) { throw new Unreadable("a sign in a place that is not known"); }
+        if (!token().is(Kind.END) && !prose) { throw new Unreadable("an unexpected symbol"); }
         return all;
     }
 
@@ -174,13 +174,13 @@ final class AnswerParser {
         deeper();
         Answer inner = list(form);
         depth--;
-        if (at != end) { throw new Unreadable("a bracket with something else than parts"); }
+        if (at != end) { throw new Unreadable("unexpected content in brackets"); }
         at++;
         return Optional.of(inner);
     }
 
     private void deeper() {
-        if (++depth > DEEPEST) { throw new Unreadable("brackets in more than " + DEEPEST + " others"); }
+        if (++depth > DEEPEST) { throw new Unreadable("more than " + DEEPEST + " nested brackets"); }
     }
 
     /** The end of a bracket, which can have another shape, as in intervals; -1 if it is not closed. */
@@ -337,9 +337,9 @@ final class AnswerParser {
                 case "⌊" -> closed("floor", "⌋");
                 case "⌈" -> closed("ceil", "⌉");
                 case "∞" -> Term.INFINITY;
-                default -> throw new Unreadable("the sign " + token.text() + " in a place that is not known");
+                default -> throw new Unreadable("the unexpected symbol " + token.text());
             };
-            default -> throw new Unreadable(token.is(Kind.END) ? "an end in the middle" : "the word " + token.text());
+            default -> throw new Unreadable(token.is(Kind.END) ? "an unexpected end" : "the word " + token.text());
         };
     }
 

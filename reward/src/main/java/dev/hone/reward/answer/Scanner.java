@@ -98,7 +98,7 @@ final class Scanner {
     static List<Token> scan(String text, Commas commas, boolean maths) { return scan(text, commas, maths, 0); }
 
     private static List<Token> scan(String text, Commas commas, boolean maths, int depth) {
-        if (depth > DEEPEST) { throw new Unreadable("text in more than " + DEEPEST + " groups"); }
+        if (depth > DEEPEST) { throw new Unreadable("more than " + DEEPEST + " nested text groups"); }
         Scanner scanner = new Scanner(text, commas, maths, depth);
         while (scanner.at < text.length() && scanner.next()) {
             if (scanner.tokens.size() > MOST_TOKENS) { throw new Unreadable("longer than " + MOST_TOKENS + " parts"); }

@@ -10,19 +10,20 @@ import dev.hone.reward.RewardSpec;
 /** Rewards for programs: they compile, they run, they pass tests. */
 public final class CodeRewards {
     private static final String LANGUAGE = "java, python, javascript, c, cpp, or another name with build or command.";
-    private static final String FRAME = "Source in which {code} is the answer's code; {prompt} and {COLUMN} are texts of the row."
-            + " Empty = the code alone.";
+    private static final String FRAME = "Source template. {code} is replaced by the answer's code, {prompt} and"
+            + " {COLUMN} by texts of the row. Empty = only the code.";
     private static final String BUILD = "Command that compiles or checks {file}. Default: that of the language.";
     private static final String COMMAND = "Command that runs {file}. Default: that of the language.";
-    private static final String SANDBOX = "Words before the command, such as docker run … IMAGE. {folder}, {memory} and"
-            + " {seconds} are replaced. Empty = no isolation.";
+    private static final String SANDBOX = "Command prefix for isolation, such as docker run … IMAGE. {folder}, {memory}"
+            + " and {seconds} are replaced. Empty = no isolation.";
     private static final String CLASS_PATH = "Class path for Java.";
-    private static final String TIME = "Seconds of processor time for one run; a program that waits has three times as long.";
-    private static final String MEMORY = "Memory in MB for one program with all its processes.";
+    private static final String TIME = "CPU time limit for one run in seconds; the wall-clock limit is three times as"
+            + " long.";
+    private static final String MEMORY = "Memory limit in MB for one program, including all its processes.";
     private static final String OUTPUT = "Output in KB.";
-    private static final String PROCESSES = "Processes of one program.";
-    private static final String DISK = "Files of one program in MB.";
-    private static final String PARALLEL = "Programs at the same time; 0 = one for each processor.";
+    private static final String PROCESSES = "Maximum number of processes per program.";
+    private static final String DISK = "Disk limit in MB for the files of one program.";
+    private static final String PARALLEL = "Number of programs that run in parallel; 0 = one per processor.";
 
     private CodeRewards() {}
 
@@ -41,7 +42,7 @@ public final class CodeRewards {
         new Checks().require(known || !(runs ? command : build).isEmpty(), "language", language,
                 "java, python, javascript, c or cpp, or another name with " + (runs ? "command" : "build"), "")
                 .require(!language.equalsIgnoreCase("java") || build.isEmpty() && command.isEmpty(), "command",
-                        build + command, "nothing for java, which is compiled without commands",
+                        build + command, "no command for java, which has a built-in compiler",
                         "Give the language another name, such as kotlin.")
                 .require(frame.isEmpty() || frame.contains("{code}"), "frame", frame, "a text with {code}", "").done();
     }

@@ -83,7 +83,7 @@ public final class HttpReward implements BatchReward, AutoCloseable {
                 return Guard.all(count, Score.unusable("the service's answer has no list named scores or rewards"));
             }
             if (list.size() != count) {
-                return Guard.all(count, Score.unusable("the service gave another number of scores than was asked for"));
+                return Guard.all(count, Score.unusable("the service returned a wrong number of scores"));
             }
             List<Score> scores = new ArrayList<>();
             list.forEach(each -> scores.add(score(each)));
@@ -101,7 +101,8 @@ public final class HttpReward implements BatchReward, AutoCloseable {
             return Score.dense(values);
         }
         return Score
-                .unusable(node.isNull() ? "the service gave no score" : "the service gave a score that is no number");
+                .unusable(node.isNull() ? "the service returned no score" : "the service returned a score that is not a"
+                        + " number");
     }
 
     @Override public void close() { service.close(); }
@@ -109,17 +110,19 @@ public final class HttpReward implements BatchReward, AutoCloseable {
     /** Settings of an HTTP scoring service. */
     @SettingGroup("http")
     public record Settings(
-            @Setting(required = true, doc = "Where batches are posted: http:// or https://.") String url,
-            @Setting(value = "scores", doc = "The shape of a request: scores = {prompts, completions, facts}; openrlhf = {query,"
-                    + " prompts, labels}. The answer is {\"scores\": […]} or {\"rewards\": […]}; if it has both, openrlhf reads rewards.") Style style,
-            @Setting(value = "30", above = 0, doc = "Seconds that one request may take.") double timeout,
-            @Setting(value = "3", min = 0, max = 20, doc = "Further attempts after a failed connection, a timeout, or the codes 408,"
-                    + " 429 and 5xx.") int retries,
-            @Setting(value = "0.5", min = 0, doc = "Seconds before the second attempt; they double with every further one.") double backoff,
-            @Setting(value = "64", min = 1, doc = "Completions in one request.") int batchSize,
-            @Setting(value = "4", min = 1, doc = "Requests at the same time.") int concurrency,
+            @Setting(required = true, doc = "URL to which batches are posted: http:// or https://.") String url,
+            @Setting(value = "scores", doc = "Request format: scores = {prompts, completions, facts}; openrlhf ="
+                    + " {query, prompts, labels}. The response is {\"scores\": […]} or {\"rewards\": […]}; if it has"
+                    + " both, openrlhf reads rewards.") Style style,
+            @Setting(value = "30", above = 0, doc = "Timeout of one request in seconds.") double timeout,
+            @Setting(value = "3", min = 0, max = 20, doc = "Retries after a failed connection, a timeout, or the status"
+                    + " codes 408, 429 and 5xx.") int retries,
+            @Setting(value = "0.5", min = 0, doc = "Seconds before the first retry; the delay doubles with each further"
+                    + " retry.") double backoff,
+            @Setting(value = "64", min = 1, doc = "Completions per request.") int batchSize,
+            @Setting(value = "4", min = 1, doc = "Number of concurrent requests.") int concurrency,
             @Setting(doc = "Name of the environment variable with a token, sent as Authorization: Bearer; empty = none.") String tokenEnv,
-            @Setting(value = "16777216", min = 1, doc = "The largest answer that is read, in bytes.") int maxResponseBytes)
+            @Setting(value = "16777216", min = 1, doc = "Maximum response size in bytes.") int maxResponseBytes)
             implements
                 RewardSpec {
         /** The request format. */

@@ -57,10 +57,10 @@ public final class HttpService implements AutoCloseable {
         Optional<URI> uri = uri(url);
         return checks
                 .require(uri.isPresent(), key, url, "an address with a host that begins with http:// or https://")
-                .require(uri.map(URI::getUserInfo).isEmpty(), key, "a name or password before the host",
-                        "an address without", "Name an environment variable in token_env.")
-                .require(uri.isEmpty() || !sendsToken || safe(uri.get()), key, url, "https:// where a token is sent",
-                        "Anyone on the way could read it.");
+                .require(uri.map(URI::getUserInfo).isEmpty(), key, "a user name or password in the URL",
+                        "a URL without credentials", "Name an environment variable in token_env.")
+                .require(uri.isEmpty() || !sendsToken || safe(uri.get()), key, url, "https:// when a token is sent",
+                        "Over http:// the token is not encrypted.");
     }
 
     private static Optional<URI> uri(String text) {
@@ -93,7 +93,7 @@ public final class HttpService implements AutoCloseable {
                 ? Optional.empty()
                 : Optional.ofNullable(System.getenv(variable)).filter(value -> !value.isBlank());
         new Checks().require(variable.isEmpty() || token.isPresent(), key, variable,
-                "an environment variable that is set", "Set it to the token before the start.").done();
+                "an environment variable that is set", "Set it to the token before you start Hone.").done();
         return token;
     }
 

@@ -53,7 +53,7 @@ public final class ImplicitReward implements BatchReward, AutoCloseable {
         int largest = Arrays.stream(input.completionIds()).max().orElse(-1);
         if (largest < 0) { return Score.unusable("an answer without tokens"); }
         if (largest >= Math.min(model.vocabulary(), reference.vocabulary())) {
-            return Score.unusable("the implicit reward's model has other tokens than the policy");
+            return Score.unusable("the implicit reward's model has a different vocabulary than the policy");
         }
         Passage prompt = input.messages().isEmpty()
                 ? new Passage.Plain(input.prompt())
@@ -86,11 +86,11 @@ public final class ImplicitReward implements BatchReward, AutoCloseable {
     public record Settings(
             @Setting(names = Setting.Names.MODEL, required = true, doc = "Folder of a model that was trained on"
                     + " preferences, with the policy's tokenizer.") Path path,
-            @Setting(names = Setting.Names.MODEL, required = true, doc = "Folder of the same model before this"
-                    + " training.") Path reference,
-            @Setting(value = "0.05", above = 0, doc = "Reward per nat.") double beta,
-            @Setting(value = "auto", doc = "Number type of the computation; auto = the fastest one for the"
-                    + " device.") ComputeDType dtype)
+            @Setting(names = Setting.Names.MODEL, required = true, doc = "Folder of the reference model: the same model"
+                    + " before preference training.") Path reference,
+            @Setting(value = "0.05", above = 0, doc = "Factor by which the log-prob ratio (in nats) is"
+                    + " multiplied.") double beta,
+            @Setting(value = "auto", doc = "Compute dtype; auto = the fastest one for the device.") ComputeDType dtype)
             implements
                 RewardSpec {
         public Settings { Checks.ranges(Settings.class, path, reference, beta, dtype).done(); }

@@ -209,14 +209,13 @@ public final class ModelReward implements BatchReward, AutoCloseable {
                     + " if it has them.") boolean normalise,
             @Setting(doc = "Column with a reference answer, whose score is subtracted; empty = none.") String relativeTo,
             @Setting(above = 0, doc = "Maximum absolute value, before scale is applied.") Optional<Double> clip,
-            @Setting(value = "1", doc = "Factor of the result.") double scale,
+            @Setting(value = "1", doc = "Factor by which the result is multiplied.") double scale,
             @Setting(files = true, doc = "Chat template: a built-in name, a .jinja file, or none for plain"
                     + " text; empty = the model's template.") String chatTemplate,
             @Setting(value = "0", min = 0, doc = "Maximum length of a row in tokens; the prompts of longer rows"
                     + " are truncated at their start. 0 = the model's maximum.") int maxLength,
             @Setting(value = "4096", min = 1, doc = "Tokens per forward pass.") int microbatchTokens,
-            @Setting(value = "auto", doc = "Number type of the computation; auto = the fastest one for the"
-                    + " device.") ComputeDType dtype,
+            @Setting(value = "auto", doc = "Compute dtype; auto = the fastest one for the device.") ComputeDType dtype,
             @Setting(value = "auto", doc = "Device: auto, cpu, cuda or cuda:N.") String device)
             implements
                 RewardSpec {
@@ -278,11 +277,12 @@ public final class ModelReward implements BatchReward, AutoCloseable {
             new Checks().require(chosen != Output.STEPS || usual == Output.STEPS, "output", "steps",
                     "another for " + path, "Only hone prm trains models that judge steps.")
                     .require(chosen != Output.EXPECTED || model.labels() > 1, "output", "expected",
-                            "another for " + path, "It has one label, hone reward-bins trains models with several.")
-                    .require(chosen.ofLabel || label.isEmpty(), "label", label, "nothing beside output " + chosen,
-                            "All labels count there.")
+                            "another for " + path,
+                                    "The model has one label; hone reward-bins trains models with several.")
+                    .require(chosen.ofLabel || label.isEmpty(), "label", label, "no label with output " + chosen,
+                            "This output uses all labels.")
                     .require(chosen == Output.STEPS || steps == Steps.MIN, "steps", steps, "nothing for " + path,
-                            "It is for models that judge steps.")
+                            "This setting is for models that judge steps.")
                     .done();
             return chosen;
         }

@@ -63,9 +63,11 @@ public final class BertScore implements BatchReward, AutoCloseable {
     @SettingGroup("bert_score")
     public record Settings(
             @Setting(names = Setting.Names.MODEL, required = true, doc = "Text encoder, such as FacebookAI/roberta-large for English.") Path path,
-            @Setting(value = "answer", doc = "Column with the reference; several as a JSON list.") String fact,
+            @Setting(value = "answer", doc = "Column with the reference, or with a JSON list of"
+                    + " references.") String fact,
             @Setting(value = "0", min = 0, doc = "Layer whose hidden states are compared; 0 = the one that suits the model best.") int layers,
-            @Setting(doc = "Baselines of precision, recall and F, to spread the values from 0 to 1; empty = none.") List<Double> baseline,
+            @Setting(doc = "Baselines of precision, recall and F, used to rescale the values to the range from 0 to 1;"
+                    + " empty = none.") List<Double> baseline,
             @Setting(value = "auto", doc = "auto, cpu, cuda or cuda:N.") String device) implements RewardSpec {
         public Settings {
             new Checks()
@@ -81,7 +83,8 @@ public final class BertScore implements BatchReward, AutoCloseable {
          */
         private int layers(HubConfig config) {
             int all = config.count(config.named("num_hidden_layers", "n_layers"));
-            new Checks().require(layers <= all, "layers", layers, "at most " + all + ", the layers of " + path).done();
+            new Checks().require(layers <= all, "layers", layers,
+                    "at most " + all + ", the number of layers of " + path).done();
             int usual = switch (config.modelType()) {
                 case "distilbert" -> 5;
                 case "roberta" -> all == 24 ? 17 : 10;

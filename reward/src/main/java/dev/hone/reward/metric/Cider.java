@@ -30,8 +30,10 @@ public final class Cider {
     /** CIDEr-D as a reward. The weights come from a fixed set of references, not from the batch. */
     @SettingGroup("cider")
     public record Settings(
-            @Setting(required = true, doc = "Data files whose references give the weights, such as the training data.") List<String> data,
-            @Setting(value = "answer", doc = "Column with the reference; several as a JSON list.") String fact)
+            @Setting(required = true, doc = "Data files whose references determine the n-gram weights, such as the"
+                    + " training data.") List<String> data,
+            @Setting(value = "answer", doc = "Column with the reference, or with a JSON list of"
+                    + " references.") String fact)
             implements
                 RewardSpec {
         @Override public RewardFunction open() {
@@ -45,7 +47,7 @@ public final class Cider {
                 }
             }
             new Checks().require(references.size() > 1, "data", data, "at least two rows with a column " + fact,
-                    "CIDEr weighs words by how few of the rows have them.").done();
+                    "CIDEr weights words by their inverse document frequency.").done();
             Cider cider = Cider.of(references);
             return input -> {
                 List<String> own = References.of(input, fact);

@@ -25,7 +25,8 @@ public record TableRow(List<String> values, List<String> chosen, List<String> re
     /** PARENT as a reward for rows of ToTTo. */
     @SettingGroup("parent")
     public record Reward(
-            @Setting(value = "sentence_annotations", doc = "Column with the references, in ToTTo's form or as texts.") String fact)
+            @Setting(value = "sentence_annotations", doc = "Column with the references, in ToTTo format or as"
+                    + " texts.") String fact)
             implements
                 RewardFunction {
         @Override public Score score(RewardInput input) {
@@ -93,6 +94,6 @@ public record TableRow(List<String> values, List<String> chosen, List<String> re
             if (list.isArray()) { return list; }
         } catch (JacksonException notJson) { // reported below
         }
-        throw new IllegalArgumentException("the row has no list " + name + ", as ToTTo has it");
+        throw new IllegalArgumentException("the row has no list " + name + ", which the ToTTo format requires");
     }
 }

@@ -16,7 +16,7 @@ import dev.hone.reward.Score;
 public record TextMetric(
         @Setting(required = true, doc = "The metric. For TER, where lower values are better, the reward is"
                 + " negative.") Metric metric,
-        @Setting(value = "answer", doc = "Column with the reference; several as a JSON list.") String fact)
+        @Setting(value = "answer", doc = "Column with the reference, or with a JSON list of references.") String fact)
         implements
             RewardFunction {
     private static final double PERCENT = 100;

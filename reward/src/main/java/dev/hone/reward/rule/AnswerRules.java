@@ -61,7 +61,7 @@ public final class AnswerRules {
     @SettingGroup("numeric_match")
     public record NumericMatch(
             @Setting(value = "answer", doc = "Column with the reference.") String fact,
-            @Setting(value = "1e-6", min = 0, doc = "Maximum difference of the numbers.") double tolerance,
+            @Setting(value = "1e-6", min = 0, doc = "Maximum absolute difference from the reference.") double tolerance,
             @Setting(value = "0", min = 0, doc = "Maximum difference relative to the reference.") double relativeTolerance,
             @Setting(doc = "Read only the text between <TAG> and </TAG>; empty = the whole completion.") String tag)
             implements
@@ -89,7 +89,7 @@ public final class AnswerRules {
      */
     @SettingGroup("regex")
     public record RegexMatch(
-            @Setting(required = true, doc = "Regular expression of Java; . also matches line breaks.") String pattern,
+            @Setting(required = true, doc = "Java regular expression; . also matches line breaks.") String pattern,
             @Setting(value = "false", doc = "Match the whole completion instead of a part.") boolean whole,
             @Setting(value = "false", doc = "Ignore upper and lower case.") boolean ignoreCase)
             implements
@@ -125,7 +125,8 @@ public final class AnswerRules {
     public record WordList(
             @Setting(doc = "Wanted words.") List<String> present,
             @Setting(doc = "Unwanted words.") List<String> forbidden,
-            @Setting(doc = "Column with further wanted words for each row: one, or a JSON list; empty = none.") String fact,
+            @Setting(doc = "Column with additional required words for each row: one word, or a JSON list; empty ="
+                    + " none.") String fact,
             @Setting(value = "true", doc = "Ignore upper and lower case.") boolean ignoreCase)
             implements
                 RewardFunction {

@@ -24,8 +24,8 @@ public final class FormRules {
     @SettingGroup("format_tags")
     public record FormatTags(
             @Setting(value = "think,answer", doc = "Names of the tags, in their order.") List<String> tags,
-            @Setting(value = "false", doc = "If the format is wrong, give half of the share of tags that are"
-                    + " opened and closed once.") boolean partial)
+            @Setting(value = "false", doc = "Give partial credit for a wrong format: 0.5 times the fraction of tags"
+                    + " that are opened and closed exactly once.") boolean partial)
             implements
                 RewardFunction {
         private static final double PART = 0.5;
@@ -33,7 +33,7 @@ public final class FormRules {
         public FormatTags {
             new Checks().require(!tags.isEmpty() && tags.stream().allMatch(tag -> tag.matches("[\\w-]+"))
                     && new HashSet<>(tags).size() == tags.size(), "tags", tags,
-                    "different names of letters, without < and >")
+                    "distinct tag names that consist of letters, without < and >")
                     .done();
         }
 
@@ -86,7 +86,8 @@ public final class FormRules {
      */
     @SettingGroup("increasing_numbers")
     public record IncreasingNumbers(
-            @Setting(value = "20", min = 1, doc = "Twice the number of words that a completion needs to reach 1.") int minTokens)
+            @Setting(value = "20", min = 1, doc = "A completion needs at least half this many words to reach the reward"
+                    + " 1.") int minTokens)
             implements
                 RewardFunction {
         private static final Pattern NUMBER = Pattern.compile("[-+]?(?:\\d{1,300}(?:\\.\\d{0,300})?|\\.\\d{1,300})");
@@ -140,10 +141,10 @@ public final class FormRules {
      */
     @SettingGroup("reading_ease")
     public record ReadingEase(
-            @Setting(value = "0", doc = "Reading ease with the reward 0; harder texts have 0 as well. 30 is a"
-                    + " scientific paper.") double min,
-            @Setting(value = "100", doc = "Reading ease with the reward 1; easier texts have 1 as well. 60 to"
-                    + " 70 is plain English.") double max)
+            @Setting(value = "0", doc = "Reading ease at or below which the reward is 0. A scientific paper has about"
+                    + " 30.") double min,
+            @Setting(value = "100", doc = "Reading ease at or above which the reward is 1. Plain English has 60 to"
+                    + " 70.") double max)
             implements
                 RewardFunction {
         private static final Pattern WORD = Pattern.compile("\\p{IsLatin}[\\p{IsLatin}'’]*(?<=\\p{IsLatin})");

@@ -95,9 +95,10 @@ public final class LengthRules {
      */
     @SettingGroup("soft_overlong_punishment")
     public record SoftOverlongPunishment(
-            @Setting(required = true, min = 1, doc = "Number of tokens with the punishment -1.") int maxCompletionLen,
-            @Setting(required = true, min = 0, doc = "Number of tokens before it in which the punishment grows;"
-                    + " 0 = no transition.") int softPunishCache)
+            @Setting(required = true, min = 1, doc = "Length in tokens at which the penalty reaches"
+                    + " -1.") int maxCompletionLen,
+            @Setting(required = true, min = 0, doc = "Number of tokens before max_completion_len over which the penalty"
+                    + " grows; 0 = no transition.") int softPunishCache)
             implements
                 RewardFunction {
         public SoftOverlongPunishment {
@@ -121,7 +122,8 @@ public final class LengthRules {
     @SettingGroup("repetition_penalty")
     public record RepetitionPenalty(
             @Setting(value = "3", min = 1, doc = "Length of an n-gram.") int ngramSize,
-            @Setting(value = "-1", max = 0, doc = "Limit of the penalty for a text that consists of repetition.") double maxPenalty,
+            @Setting(value = "-1", max = 0, doc = "Penalty that a completely repetitive text"
+                    + " approaches.") double maxPenalty,
             @Setting(value = "tokens", doc = "Unit of the n-grams: tokens or words (in lower case).") LengthUnit unit)
             implements
                 RewardFunction {

@@ -43,7 +43,7 @@ record SchemaCheck(JsonNode schema) {
                 problems.add(new Problem(inside, "an unknown keyword",
                         "one of " + String.join(", ", KEYWORDS.stream().sorted().toList()), where, "Remove it."));
             } else if (!fits(key, entry.getValue())) {
-                problems.add(new Problem(inside, entry.getValue().toString(), "a value that " + key + " can have",
+                problems.add(new Problem(inside, entry.getValue().toString(), "a valid value for " + key,
                         where, ""));
             } else {
                 inner(key, entry.getValue(), inside, where, problems);

@@ -44,7 +44,7 @@ public final class StepRules {
     /** The number of marked steps ("Step 1:", list items, "First,") divided by {@code steps}, at most 1. */
     @SettingGroup("reasoning_steps")
     public record ReasoningSteps(
-            @Setting(value = "3", min = 1, doc = "Number of steps with the full reward.") int steps)
+            @Setting(value = "3", min = 1, doc = "Number of steps needed for the full reward.") int steps)
             implements
                 RewardFunction {
         private static final Pattern STEP = Pattern

@@ -78,7 +78,7 @@ class CodeRewardsTest {
     void settingsAreChecked() {
         assertThatThrownBy(() -> Rule.of("runs(kotlin)")).hasMessageContaining("another name with command");
         assertThatThrownBy(() -> Rule.of("runs(java, command=\"java {file}\")"))
-                .hasMessageContaining("nothing for java");
+                .hasMessageContaining("no command for java");
         assertThatThrownBy(() -> Rule.of("compiles(frame=\"class A {}\")")).hasMessageContaining("a text with {code}");
         assertThatThrownBy(() -> Rule.of("compiles(jav)")).hasMessageContaining("language");
     }

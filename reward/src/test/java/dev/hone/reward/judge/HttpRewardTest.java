@@ -111,9 +111,10 @@ class HttpRewardTest {
         assertThat(score("", Rule.input("a"), Rule.input("b"), Rule.input("c"), Rule.input("d"), Rule.input("e"),
                 Rule.input("f"))).satisfies(scores -> {
                     assertThat(scores.get(0)).isEqualTo(Score.of(0.5));
-                    assertThat(scores.get(1)).isEqualTo(Score.unusable("the service gave no score"));
+                    assertThat(scores.get(1)).isEqualTo(Score.unusable("the service returned no score"));
                     assertThat(scores.get(2)).isEqualTo(Score.of(-2));
-                    assertThat(scores.get(3)).isEqualTo(Score.unusable("the service gave a score that is no number"));
+                    assertThat(scores.get(3))
+                            .isEqualTo(Score.unusable("the service returned a score that is not a number"));
                     assertThat(scores.get(4).total()).isEqualTo(3);
                     assertThat(scores.get(5).usable()).isFalse();
                 });
@@ -153,7 +154,7 @@ class HttpRewardTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {"<html>|is not JSON", "{\"scores\": [1, 2]}|another number of scores",
+    @CsvSource(delimiter = '|', value = {"<html>|is not JSON", "{\"scores\": [1, 2]}|a wrong number of scores",
             "{\"score\": 1}|no list named", "''|is not JSON|", "[1]|no list named", "{\"scores\": 1}|no list named"})
     void garbageIsUnusableAndNotAskedForAgain(String body, String reason) {
         on("/r", exchange -> send(exchange, 200, body));
@@ -239,7 +240,7 @@ class HttpRewardTest {
                     .hasMessageContaining("http.url");
         }
         assertThatThrownBy(() -> Rule.of("http(url='http://example.org', token_env=HOME)"))
-                .hasMessageContaining("https:// where a token is sent");
+                .hasMessageContaining("https:// when a token is sent");
         assertThatThrownBy(() -> Rule.of("http(url='http://localhost:1', token_env=HONE_NO_SUCH_VARIABLE)"))
                 .hasMessageContaining("HONE_NO_SUCH_VARIABLE").hasMessageContaining("environment variable that is set");
     }

@@ -53,7 +53,8 @@ final class Constraints {
         Map<String, JsonNode> parameters = new LinkedHashMap<>(parameters(request.tools()));
         request.choice().name().ifPresent(name -> parameters.keySet().removeIf(other -> !other.equals(name)));
         if (parameters.isEmpty()) {
-            throw new IllegalArgumentException("tool_choice wants a call of " + request.choice().name().orElse("a tool")
+            throw new IllegalArgumentException(
+                    "tool_choice requires a call of " + request.choice().name().orElse("a tool")
                     + ", expected one of the tools " + parameters(request.tools()).keySet());
         }
         ForcedCall call = ForcedCall.of(parameters, template);

@@ -3,7 +3,7 @@ package dev.hone.rollout.chat;
 /** Thrown if a conversation exceeds the context length of the model. */
 public final class PromptTooLongException extends RuntimeException {
     PromptTooLongException(int tokens, int positions) {
-        super("the prompt has " + tokens + " tokens, expected fewer than " + positions
-                + ", the most that the model reads and writes: send a shorter one");
+        super("the prompt has " + tokens + " tokens, expected fewer than " + positions + ", the model's context length:"
+                + " send a shorter prompt");
     }
 }

@@ -17,8 +17,8 @@ public final class UnwrittenTools {
     public static void check(ChatTemplate template, List<Message> messages, List<?> tools) {
         if (!tools.isEmpty() && CHECKED.add(template.source()) && !writes(template, messages, tools)) {
             LOG.log(System.Logger.Level.WARNING, "the chat template writes no tools, so the model does not see their"
-                    + " descriptions: choose a model or a chat_template with tools, describe them in the prompt, or train"
-                    + " on conversations with tool calls first");
+                    + " descriptions: choose a model or a chat_template that supports tools, describe them in the"
+                    + " prompt, or train on conversations with tool calls first");
         }
     }
 

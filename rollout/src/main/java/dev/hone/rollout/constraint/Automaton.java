@@ -125,8 +125,8 @@ final class Automaton {
             Stack stack = next.get();
             if (!seen.add(stack) || impossible.contains(stack.top)) { continue; }
             if (seen.size() > MOST_WAYS) {
-                throw new IllegalArgumentException("the constraint leaves more than " + MOST_WAYS
-                        + " ways open at once: simplify the schema");
+                throw new IllegalArgumentException("the constraint has more than " + MOST_WAYS + " alternatives at one"
+                        + " position: simplify the schema");
             }
             switch (stack.top) {
                 case Grammar.Empty _ -> open.push(stack.below);

@@ -188,7 +188,7 @@ public abstract sealed class Grammar {
         while (open.removeIf(each -> each.isPossible(part -> !impossible.contains(part)) && impossible.remove(each))) {
             // each round can make other parts possible
         }
-        if (impossible.contains(this)) { throw new IllegalArgumentException("no text fits it"); }
+        if (impossible.contains(this)) { throw new IllegalArgumentException("no text matches it"); }
         return impossible;
     }
 }

@@ -54,7 +54,7 @@ public final class JsonSchema {
     private Grammar read(JsonNode schema, String path) {
         if (schema.isBoolean()) { return schema.booleanValue() ? JsonGrammar.ANY_VALUE : Grammar.choice(); }
         if (!schema.isObject()) { throw refused(path, "is " + schema + ", expected a schema: an object or true"); }
-        if (++depth > DEPTH) { throw refused(path, "leads to more than " + DEPTH + " schemas inside each other"); }
+        if (++depth > DEPTH) { throw refused(path, "nests more than " + DEPTH + " schemas"); }
         try {
             return read(schema.asObject(), path);
         } finally {
@@ -65,13 +65,14 @@ public final class JsonSchema {
     private Grammar read(ObjectNode schema, String path) {
         for (String keyword : REFUSED) {
             if (schema.has(keyword)) {
-                throw refused(path, "has " + keyword
-                        + ", which cannot be kept while text is generated: take it out and check the answer");
+                throw refused(path, "has " + keyword + ", which cannot be enforced during generation: remove it and"
+                        + " validate the answer afterwards");
             }
         }
         if (schema.path("uniqueItems").asBoolean(false)) {
             throw refused(path,
-                    "has uniqueItems, which cannot be kept while text is generated: take it out and check the answer");
+                    "has uniqueItems, which cannot be enforced during generation: remove it and validate the answer"
+                            + " afterwards");
         }
         if (schema.has("$ref")) { return reference(schema, path); }
         if (schema.has("allOf")) {
@@ -126,7 +127,7 @@ public final class JsonSchema {
 
     private JsonNode target(String name, String path) {
         if (!name.equals("#") && !name.startsWith("#/")) {
-            throw refused(path, "refers to " + name + ", expected a place in the same schema, such as #/$defs/name");
+            throw refused(path, "refers to " + name + ", expected a location in the same schema, such as #/$defs/name");
         }
         JsonNode target = root.at(name.substring(1).replace("%25", "%"));
         if (target.isMissingNode()) { throw refused(path, "refers to " + name + ", which the schema does not have"); }
@@ -251,7 +252,7 @@ public final class JsonSchema {
         JsonNode value = schema.get(keyword);
         boolean whole = value.isNumber() && value.doubleValue() == Math.rint(value.doubleValue());
         if (!whole || value.doubleValue() < 0 || value.doubleValue() > Integer.MAX_VALUE) {
-            throw refused(path + "/" + keyword, "is " + value + ", expected a whole number from 0 on");
+            throw refused(path + "/" + keyword, "is " + value + ", expected a whole number of at least 0");
         }
         return value.asInt();
     }
@@ -289,12 +290,13 @@ public final class JsonSchema {
         if (pattern.isEmpty()) { return JsonGrammar.string(Grammar.repeat(JsonGrammar.CHARACTER, least, most)); }
         if (least > 0 || most != Grammar.ANY) {
             throw refused(path,
-                    "has a length beside a pattern or format, of which one can be kept: write the length into a pattern");
+                    "has both a length limit and a pattern or format, but only one can be enforced: express the length"
+                            + " in a pattern");
         }
         try {
             return JsonGrammar.string(RegexGrammar.of(pattern.get()));
         } catch (IllegalArgumentException mistake) {
-            throw refused(path + "/pattern", "cannot be kept: " + mistake.getMessage());
+            throw refused(path + "/pattern", "cannot be enforced: " + mistake.getMessage());
         }
     }
 
@@ -329,7 +331,8 @@ public final class JsonSchema {
         }
         if (least > required.size() || most != Grammar.ANY && most < names.size()) {
             throw refused(path,
-                    "bounds the number of its properties, which cannot be kept beside names: make them required");
+                    "limits the number of its properties, which cannot be enforced together with named properties: make"
+                            + " them required");
         }
         Grammar first = Grammar.EMPTY; // the rest if there is no member yet
         Grammar next = Grammar.EMPTY; // the rest after a member

@@ -52,11 +52,11 @@ final class RegexGrammar {
     private Grammar atom() {
         if (take('(')) {
             if (take('?') && !take(':')) { throw unknown("a special group"); }
-            if (++depth > DEPTH) { throw unknown("more than " + DEPTH + " groups inside each other"); }
+            if (++depth > DEPTH) { throw unknown("more than " + DEPTH + " nested groups"); }
             List<Grammar> ways = new ArrayList<>();
             do { ways.add(sequence()); } while (take('|'));
             depth--;
-            if (!take(')')) { throw unknown("a group without end"); }
+            if (!take(')')) { throw unknown("an unclosed group"); }
             return Grammar.choice(ways);
         }
         if (take('[')) { return characterClass().inJson(); }
@@ -68,7 +68,7 @@ final class RegexGrammar {
     }
 
     private int next() {
-        if (at >= source.length()) { throw unknown("an early end"); }
+        if (at >= source.length()) { throw unknown("an unexpected end"); }
         int character = source.codePointAt(at);
         at += Character.charCount(character);
         return character;
@@ -98,7 +98,7 @@ final class RegexGrammar {
     private Characters hexadecimal(int digits) {
         int end = at + digits;
         if (end > source.length() || !source.substring(at, end).matches("[0-9A-Fa-f]+")) {
-            throw unknown("an unfinished character number");
+            throw unknown("an incomplete character code");
         }
         int character = Integer.parseInt(source, at, end, 16);
         at = end;
@@ -144,7 +144,7 @@ final class RegexGrammar {
 
     private Grammar counted(Grammar item) {
         Matcher counts = Pattern.compile("\\{(\\d{1,5})(,?)(\\d{0,5})}").matcher(source).region(at, source.length());
-        if (!counts.lookingAt()) { throw unknown("a wrong number of repetitions"); }
+        if (!counts.lookingAt()) { throw unknown("an invalid repetition count"); }
         int least = Integer.parseInt(counts.group(1));
         int most = counts.group(2).isEmpty()
                 ? least

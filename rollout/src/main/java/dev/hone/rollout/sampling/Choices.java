@@ -41,8 +41,8 @@ public final class Choices implements LogitsProcessor {
 
     private void requireNoLonger(int[] sequence) {
         Sampling.require(at(sequence).next.isEmpty(), "a choice of " + sequence.length + " tokens",
-                "the beginning of a longer one",
-                "an end token to tell them apart, or choices that do not begin like each other");
+                "a prefix of a longer choice",
+                "an end token to distinguish them, or choices that are not prefixes of each other");
     }
 
     /** The number of tokens in the longest choice, including the end token if there is one. */

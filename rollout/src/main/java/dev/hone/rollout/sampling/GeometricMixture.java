@@ -13,7 +13,7 @@ import dev.hone.model.backbone.Decoder;
  */
 public record GeometricMixture(Decoder other, double share) implements LogitsProcessor {
     public GeometricMixture {
-        Sampling.require(share >= 0 && share <= 1, "the share of the other model", share, "0 to 1");
+        Sampling.require(share >= 0 && share <= 1, "the mixture weight of the other model", share, "0 to 1");
     }
 
     @Override public Optional<Decoder> guide() { return Optional.of(other); }

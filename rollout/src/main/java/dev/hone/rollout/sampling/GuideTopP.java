@@ -20,7 +20,7 @@ public record GuideTopP(Decoder maskPolicy, double topP, int leastTokens, TokenS
         int minNewTokens) implements LogitsProcessor {
     public GuideTopP {
         Sampling.require(topP > 0 && topP <= 1, "top_p of the mask policy", topP, "above 0 and at most 1 (off)");
-        Sampling.require(leastTokens >= 1, "the least tokens of the mask", leastTokens, "at least 1");
+        Sampling.require(leastTokens >= 1, "the minimum number of tokens in the mask", leastTokens, "at least 1");
     }
 
     @Override public Optional<Decoder> guide() { return Optional.of(maskPolicy); }

@@ -20,7 +20,7 @@ public record Perturbed(QValueHeads heads, double beta, LogitsProcessor inner) i
                 "a number of at least 0");
         if (inner.guide().isPresent() || inner.reader().isPresent()) {
             throw new IllegalArgumentException(
-                    "a constraint that has a model of its own: expected one that goes by tokens");
+                    "the inner constraint uses its own model: expected a constraint that depends only on tokens");
         }
     }
 

@@ -32,7 +32,7 @@ public record Sampler(Sampling sampling, boolean keepsSupport) {
         int[] ids() {
             if (allowed.ids().length == 0) {
                 throw new IllegalArgumentException("a constraint allows no token: expected at least one, or complete()"
-                        + " to say that nothing follows");
+                        + " to signal the end of the completion");
             }
             int[] left = Arrays.stream(allowed.ids()).filter(id -> !banned.contains(id)).toArray();
             return left.length == 0 ? allowed.ids() : left;
@@ -199,7 +199,7 @@ public record Sampler(Sampling sampling, boolean keepsSupport) {
 
     /** The error for scores that are not finite. */
     public static ModelException notFinite() {
-        return new ModelException("the model's scores are not finite: its weights hold NaN or infinity, or the type"
-                + " it computes in is too narrow. Check the checkpoint, or compute in float32");
+        return new ModelException("the model's scores are not finite: its weights contain NaN or infinity, or the"
+                + " compute dtype overflows. Check the checkpoint, or compute in float32");
     }
 }

@@ -62,10 +62,10 @@ class JsonSchemaTest {
             {"type":"text"}                                    | #/type is "text", expected object, array
             {"properties":{"a":{"not":{}}}}                    | #/properties/a has not
             {"type":"array","uniqueItems":true}                | uniqueItems
-            {"$ref":"http://localhost/schema"}                 | expected a place in the same schema
+            {"$ref":"http://localhost/schema"}                 | expected a location in the same schema
             {"$ref":"#/$defs/a"}                               | which the schema does not have
             {"type":"string","pattern":"(?=a)"}                | a special group
-            {"type":"string","pattern":"(a"}                   | a group without end
+            {"type":"string","pattern":"(a"}                   | an unclosed group
             {"type":"string","pattern":"[b-a]"}                | a wrong range
             {"type":"string","minLength":-1}                   | expected a whole number
             {"anyOf":3}                                        | expected a list
@@ -86,7 +86,7 @@ class JsonSchemaTest {
             {"type":"array","minItems":2,"maxItems":1}""")
     void aSchemaThatNoAnswerFitsIsRefused(String schema) {
         assertThatThrownBy(() -> automaton(schema)).isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("no text fits");
+                .hasMessageContaining("no text matches");
     }
 
     /** Draws bytes at random: whatever is allowed must lead to valid JSON in the end. */

@@ -36,7 +36,7 @@ class ChoicesTest {
     @Test
     void whatCannotBeToldApartIsRefused() {
         assertThatThrownBy(() -> new Choices(SEQUENCES, Set.of()))
-                .hasMessageContaining("the beginning of a longer one");
+                .hasMessageContaining("a prefix of a longer choice");
         assertThatThrownBy(() -> new Choices(List.of(), Set.of())).hasMessageContaining("at least one");
         assertThatThrownBy(() -> new Choices(List.of(new int[0]), Set.of())).hasMessageContaining("a choice is empty");
         assertThatThrownBy(() -> new Choices(SEQUENCES, Set.of(7))).hasMessageContaining("not an end token");

@@ -99,7 +99,7 @@ class PerturbedTest {
             assertThat(rollout.completionIds()[0]).isIn(3, 5);
         }
         assertThatThrownBy(() -> new Perturbed(heads, 1, new GuideTopP(policy, 0.9, 1, TokenSet.of(), 0)))
-                .isInstanceOf(IllegalArgumentException.class).hasMessageContaining("model of its own");
+                .isInstanceOf(IllegalArgumentException.class).hasMessageContaining("uses its own model");
         assertThatThrownBy(() -> Perturbed.by(heads, -1)).hasMessageContaining("at least 0");
         assertThatThrownBy(() -> Perturbed.by(heads, Double.NaN)).hasMessageContaining("at least 0");
     }

@@ -53,7 +53,7 @@ final class Formula {
     }
 
     private Term sum() {
-        if (++depth > DEEPEST) { throw wrong("more than " + DEEPEST + " brackets inside each other"); }
+        if (++depth > DEEPEST) { throw wrong("more than " + DEEPEST + " nested brackets"); }
         Term left = product();
         while (true) {
             Term one = left;
@@ -97,7 +97,7 @@ final class Formula {
     private Term power() {
         Term base = operand();
         if (!take('^')) { return base; }
-        if (++depth > DEEPEST) { throw wrong("more than " + DEEPEST + " powers inside each other"); }
+        if (++depth > DEEPEST) { throw wrong("more than " + DEEPEST + " nested powers"); }
         Term exponent = signed();
         depth--;
         return values -> Math.pow(base.applyAsDouble(values), exponent.applyAsDouble(values));
@@ -119,13 +119,13 @@ final class Formula {
                 double value = Double.parseDouble(number.group());
                 return _ -> value;
             } catch (NumberFormatException e) {
-                throw wrong("'" + number.group() + "' is no number");
+                throw wrong("'" + number.group() + "' is not a number");
             }
         }
         while (at < text.length() && (Character.isLetterOrDigit(text.charAt(at)) || text.charAt(at) == '_')) { at++; }
         String name = text.substring(from, at);
         if (name.isEmpty()) {
-            throw wrong(first == 0 ? "it ends where a number or name should stand" : "found '" + first + "'");
+            throw wrong(first == 0 ? "found the end, expected a number or a name" : "found '" + first + "'");
         }
         if (variables.contains(name) && peek() != '(') {
             return values -> Objects.requireNonNull(values.get(name), name);

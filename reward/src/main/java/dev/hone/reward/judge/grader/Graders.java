@@ -138,7 +138,7 @@ public final class Graders {
         GraderModels judges = models.orElseThrow(() -> new GraderException(at, "unsupported_grader",
                 at + " needs a judge, and this server has none: its operator can name one in judge_url"));
         String model = judges.names().apply(asked).orElseThrow(() -> new GraderException(at + ".model",
-                "model_not_found", at + ".model is '" + asked + "', which is no judge of this server"));
+                "model_not_found", at + ".model is '" + asked + "', which is not a judge model of this server"));
         List<Turn> turns = new ArrayList<>();
         JsonNode input = grader.path("input");
         for (int i = 0; i < input.size(); i++) {
@@ -180,7 +180,7 @@ public final class Graders {
         List<String> passing = grader.path("passing_labels").valueStream().map(JsonNode::asString).toList();
         if (labels.isEmpty() || !labels.containsAll(passing)) {
             throw new GraderException(at + ".labels", at + " has the labels " + labels + " and the passing_labels "
-                    + passing + ", expected labels that contain the passing ones");
+                    + passing + ", expected every passing label to be among the labels");
         }
         String form = "Reply with a JSON object and nothing else: {\"result\": LABEL}, where LABEL is one of "
                 + labels.stream().map(label -> "\"" + label + "\"").collect(Collectors.joining(", ")) + ".";

@@ -32,8 +32,8 @@ final class Template {
             boolean known = whole.matches() && (whole.group(1).equals("item")
                     || SAMPLE.contains(whole.group(2).substring(1).split("[.\\[]", 2)[0]));
             if (!known) {
-                throw new GraderException(field, field + " has the place {{" + path
-                        + "}}, expected item.COLUMN or sample.output_text, output_json, output_tools or choices");
+                throw new GraderException(field, field + " has the placeholder {{" + path + "}}, expected item.COLUMN"
+                        + " or sample.output_text, output_json, output_tools or choices");
             }
         }
     }

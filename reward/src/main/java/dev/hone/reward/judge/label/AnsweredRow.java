@@ -56,7 +56,8 @@ record AnsweredRow(JsonNode prompt, List<Message> messages, List<String> answers
                     ? row.list("scores").stream().map(each -> row.number(each, "scores")).toList()
                     : List.of();
             if (!given.isEmpty() && given.size() != answers.size()) {
-                throw row.bad("scores", given.size() + " scores for " + answers.size() + " answers, expected as many");
+                throw row.bad("scores", given.size() + " scores for " + answers.size() + " answers, expected one score"
+                        + " per answer");
             }
             return new AnsweredRow(prompt, messages, answers, given, facts);
         }

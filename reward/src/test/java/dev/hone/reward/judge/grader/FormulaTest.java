@@ -33,8 +33,8 @@ class FormulaTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            ''                          | it ends where a number or name should stand
-            right +                     | it ends where a number or name should stand
+            ''                          | found the end, expected a number or a name
+            right +                     | found the end, expected a number or a name
             wrong                       | there is no grader called 'wrong', expected one of [min, right, short_1]
             right right                 | found 'r', expected an operator or the end
             (right                      | a bracket is not closed

@@ -76,8 +76,8 @@ class GradersTest {
             {"type":"shell"}                                                              | invalid_grader | grader.type is 'shell'
             {}                                                                            | invalid_grader | grader.type is missing
             {"type":"string_check","operation":"matches","input":"a","reference":"b"}     | invalid_grader | operation is 'matches'
-            {"type":"string_check","operation":"eq","input":"{{ 1 + 1 }}","reference":""} | invalid_grader | has the place {{1 + 1}}
-            {"type":"string_check","operation":"eq","input":"{{sample.x}}","reference":""} | invalid_grader | has the place {{sample.x}}
+            {"type":"string_check","operation":"eq","input":"{{ 1 + 1 }}","reference":""} | invalid_grader | has the placeholder {{1 + 1}}
+            {"type":"string_check","operation":"eq","input":"{{sample.x}}","reference":""} | invalid_grader | has the placeholder {{sample.x}}
             {"type":"text_similarity","evaluation_metric":"cosine","input":"","reference":""} | unsupported_grader | 'cosine', expected one of fuzzy_match""")
     void whatIsNotDataIsRefused(String grader, String code, String words) {
         assertThatThrownBy(() -> new Graders(Optional.empty()).read(JSON.readTree(grader)))
