@@ -44,7 +44,8 @@ final class Conversion {
     static ChatRequest request(dev.langchain4j.model.chat.request.ChatRequest request, Set<String> adapters) {
         if (given(request.frequencyPenalty()).filter(value -> value != 0).isPresent()
                 || given(request.presencePenalty()).filter(value -> value != 0).isPresent()) {
-            throw new UnsupportedFeatureException("frequencyPenalty and presencePenalty: leave them out");
+            throw new UnsupportedFeatureException(
+                    "frequencyPenalty and presencePenalty are not supported: leave them out");
         }
         List<Map<String, Object>> tools = given(request.toolSpecifications()).orElse(List.of()).stream()
                 .map(Conversion::tool).toList();
@@ -112,7 +113,7 @@ final class Conversion {
             case ToolExecutionResultMessage result -> new Message(Role.TOOL, text(result.contents()),
                     Map.of("tool_call_id", given(result.id()).orElse("call00000"), "name",
                             given(result.toolName()).orElse("")));
-            default -> throw new UnsupportedFeatureException("messages of the type " + message.type());
+            default -> throw new UnsupportedFeatureException("unsupported message type " + message.type());
         };
     }
 
@@ -120,7 +121,7 @@ final class Conversion {
         return contents.stream().map(content -> {
             if (content instanceof TextContent text) { return text.text(); }
             throw new UnsupportedFeatureException(
-                    "content of the type " + content.type() + ": the model reads text alone");
+                    "unsupported content type " + content.type() + ": the model accepts only text");
         }).collect(Collectors.joining("\n"));
     }
 

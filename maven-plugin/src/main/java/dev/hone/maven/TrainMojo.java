@@ -87,7 +87,7 @@ public final class TrainMojo extends AbstractMojo {
 
     private String program() throws MojoExecutionException {
         if (!java.isEmpty()) { return java; }
-        ToolchainManager known = Objects.requireNonNull(toolchains, "Maven gave no toolchain manager");
+        ToolchainManager known = Objects.requireNonNull(toolchains, "Maven provided no toolchain manager");
         for (Toolchain toolchain : known.getToolchains(session, "jdk", Map.of("version", "[" + JAVA + ",)"))) {
             String found = toolchain.findTool("java");
             if (found != null) { return found; }

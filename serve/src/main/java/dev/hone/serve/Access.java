@@ -57,8 +57,8 @@ final class Access {
     void requireOwnPage(Headers headers) {
         String host = Optional.ofNullable(headers.getFirst("Host")).orElse("");
         if (!isOurs(host)) {
-            throw ApiException.of(403, "the request names the host '" + host + "', which is not one of this server's:"
-                    + " add it to allowed_hosts if clients shall use this name").code("unknown_host");
+            throw ApiException.of(403, "the request names the host '" + host + "', which this server does not allow:"
+                    + " add it to allowed_hosts to let clients use this name").code("unknown_host");
         }
         Optional<String> origin = Optional.ofNullable(headers.getFirst("Origin"));
         if (origin.isPresent() && !Set.of("http://" + host, "https://" + host).contains(origin.get())) {

@@ -14,8 +14,8 @@ final class BoundedInput extends FilterInputStream {
     }
 
     static ApiException tooLarge(long most) {
-        return ApiException.of(413, "the body is larger than " + most
-                + " bytes, the most that this address takes: send less at once");
+        return ApiException.of(413,
+                "the body is larger than " + most + " bytes, the limit of this endpoint: send a smaller request");
     }
 
     @Override public int read() throws IOException {

@@ -17,7 +17,7 @@ final class Paths {
         try {
             return URLDecoder.decode(plusIsSpace ? text : text.replace("+", "%2B"), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException mistake) {
-            throw ApiException.badRequest("the address has a % that begins no character: " + text);
+            throw ApiException.badRequest("the URL has an invalid % escape: " + text);
         }
     }
 }

@@ -68,7 +68,7 @@ public final class WebServer implements AutoCloseable {
                 .require(!address.isUnresolved(), "host", settings.host(), "an address of this machine")
                 .require(address.isUnresolved() || address.getAddress().isLoopbackAddress() || key.isPresent(), "host",
                         settings.host(), "127.0.0.1 unless there is a key",
-                        "Everybody in the network could use this server. Set the environment variable "
+                        "Anyone on the network could use this server. Set the environment variable "
                                 + (settings.apiKeyEnv().isEmpty() ? "that api_key_env names" : settings.apiKeyEnv())
                                 + " to a random key.")
                 .done();
@@ -108,8 +108,8 @@ public final class WebServer implements AutoCloseable {
             try {
                 if (closing) { throw ApiException.of(503, "the server is being stopped"); }
                 if (now > settings.maxRequests()) {
-                    throw ApiException.busy("the server answers " + settings.maxRequests()
-                            + " requests already, its max_requests: ask again later", 1);
+                    throw ApiException.busy("the server is already handling " + settings.maxRequests() + " requests"
+                            + " (max_requests): try again later", 1);
                 }
                 reply = answer(exchange);
             } catch (ApiException refused) {
@@ -209,7 +209,7 @@ public final class WebServer implements AutoCloseable {
                 reply.content().write(exchange.getResponseBody());
             } catch (RuntimeException | Error failure) {
                 failed(exchange, failure);
-                throw new IOException("the answer was cut", failure); // lets the client detect the error
+                throw new IOException("the response was truncated", failure); // lets the client detect the error
             }
         }
         exchange.close();

@@ -84,7 +84,7 @@ public final class Annotation implements AutoCloseable {
 
     private void requireTask(String former) {
         new Checks().require(former.equals(task.text()), "task", task.text(), former + ", as before in "
-                + settings.out(), "Give another out for another task.").done();
+                + settings.out(), "Use a different out folder for a different task.").done();
     }
 
     private void take(Map<String, Item> stored, List<Item> data) {
@@ -104,7 +104,7 @@ public final class Annotation implements AutoCloseable {
                     few > 0
                             ? "records with at least " + task.answers() + " answers for the task " + task.text()
                             : "files with prompts",
-                    few > 0 ? "Give a --model that writes the answers, or another task." : "").done();
+                    few > 0 ? "Give a --model that generates the answers, or choose another task." : "").done();
             if (few > 0) {
                 notes.accept(few + " records have fewer than " + task.answers() + " answers and are left out: give a"
                         + " --model that writes them");
@@ -158,7 +158,7 @@ public final class Annotation implements AutoCloseable {
                 if (write()) { pause = Duration.ZERO; }
                 save();
             } catch (RuntimeException failure) {
-                news = "The server cannot go on: " + failure.getMessage();
+                news = "The server cannot continue: " + failure.getMessage();
                 notes.accept("warning: " + failure.getMessage());
                 pause = PAUSE.multipliedBy(10);
             }

@@ -51,7 +51,7 @@ record Judgement(String id, String item, String annotator, Instant time, State s
 
     private static int place(Fields form, JsonNode shown, int size) {
         if (!shown.isIntegralNumber() || shown.intValue() < 0 || shown.intValue() >= size) {
-            throw form.wrong("groups", "lists of the numbers of answers, from 0 to " + (size - 1));
+            throw form.wrong("groups", "lists of answer indices, from 0 to " + (size - 1));
         }
         return shown.intValue();
     }

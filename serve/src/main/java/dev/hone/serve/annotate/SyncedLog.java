@@ -34,7 +34,7 @@ final class SyncedLog implements AutoCloseable {
             try {
                 new Checks().require(log.lock(), "out", RunFiles.folderOf(path),
                         "a folder that no other hone annotate writes to",
-                        "Open the page of that command instead, for any number of annotators.").done();
+                        "Use the page of the running command instead; it supports any number of annotators.").done();
                 log.read(rows, notes);
                 return log;
             } catch (IOException | RuntimeException refused) {

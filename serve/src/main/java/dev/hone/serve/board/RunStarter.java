@@ -88,7 +88,7 @@ public final class RunStarter {
         for (String key : settings.names()) {
             if (!reader.knows(key) || OWN.contains(key)) {
                 throw ApiException.badField(key, OWN.contains(key)
-                        ? key + " is chosen by the board"
+                        ? key + " is set by the board"
                         : "hone " + entry.name() + " has no setting " + key);
             }
             String value = settings.requiredText(key);
@@ -133,8 +133,8 @@ public final class RunStarter {
     private Map<String, Object> stop(String run) {
         Process process = started.get(folder.resolve(run).toAbsolutePath().normalize());
         if (process == null || !process.isAlive()) {
-            throw ApiException.badField("run", "the board did not start the run '" + run + "', or it has ended: end it"
-                    + " where it was started");
+            throw ApiException.badField("run",
+                    "the board did not start the run '" + run + "', or it has ended: stop it where it was started");
         }
         process.destroy();
         return Json.object("run", run);

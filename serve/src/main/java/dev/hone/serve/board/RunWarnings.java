@@ -37,7 +37,7 @@ final class RunWarnings {
         if (entropy.size() > RECENT && curves.curve("reward").size() > 0) {
             double first = entropy.ys()[0];
             recent(curves, "entropy").filter(now -> now < COLLAPSED * first).ifPresent(now -> found.add(text(
-                    "the entropy fell from %.2f to %.3f: the policy always writes nearly the same", first, now)));
+                    "the entropy fell from %.2f to %.3f: the policy's completions are nearly identical", first, now)));
         }
         overfitting(curves.curve("eval_loss")).ifPresent(found::add);
         return found;
@@ -61,7 +61,7 @@ final class RunWarnings {
                 .min(Comparator.comparingDouble(i -> ys[i])).orElse(ys.length);
         return ys.length - best > 2 && ys[ys.length - 1] > WORSE * ys[best]
                 ? Optional.of(text("the held-out loss has risen since step %,d (%.3f, now %.3f): the best checkpoint is"
-                        + " from there, and more epochs make it worse", (long) loss.xs()[best], ys[best],
+                        + " from that step, and more epochs make the model worse", (long) loss.xs()[best], ys[best],
                         ys[ys.length - 1]))
                 : Optional.empty();
     }

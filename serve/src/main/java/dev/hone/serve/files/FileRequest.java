@@ -15,7 +15,7 @@ final class FileRequest {
     static String purpose(String given) {
         if (!given.equals(StoredFile.FINE_TUNE)) {
             throw ApiException.badField("purpose", OTHERS.contains(given)
-                    ? "this server takes files for fine-tuning only: expected the purpose fine-tune, found " + given
+                    ? "this server accepts files for fine-tuning only: expected the purpose fine-tune, found " + given
                     : "purpose is '" + given.replaceAll("\\p{Cntrl}", " ") + "', expected fine-tune");
         }
         return given;

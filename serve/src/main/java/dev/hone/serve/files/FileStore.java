@@ -108,7 +108,7 @@ public final class FileStore {
             bytes += read;
             if (bytes > most) {
                 throw ApiException.of(413, String.format(Locale.ROOT,
-                        "the file is larger than %,.0f MB, the most that this route takes", most / 1e6)).at("file")
+                        "the file is larger than %,.0f MB, the limit of this endpoint", most / 1e6)).at("file")
                         .code("file_too_large");
             }
             to.write(buffer, 0, read);
@@ -121,7 +121,7 @@ public final class FileStore {
         return String.valueOf(failure.getMessage()).toLowerCase(Locale.ROOT).contains("space")
                 ? ApiException.of(507, "the server's disk is full: the file was not stored. Free some space there, then"
                         + " upload it again").code("disk_full").with("x-should-retry", "false")
-                : new UncheckedIOException("the upload broke off or cannot be stored: " + failure.getMessage(),
+                : new UncheckedIOException("the upload was interrupted or cannot be stored: " + failure.getMessage(),
                         failure);
     }
 

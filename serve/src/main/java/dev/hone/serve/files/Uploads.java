@@ -83,8 +83,8 @@ public final class Uploads {
         try (InputStream joined = new DigestInputStream(new SequenceInputStream(opened(parts)), digest);
                 FileStore.Incoming incoming = files.receive(joined, LARGEST)) {
             if (incoming.bytes() != upload.path("bytes").longValue()) {
-                throw ApiException.badField("part_ids", "the parts have " + incoming.bytes()
-                        + " bytes together, expected those that the upload was created with: " + upload.path("bytes"));
+                throw ApiException.badField("part_ids", "the parts have " + incoming.bytes() + " bytes in total,"
+                        + " expected the size declared when the upload was created: " + upload.path("bytes"));
             }
             String found = HexFormat.of().formatHex(digest.digest());
             String expected = body.text("md5").orElse("");

@@ -138,7 +138,8 @@ public final class FineTuning implements AutoCloseable {
         if (name.startsWith("ft:")) {
             if (models().containsKey(name)) { return name; }
             throw ApiException.notFound("there is no model '" + name + "' on this server. Models that were tuned at"
-                    + " OpenAI cannot be moved: train anew from the same file").at("model").code("model_not_found");
+                    + " OpenAI cannot be transferred: train a new model from the same"
+                    + " file").at("model").code("model_not_found");
         }
         return settings.base(name)
                 .orElseThrow(() -> ApiException.badField("model", "this server trains no model for the"
@@ -205,8 +206,8 @@ public final class FineTuning implements AutoCloseable {
         if (file.wrong() > 0) { throw new UnusableFileException(field, "invalid_" + field, file.told(label)); }
         if (file.rows() == 0) { throw new UnusableFileException(field, "invalid_n_examples", label + " has no rows"); }
         if (file.rows() < 10 && field.equals("training_file")) {
-            job.events().warn(label + " has fewer than the 10 rows that OpenAI asks for (" + file.rows()
-                    + "): expect a small effect");
+            job.events().warn(label + " has fewer than the 10 rows that OpenAI requires (" + file.rows() + "): expect a"
+                    + " small effect");
         }
         if (!file.ignored().isEmpty()) {
             job.events().warn("fields of " + label + " that are not used, with the number of rows: " + file.ignored());

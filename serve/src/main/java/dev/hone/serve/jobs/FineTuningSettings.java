@@ -9,9 +9,13 @@ import dev.hone.config.SettingGroup;
 @SettingGroup("Fine-tuning jobs")
 public record FineTuningSettings(
         @Setting(value = "jobs", doc = "Folder with uploaded files, jobs and the models that they trained.") Path jobs,
-        @Setting(doc = "Open models by the names that clients use, such as gpt-4.1-mini: ORG/MODEL. A * stands for any letters, and the longest name that fits decides. Names that are not here are refused.") Map<String, String> baseModels,
-        @Setting(value = "1", min = 1, doc = "Jobs that train at the same time; further ones wait.") int parallelJobs,
-        @Setting(doc = "Settings of the runs by their names, such as train_mode: full or max_length: 4096. Without them jobs train LoRA adapters on rows of up to 2048 tokens.") Map<String, String> jobSettings,
+        @Setting(doc = "Maps the model names that clients use to open models, such as gpt-4.1-mini: ORG/MODEL. A *"
+                + " matches any characters, and the longest matching name wins. Other names are"
+                + " refused.") Map<String, String> baseModels,
+        @Setting(value = "1", min = 1, doc = "Number of jobs that train at the same time; further jobs are"
+                + " queued.") int parallelJobs,
+        @Setting(doc = "Training settings for all jobs, such as train_mode: full or max_length: 4096. By default, jobs"
+                + " train LoRA adapters on rows of up to 2048 tokens.") Map<String, String> jobSettings,
         @Setting(value = "false", doc = "Send result files as plain CSV. OpenAI sends them in Base64.") boolean plainResults) {
     /** Settings that only the request or the job's folder determines. */
     private static final Set<String> OWN = Set.of("model", "data", "eval_data", "out", "resume", "overwrite", "seed",
@@ -22,7 +26,7 @@ public record FineTuningSettings(
         jobSettings = Map.copyOf(jobSettings);
         Checks checks = new Checks();
         baseModels.forEach((name, model) -> checks.require(!name.isBlank() && !model.isBlank(), "base_models",
-                name + ": " + model, "a name for clients and a model"));
+                name + ": " + model, "a client-facing name and a model"));
         jobSettings.keySet().stream().filter(OWN::contains).sorted().forEach(key -> checks.require(false,
                 "job_settings", key, "settings that a job does not set itself"));
         checks.done();

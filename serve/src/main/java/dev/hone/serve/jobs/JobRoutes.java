@@ -39,7 +39,7 @@ public record JobRoutes(FineTuning jobs) {
     }
 
     private static ApiException noProjects() {
-        return ApiException.badRequest("this server has no projects: whoever has its key can use all of its models");
+        return ApiException.badRequest("this server has no projects: its key gives access to all of its models");
     }
 
     private Reply list(Request request) {

@@ -68,8 +68,8 @@ final class RunProcess implements JobRun {
     /** Reads the result of the process. Without a result, the process was probably killed. */
     @Override public JobProcess.End end() {
         return JobProcess.End.read(folder).orElseGet(() -> new JobProcess.End(false, false, "the training process ended"
-                + " without a result (exit code " + process.exitValue() + "), as if killed by the system for want of"
-                + " memory; the server has its log in " + LOG + " of the job's folder", false));
+                + " without a result (exit code " + process.exitValue() + "), possibly because the system ran out of"
+                + " memory and killed it; its log is " + LOG + " in the job's folder on the server", false));
     }
 
     @Override public void close() {

@@ -91,7 +91,7 @@ record TrainingFile(int rows, boolean completions, List<String> mistakes, int wr
                 completions = plain;
             } else if (plain != completions) {
                 throw new RowMistake("the row has " + (plain ? "prompt and completion" : "no prompt and completion")
-                        + ", unlike the first row: expected one kind of rows in a file");
+                        + ", unlike the first row: expected the same format for all rows of a file");
             }
             if (plain) {
                 ObjectNode read = JSON.createObjectNode();

@@ -30,7 +30,7 @@ final class Answering {
         try {
             return begin.get();
         } catch (QueueFullException full) {
-            throw ApiException.busy("too many requests wait for this model: ask again later", RETRY_SECONDS);
+            throw ApiException.busy("too many requests are waiting for this model: try again later", RETRY_SECONDS);
         } catch (CancellationException closing) {
             throw ApiException.of(503, "the model is being closed");
         } catch (PromptTooLongException tooLong) {

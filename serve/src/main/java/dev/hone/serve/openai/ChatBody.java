@@ -27,7 +27,7 @@ final class ChatBody {
 
     static ChatRequest read(Fields body, Optional<String> adapter) {
         for (String field : REFUSED) {
-            if (body.has(field)) { throw body.wrong(field, "nothing: this server does not know it"); }
+            if (body.has(field)) { throw body.wrong(field, "no value: this server does not support this field"); }
         }
         if (body.texts("modalities").stream().anyMatch(modality -> !modality.equals("text"))) {
             throw body.wrong("modalities", "text alone");
@@ -39,7 +39,7 @@ final class ChatBody {
         if (messages.size() > MOST_MESSAGES) { throw body.wrong("messages", "at most " + MOST_MESSAGES + " messages"); }
         int top = body.whole("top_logprobs", 0, MOST_TOP).orElse(0L).intValue();
         if (top > 0 && !body.flag("logprobs").orElse(false)) {
-            throw body.wrong("top_logprobs", "logprobs: true beside it");
+            throw body.wrong("top_logprobs", "logprobs: true in the same request");
         }
         List<Map<String, Object>> tools = tools(body);
         return new ChatRequest(messages.stream().map(ChatBody::message).toList(), tools, choice(body, tools),
@@ -67,7 +67,7 @@ final class ChatBody {
         return message.objects("content").stream().map(part -> {
             String type = part.text("type").orElse("text");
             if (!Set.of("text", "refusal").contains(type)) {
-                throw part.wrong("type", "text: this server reads no other parts");
+                throw part.wrong("type", "text: this server supports no other content types");
             }
             return part.requiredText(type);
         }).collect(Collectors.joining());
@@ -117,7 +117,7 @@ final class ChatBody {
                     default -> throw body.wrong("tool_choice", "none, auto, required or a function's name");
                 };
         if (choice.kind() == ToolChoice.Kind.REQUIRED && tools.isEmpty()) {
-            throw body.wrong("tool_choice", "tools beside it");
+            throw body.wrong("tool_choice", "tools in the same request");
         }
         return choice;
     }

@@ -48,7 +48,7 @@ final class CompletionRoute {
         Fields body = request.json();
         ServedModels.Served served = models.requested(body);
         if (body.text("suffix").filter(text -> !text.isEmpty()).isPresent()) {
-            throw body.wrong("suffix", "nothing: this server only continues texts");
+            throw body.wrong("suffix", "no value: this server only continues texts");
         }
         long samples = body.whole("n", 1, Wishes.MOST_SAMPLES).orElse(1L);
         if (body.whole("best_of", 1, Wishes.MOST_SAMPLES).orElse(samples) != samples) {

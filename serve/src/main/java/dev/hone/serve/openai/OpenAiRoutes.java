@@ -18,11 +18,11 @@ public final class OpenAiRoutes {
         ChatRoute chat = new ChatRoute(answering);
         CompletionRoute completion = new CompletionRoute(models, answering);
         TokenRoutes tokens = new TokenRoutes(models);
-        metrics.gauge("hone_requests_running", "Requests that a model is answering.",
+        metrics.gauge("hone_requests_running", "Requests that are being processed.",
                 () -> sum(models, EngineLoad::running));
         metrics.gauge("hone_requests_waiting", "Requests that wait for a model.",
                 () -> sum(models, EngineLoad::waiting));
-        metrics.gauge("hone_tokens_per_second", "Tokens written in the last seconds.",
+        metrics.gauge("hone_tokens_per_second", "Tokens generated per second, over the last few seconds.",
                 () -> sum(models, EngineLoad::tokensPerSecond));
         return List.of(Route.post("/v1/chat/completions", request -> {
             Fields body = request.json();
@@ -50,8 +50,8 @@ public final class OpenAiRoutes {
     public static Route responses(String base) {
         return Route.post(base + "/responses", _ -> {
             throw ApiException
-                    .notFound("this server has no /v1/responses: use chat completions. OpenAI's Agents SDK does"
-                            + " after set_default_openai_api(\"chat_completions\")")
+                    .notFound("this server has no /v1/responses: use chat completions. With OpenAI's Agents SDK, call"
+                            + " set_default_openai_api(\"chat_completions\")")
                     .code("unknown_url");
         });
     }

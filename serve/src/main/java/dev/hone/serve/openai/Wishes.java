@@ -42,7 +42,7 @@ final class Wishes {
             }
         }
         if (body.object("logit_bias").filter(bias -> !bias.names().isEmpty()).isPresent()) {
-            throw body.wrong("logit_bias", "nothing: this server cannot shift single tokens");
+            throw body.wrong("logit_bias", "no value: this server does not support biases for single tokens");
         }
     }
 

@@ -204,7 +204,7 @@ final class Session {
     synchronized void reward(Score score, Map<String, Double> named) {
         Score former = reward;
         if (former != null && !former.equals(score)) {
-            throw ApiException.of(409, "the episode has the reward " + former.total() + " already")
+            throw ApiException.of(409, "the episode already has the reward " + former.total())
                     .code("already_rewarded");
         }
         if (former == null && isOver()) { throw refused(); }

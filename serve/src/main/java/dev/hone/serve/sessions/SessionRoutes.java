@@ -44,8 +44,8 @@ final class SessionRoutes {
     private Reply take(Request request) throws IOException, InterruptedException {
         Optional<Integer> row = request.jsonOrEmpty().whole("row", 0, Integer.MAX_VALUE).map(Long::intValue);
         Session session = sessions.take(row, PATIENCE).orElseThrow(() -> ApiException.of(503, row.isPresent()
-                ? "row " + row.get() + " waits for no agent now: ask again, or for any row"
-                : "no task waits for an agent while the policy learns: ask again").code("no_task")
+                ? "row " + row.get() + " is not waiting for an agent: try again, or request any row"
+                : "no task is available while the policy is being updated: try again").code("no_task")
                 .with("Retry-After", "1"));
         AgentTask task = session.forAgent("http://" + request.header("Host").orElse(""));
         return Reply.json(Json.object("id", session.id(), "base_url", task.baseUrl(), "api_key", task.apiKey(), "row",

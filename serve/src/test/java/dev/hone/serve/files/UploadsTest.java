@@ -36,7 +36,7 @@ class UploadsTest {
         String second = part(uploads, id, "1}\n\n\n");
         String first = part(open(files), id, "{\"a\":");
         assertThatThrownBy(() -> uploads.complete(id, json("{\"part_ids\":[\"" + first + "\"]}")))
-                .isInstanceOf(ApiException.class).hasMessageContaining("5 bytes together").hasMessageContaining("10");
+                .isInstanceOf(ApiException.class).hasMessageContaining("5 bytes in total").hasMessageContaining("10");
         assertThatThrownBy(() -> uploads.complete(id, json("{\"part_ids\":[\"../upload.json\"]}")))
                 .hasMessageContaining("has no part");
         String parts = "{\"part_ids\":[\"" + first + "\",\"" + second + "\"]";

@@ -214,7 +214,7 @@ class FineTuningTest {
                 "method.reinforcement.response_format",
                 ",\"training_file\":\"file-1\"", "there is no file 'file-1'",
                 file + ",\"model\":\"o4-mini\"", "base_models: {o4-mini: ORG/MODEL}",
-                file + ",\"model\":\"ft:gpt-4o:acme::abc\"", "tuned at OpenAI cannot be moved",
+                file + ",\"model\":\"ft:gpt-4o:acme::abc\"", "tuned at OpenAI cannot be transferred",
                 file + ",\"method\":{\"type\":\"ppo\"}",
                 "method.type is \"ppo\", expected supervised, dpo or reinforcement",
                 file + ",\"hyperparameters\":{\"n_epochs\":51}", "hyperparameters.n_epochs is 51",

@@ -195,10 +195,10 @@ class OpenAiRoutesTest {
             %,'logit_bias':{'5':1}                                          | 400 | logit_bias
             %,'functions':[{}]                                              | 400 | functions
             %,'top_logprobs':2                                              | 400 | logprobs: true
-            %,'tool_choice':'required'                                      | 400 | tools beside it
+            %,'tool_choice':'required'                                      | 400 | tools in the same request
             %,'chat_template_kwargs':{'messages':3}                         | 400 | cannot be set by a request
             %,'chat_template':'{{ 1 }}','max_tokens':1                      | 200 | choices
-            %,'response_format':{'type':'json_schema','json_schema':{'name':'a','schema':{'enum':[]}}} | 400 | no text fits
+            %,'response_format':{'type':'json_schema','json_schema':{'name':'a','schema':{'enum':[]}}} | 400 | no text matches
             %,'response_format':{'type':'json_schema','json_schema':{'name':'a','schema':{'type':'string','pattern':'(a+)+(?=b)'}}} | 400 | a special group
             %,'response_format':{'type':'xml'}                              | 400 | json_schema
             %,'user':'me','metadata':{},'store':false,'max_tokens':1,'anything':[] | 200 | choices""")

@@ -86,7 +86,7 @@ class AgentRoutesTest {
             caller.json(KEY, session + "/reward", "{'reward':0.7}");
             assertThat(caller.post(own, session + "/v1/chat/completions", QUESTION).status()).isEqualTo(409);
             assertThat(caller.post(KEY, session + "/reward", "{'reward':0.9}").body())
-                    .contains("the reward 0.7 already");
+                    .contains("already has the reward 0.7");
         });
         assertThat(episode.reward()).contains(Score.of(0.7));
         assertThat(episode.metrics()).containsEntry("rewards/tests", 0.5);
