@@ -213,9 +213,8 @@ evaluate:
     Scores the answers by the rewards of docs/rewards.md and by text metrics. Each score has a 95 % interval. With
     before (another model) or earlier (the folder of an earlier evaluation) it reports whether the model became
     better or worse. If it finds no difference, it estimates how many questions are needed to detect one. With
-    min_score or fail_if_worse, a failed check gives exit code 2.
-    Writes evaluation.json, answers.jsonl and report.html. See
-    docs/evaluation.md.
+    min_score or fail_if_worse, a failed check gives exit code 2. Writes evaluation.json, answers.jsonl and
+    report.html. See docs/evaluation.md.
   examples:
     - hone evaluate --model runs/bot/model --data questions.jsonl --reward exact_match --min_score exact_match=0.8 --out runs/eval
     - hone evaluate --model runs/ppo/model --before runs/chat/model --data held-out.jsonl --reward_model runs/reward/model --out runs/eval

@@ -54,7 +54,6 @@ public record ForeignTool(String name, List<String> marks, Dialect dialect) {
     static Optional<String> advice(String name, Keys keys, Dialect here) {
         return here.relatives().stream().flatMap(tool -> tool.dialect.same(name)
                 .filter(same -> Arrays.stream(same.split(" and ")).allMatch(key -> keys.find(key).isPresent()))
-                .map(same -> "In " + tool.name + ", this setting is called " + name + "; in Hone it is "
-                        + same + " here.").stream()).findFirst();
+                .map(same -> tool.name + "'s " + name + " is called " + same + " in Hone.").stream()).findFirst();
     }
 }

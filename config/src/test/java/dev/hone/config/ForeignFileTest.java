@@ -107,6 +107,6 @@ class ForeignFileTest {
                 .extracting(Problem::text).singleElement().asString()
                 .contains("2 keys of Alpha", "hone config import a.yaml");
         assertThat(ConfigReaderTest.onlyProblem(() -> reader.parse(List.of("--model", "m", "--length", "3"))).text())
-                .contains("What Beta calls length is max_steps here.");
+                .contains("Beta's length is called max_steps in Hone.");
     }
 }

@@ -37,8 +37,7 @@ public record SparkTrainer(String method, Map<String, ?> settings, int numWorker
     public SparkTrainer {
         new Checks().require(numWorkers >= 1, "numWorkers", numWorkers, "at least 1")
                 .require(!settings.containsKey(DATA), DATA, "a value in the settings",
-                        "no value: the rows come from the"
-                        + " table")
+                        "no value: the rows come from the table")
                 .done();
         settings = Map.copyOf(settings);
     }

@@ -129,8 +129,8 @@ record ServedTeacher(TeacherServer settings, int best, Tokenizer tokenizer, Http
         String own = tokenizer.decode(new int[]{token}).strip();
         if (theirs.matches("\\w+") && own.matches("\\w+") && !theirs.equals(own)) {
             throw new DataException(
-                    "the teacher at " + settings.teacherUrl() + " has a different vocabulary than the student: token"
-                            + " " + token + " is \"" + theirs + "\", expected \"" + own
+                    "the teacher at " + settings.teacherUrl() + " has a different vocabulary than the student:"
+                            + " token " + token + " is \"" + theirs + "\", expected \"" + own
                             + "\". Serve a model of the student's family, or use hone gold with the teacher's folder");
         }
     }
