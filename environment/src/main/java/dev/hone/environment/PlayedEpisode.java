@@ -82,13 +82,13 @@ final class PlayedEpisode {
     }
 
     /** Calls a method that must not fail. */
-    private <T> T ask(String what, Callable<T> call) throws FailedException, InterruptedException {
+    private <T> T ask(String operation, Callable<T> call) throws FailedException, InterruptedException {
         try {
-            return TimedCalls.call(what, limits.callTime(), call);
+            return TimedCalls.call(operation, limits.callTime(), call);
         } catch (InterruptedException stopped) {
             throw stopped;
         } catch (Exception failure) {
-            throw new FailedException("the environment failed (" + what + "): " + reason(failure), failure);
+            throw new FailedException("the environment failed (" + operation + "): " + reason(failure), failure);
         }
     }
 

@@ -29,14 +29,14 @@ public record HoneStreamingChatModel(LocalModel model,
         Thread.ofVirtual().name("hone-chat").start(() -> {
             try {
                 handler.onCompleteResponse(
-                        Conversion.response(request, replies.await(event -> tell(event, handler)).getFirst()));
+                        Conversion.response(request, replies.await(event -> forward(event, handler)).getFirst()));
             } catch (RuntimeException failure) {
                 handler.onError(failure);
             }
         });
     }
 
-    private static void tell(Replies.Event event, StreamingChatResponseHandler handler) {
+    private static void forward(Replies.Event event, StreamingChatResponseHandler handler) {
         String thinking = "";
         String text = "";
         if (event instanceof Replies.Written written) {

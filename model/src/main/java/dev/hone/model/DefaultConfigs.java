@@ -14,7 +14,7 @@ public final class DefaultConfigs {
             "torch_dtype",
             "use_cache", "transformers_version", "bos_token_id", "eos_token_id", "pad_token_id", "initializer_range",
             "auto_map", "_name_or_path", "layer_types", "pretraining_tp", "rope_theta", "rope_scaling");
-    private static final int SHOWN = 6;
+    private static final int LISTED_KEYS = 6;
     /** Minimum share of common keys for a family to be suggested. */
     private static final double ALIKE = 0.6;
 
@@ -65,8 +65,8 @@ public final class DefaultConfigs {
         own.removeAll(known);
         return ". Its configuration resembles that of " + nearest.getKey() + (own.isEmpty()
                 ? " in every key"
-                : " but for " + own.stream().limit(SHOWN).collect(Collectors.joining(", "))
-                        + (own.size() > SHOWN ? " and " + (own.size() - SHOWN) + " more" : ""))
+                : " but for " + own.stream().limit(LISTED_KEYS).collect(Collectors.joining(", "))
+                        + (own.size() > LISTED_KEYS ? " and " + (own.size() - LISTED_KEYS) + " more" : ""))
                 + "; if the architecture is the same, set \"model_type\": \"" + nearest.getKey() + "\" in config.json";
     }
 

@@ -326,9 +326,9 @@ public final class GgufTokenizer {
                 : List.of(step);
     }
 
-    private static DataException unknown(Path file, String what) {
+    private static DataException unknown(Path file, String feature) {
         return new DataException(
-                file + " " + what + ", which llama.cpp does not support: expected a tokenizer like that of "
+                file + " " + feature + ", which llama.cpp does not support: expected a tokenizer like that of "
                         + CUTS.stream().map(Cut::name).collect(Collectors.joining(", ")) + " or SentencePiece's BPE");
     }
 }

@@ -140,12 +140,12 @@ public record TokenBatch(Tensor ids, Tensor positions, Packed packed, Tensor tar
     /**
      * Throws an exception if the batch contains branches.
      *
-     * @param who the part that needs separate sequences, and the reason
+     * @param reason why separate sequences are needed, as a clause for the error message
      */
-    public void requireSeparate(String who) {
+    public void requireSeparate(String reason) {
         if (packed.isBranched()) {
-            throw new IllegalArgumentException("the batch has sequences with a shared prefix, but " + who + ". Expand"
-                    + " them with Packed.separate()");
+            throw new IllegalArgumentException("the batch has sequences with a shared prefix, but " + reason
+                    + ". Expand them with Packed.separate()");
         }
     }
 }

@@ -8,7 +8,7 @@ public final class RewardText {
     private static final Pattern CHOICE = Pattern
             .compile("\\s*([A-Za-z][\\w-]*)\\s*(?:\\((.*)\\))?\\s*(?::\\s*(\\S+))?\\s*", Pattern.DOTALL);
     private static final Pattern SETTING = Pattern.compile("\\s*([A-Za-z]\\w*)\\s*=(.*)", Pattern.DOTALL);
-    private static final int SHOWN = 60;
+    private static final int EXCERPT_LENGTH = 60;
     /** Key of a value that belongs to the first setting of the reward. */
     public static final String FIRST = "";
     /** A key that the reader of flags would treat as a configuration file. */
@@ -33,7 +33,7 @@ public final class RewardText {
     }
 
     private static void part(String choice, List<Part> parts, List<Problem> problems) {
-        String where = "in " + choice.strip().substring(0, Math.min(SHOWN, choice.strip().length()));
+        String where = "in " + choice.strip().substring(0, Math.min(EXCERPT_LENGTH, choice.strip().length()));
         Matcher form = CHOICE.matcher(choice);
         if (!form.matches()) {
             problems.add(new Problem("reward", choice.strip(), "NAME, NAME:WEIGHT or NAME(key=value, …):WEIGHT", "",

@@ -89,11 +89,13 @@ public final class Fields {
 
     private static String range(double least, double most) {
         return Math.abs(least) >= 1e15
-                ? Math.abs(most) >= 1e15 ? "of 64 bits" : "up to " + shown(most)
-                : Math.abs(most) >= 1e15 ? "from " + shown(least) : "from " + shown(least) + " to " + shown(most);
+                ? Math.abs(most) >= 1e15 ? "of 64 bits" : "up to " + formatted(most)
+                : Math.abs(most) >= 1e15
+                        ? "from " + formatted(least)
+                        : "from " + formatted(least) + " to " + formatted(most);
     }
 
-    private static String shown(double number) {
+    private static String formatted(double number) {
         return number == Math.rint(number) ? String.valueOf((long) number) : String.valueOf(number);
     }
 

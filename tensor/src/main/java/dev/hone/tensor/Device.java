@@ -27,7 +27,7 @@ public record Device(Kind kind, int index) {
     public static final Device META = new Device(Kind.META, 0);
 
     private static final System.Logger LOG = System.getLogger("dev.hone");
-    private static final AtomicBoolean TOLD = new AtomicBoolean();
+    private static final AtomicBoolean CPU_NOTED = new AtomicBoolean();
     /** Less free memory is not enough for libtorch's kernels and a small model. */
     private static final long LEAST_MEMORY = 1L << 30;
     private static final Set<Device> USED = ConcurrentHashMap.newKeySet();
@@ -39,7 +39,7 @@ public record Device(Kind kind, int index) {
      */
     public static Device best() {
         if (Engine.cudaDevices() > 0) { return usable(cuda(0)); }
-        if (!TOLD.getAndSet(true)) {
+        if (!CPU_NOTED.getAndSet(true)) {
             Gpu.here().problem()
                     .ifPresent(problem -> LOG.log(System.Logger.Level.WARNING, "computing on the CPU: " + problem));
         }

@@ -21,7 +21,7 @@ public final class DeviceTables {
 
     private static Tensor kept(float[] numbers, Device device, long... shape) {
         Tensor table = Scope.owned(() -> Tensors.of(numbers, shape).to(device));
-        Scope.died(); // it stays for the life of the process, which is no leak
+        Scope.died(); // kept on purpose for the life of the process
         return table;
     }
 }

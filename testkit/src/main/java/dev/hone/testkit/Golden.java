@@ -5,7 +5,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Where the golden fixtures lie: the folder of the environment variable {@code HONE_GOLDEN} when it is set, else the
+ * Locates the golden fixtures: the folder of the environment variable {@code HONE_GOLDEN} when it is set, else the
  * copies in this module. Both have one layout, and nothing about a fixture may be hard-coded in a test.
  */
 public final class Golden {

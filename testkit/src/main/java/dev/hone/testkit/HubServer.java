@@ -50,12 +50,12 @@ public final class HubServer implements AutoCloseable {
     private volatile Duration commitTime = Duration.ZERO;
     private volatile Optional<RateLimit> limit = Optional.empty();
 
-    /** Who may see a repository. */
+    /** Visibility of a repository. */
     public enum Access {
         ALL, OWNER, GATED
     }
 
-    /** What a token allows. */
+    /** Permissions of a token. */
     private enum Right {
         NONE, READ, WRITE, CREATE;
 
@@ -244,7 +244,7 @@ public final class HubServer implements AutoCloseable {
     /** The next request whose address has these words is answered 503. */
     public void busy(String address) { overloaded = address; }
 
-    /** The next files break off after half of what is left of them. */
+    /** The next downloads are interrupted after half of their remaining bytes. */
     public void cut(int times) { cut.set(times); }
 
     /** The next files have one byte changed. */
@@ -256,10 +256,10 @@ public final class HubServer implements AutoCloseable {
     /** Files that are larger are uploaded in parts of this size; 0 = whole. */
     public void partSize(int bytes) { partSize = bytes; }
 
-    /** Whether the organisation makes new repositories private unless the request says something else. */
+    /** Whether the organisation makes new repositories private by default. */
     public void privateByDefault(boolean yes) { privateByDefault = yes; }
 
-    /** The next commits are made, but the answer is lost on the way: a gateway says 504. */
+    /** The next commits are made, but the response is lost: a gateway returns 504. */
     public void loseCommitAnswers(int times) { unanswered.set(times); }
 
     /** How long a commit takes. */
@@ -502,12 +502,12 @@ public final class HubServer implements AutoCloseable {
         asked.path("files").forEach(file -> {
             String path = file.path("path").asString();
             boolean large = LARGE.matcher(path).matches();
-            ObjectNode told = answer.withArray("files").addObject().put("path", path)
+            ObjectNode described = answer.withArray("files").addObject().put("path", path)
                     .put("uploadMode", large ? "lfs" : "regular").put("shouldIgnore", false);
             String digest = there.get(path);
             if (digest != null) { // empty files are never large
                 boolean whole = large && contents.file(digest).toFile().length() > 0;
-                told.put("oid", whole ? digest : contents.git(digest));
+                described.put("oid", whole ? digest : contents.git(digest));
             }
         });
         return Answer.of(answer);

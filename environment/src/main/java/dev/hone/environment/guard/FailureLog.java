@@ -9,9 +9,9 @@ public final class FailureLog {
 
     private final Set<String> known = ConcurrentHashMap.newKeySet();
 
-    public void add(String what, String reason, Throwable failure) {
-        if (known.size() < MOST && known.add(what + reason)) {
-            LOG.log(System.Logger.Level.WARNING, what + ": " + reason + " (further identical failures are only"
+    public void add(String context, String reason, Throwable failure) {
+        if (known.size() < MOST && known.add(context + reason)) {
+            LOG.log(System.Logger.Level.WARNING, context + ": " + reason + " (further identical failures are only"
                     + " counted)",
                     failure);
         }

@@ -250,7 +250,7 @@ public final class Adapter implements ModuleTree.ActiveAdapter {
 
     /** @param drops whether dropout is active */
     public long activations(boolean drops) {
-        return parts.stream().mapToLong(part -> part instanceof LoraLinear beside ? beside.activations(drops) : 0)
+        return parts.stream().mapToLong(part -> part instanceof LoraLinear lora ? lora.activations(drops) : 0)
                 .sum();
     }
 

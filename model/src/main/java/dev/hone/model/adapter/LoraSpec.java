@@ -158,16 +158,16 @@ public record LoraSpec(Targets targets, Ranks ranks, double dropout, boolean dor
             alphaPattern.forEach((name, own) -> requireAlpha("alpha_pattern of " + name, own));
         }
 
-        private static void requireAlpha(String what, double alpha) {
+        private static void requireAlpha(String setting, double alpha) {
             if (!(alpha > 0 && alpha <= MOST_ALPHA)) {
-                throw new ModelException(what + " is " + alpha + ", expected more than 0 and at most " + MOST_ALPHA);
+                throw new ModelException(setting + " is " + alpha + ", expected more than 0 and at most " + MOST_ALPHA);
             }
         }
 
         public static Ranks of(int r, double alpha) { return new Ranks(r, alpha, false, Map.of(), Map.of()); }
 
-        private static void requirePositive(String what, int rank) {
-            if (rank < 1) { throw new ModelException(what + " is " + rank + ", expected at least 1"); }
+        private static void requirePositive(String setting, int rank) {
+            if (rank < 1) { throw new ModelException(setting + " is " + rank + ", expected at least 1"); }
         }
 
         int rank(String module) { return own(rankPattern, module).orElse(r); }

@@ -107,8 +107,8 @@ public record QValueHeads(ScalarHead value, List<QHead> heads, List<QHead> targe
         return Scope.tidy(() -> least(head -> head.scores(hidden)).sub(values(Tape.inference(), hidden)));
     }
 
-    private Tensor least(Function<QHead, Tensor> said) {
-        return targets.stream().map(said).reduce(Tensor::minimum).orElseThrow();
+    private Tensor least(Function<QHead, Tensor> output) {
+        return targets.stream().map(output).reduce(Tensor::minimum).orElseThrow();
     }
 
     /** Updates the target copies: α·Q + (1−α)·copy, with α in (0, 1]. */

@@ -184,25 +184,25 @@ public final class GgufExport {
         });
     }
 
-    private static Stream<String> difference(String name, Object mine, Object theirs) {
-        boolean same = switch (mine) {
-            case RopeSpec rope when theirs instanceof RopeSpec read -> rope.adjacent() == read.adjacent()
+    private static Stream<String> difference(String name, Object original, Object exported) {
+        boolean same = switch (original) {
+            case RopeSpec rope when exported instanceof RopeSpec read -> rope.adjacent() == read.adjacent()
                     && near(rope.length(), read.length()) && IntStream.of(1, 1 << 20).allMatch(
                             length -> near(rope.frequencies(length), read.frequencies(length)));
-            case Double number when theirs instanceof Double read -> near(number, read);
-            default -> mine.equals(theirs);
+            case Double number when exported instanceof Double read -> near(number, read);
+            default -> original.equals(exported);
         };
         if (same) { return Stream.empty(); }
-        return switch (mine) {
-            case Optional<?> some when some.isPresent() && theirs instanceof Optional<?> read && read.isPresent() ->
+        return switch (original) {
+            case Optional<?> some when some.isPresent() && exported instanceof Optional<?> read && read.isPresent() ->
                 difference(name, some.get(), read.get());
-            case List<?> many when theirs instanceof List<?> read && many.size() == read.size() ->
+            case List<?> many when exported instanceof List<?> read && many.size() == read.size() ->
                 IntStream.range(0, many.size()).boxed()
                         .flatMap(i -> difference(name + "[" + i + "]", many.get(i), read.get(i)));
-            case Record record when !(record instanceof RopeSpec) && record.getClass() == theirs.getClass() ->
+            case Record record when !(record instanceof RopeSpec) && record.getClass() == exported.getClass() ->
                 Stream.of(record.getClass().getRecordComponents()).filter(part -> !TRAINING.contains(part.getName()))
-                        .flatMap(part -> difference(part.getName(), value(part, record), value(part, theirs)));
-            default -> Stream.of(name + " " + mine + " (in the file it is " + theirs + ")");
+                        .flatMap(part -> difference(part.getName(), value(part, record), value(part, exported)));
+            default -> Stream.of(name + " " + original + " (in the file it is " + exported + ")");
         };
     }
 

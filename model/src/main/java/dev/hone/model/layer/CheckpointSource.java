@@ -20,7 +20,7 @@ import dev.hone.tensor.safetensors.TensorInfo;
  * the layers' matrices can {@linkplain #leaving stay} in the file.
  */
 public final class CheckpointSource implements ParameterSource, AutoCloseable {
-    private static final int SHOWN = 12;
+    private static final int LISTED_PROBLEMS = 12;
     /** The number of values to copy before their file memory is released. */
     private static final long PIECE = 16L << 20;
     /** Collects the matrices that stay in their files. */
@@ -309,8 +309,8 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
         made.forEach(Runnable::run);
         if (problems.isEmpty()) { requireFinite(); }
         throw new ModelException(owner.disagree.formatted(where) + " in " + problems.size() + " tensors:\n  "
-                + String.join("\n  ", problems.subList(0, Math.min(SHOWN, problems.size())))
-                + (problems.size() > SHOWN ? "\n  …" : "") + "\n" + owner.advice);
+                + String.join("\n  ", problems.subList(0, Math.min(LISTED_PROBLEMS, problems.size())))
+                + (problems.size() > LISTED_PROBLEMS ? "\n  …" : "") + "\n" + owner.advice);
     }
 
     private void requireFinite() {

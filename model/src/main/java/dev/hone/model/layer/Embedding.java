@@ -25,7 +25,7 @@ public final class Embedding {
         Tensor rows(Tape tape, Tensor ids);
     }
 
-    public void adapter(Optional<Adapter> beside) { adapter = beside; }
+    public void adapter(Optional<Adapter> attached) { adapter = attached; }
 
     /** Rows [T, D] by int64 ids [T]. */
     public Tensor rows(Tape tape, Tensor ids) {

@@ -83,6 +83,6 @@ public final class ModuleTree {
 
     /** Whether an adapter uses dropout in training. */
     public static boolean drops(Stream<Linear> linears) {
-        return linears.anyMatch(linear -> linear.adapter().filter(beside -> beside.dropout() > 0).isPresent());
+        return linears.anyMatch(linear -> linear.adapter().filter(adapter -> adapter.dropout() > 0).isPresent());
     }
 }

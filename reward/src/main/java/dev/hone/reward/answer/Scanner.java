@@ -7,7 +7,7 @@ import dev.hone.reward.answer.Token.Kind;
 final class Scanner {
     /** Interpretations of a comma between digits. */
     enum Commas {
-        /** 1,234 is a thousand and more; if there are no groups of three digits, the comma separates two numbers. */
+        /** A comma before three digits is a thousands separator (1,234); any other comma separates two numbers. */
         GROUP,
         /** 1,5 is one and a half, but 1,500 is not. */
         POINT,

@@ -86,7 +86,7 @@ public final class CodeRunner implements AutoCloseable {
         return toolchain.build(source, use, work);
     }
 
-    /** Runs a correct program first, because an answer must not pay for what this machine lacks. */
+    /** Runs a correct program first, because a broken toolchain must not lower an answer's reward. */
     private synchronized void requireSample(Use use) {
         if (toolchain.sample().isEmpty()) { return; }
         ProgramResult result = samples.computeIfAbsent(use, any -> {

@@ -8,7 +8,7 @@ import module java.base;
  * @param labels names behind the opening fence of a code block
  * @param file name of the source file
  * @param build command that compiles or checks a source file; can be empty
- * @param run command that runs it; without {@code {file}} it runs what {@code build} has made
+ * @param run command that runs it; without {@code {file}} it runs the output of {@code build}
  * @param tests command that runs a file with tests, in which the answer is not the main program
  * @param print statement that prints {@code {mark}}; empty if unknown
  * @param sample a correct program

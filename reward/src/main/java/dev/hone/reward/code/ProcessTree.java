@@ -40,9 +40,9 @@ final class ProcessTree implements AutoCloseable {
     private record Entry(long id, long parent, long session, long bytes, Duration time) {}
 
     /**
-     * What the processes use.
+     * Resource usage of the processes.
      *
-     * @param bytes resident memory; 0 if the system does not tell
+     * @param bytes resident memory; 0 if the system does not report it
      * @param time processor time
      */
     record Load(int processes, long bytes, Duration time) {}

@@ -105,7 +105,7 @@ public final class Ter {
             for (int at = Math.max(0, start - FARTHEST_MOVE); at < reference.size()
                     && at <= start + FARTHEST_MOVE; at++) {
                 for (int length = 1; same(words, start, at, length); length++) {
-                    if (!worthTrying(alignment, start, at, length)) { continue; }
+                    if (!isCandidate(alignment, start, at, length)) { continue; }
                     for (Move move : moves(words, alignment, new int[]{start, at, length}, path.cost())) {
                         if (!found || move.betterThan(best)) {
                             best = move;
@@ -124,7 +124,7 @@ public final class Ter {
                 && words.get(start + length - 1).equals(reference.get(at + length - 1));
     }
 
-    private static boolean worthTrying(Alignment alignment, int start, int at, int length) {
+    private static boolean isCandidate(Alignment alignment, int start, int at, int length) {
         int place = alignment.places()[at];
         return any(alignment.wrongText(), start, length) && any(alignment.wrongReference(), at, length)
                 && (place < start || place >= start + length);

@@ -183,10 +183,11 @@ public final class ChatProtocol {
     }
 
     private GenerationConfig config(ReplyOptions options, ReplyReader.Form form, long seed, int prompt) {
-        Sampling theirs = defaults.sampling();
-        Sampling sampling = new Sampling(options.temperature().orElse(theirs.temperature()),
-                options.topK().orElse(theirs.topK()), options.topP().orElse(theirs.topP()),
-                options.minP().orElse(theirs.minP()), options.repetitionPenalty().orElse(theirs.repetitionPenalty()),
+        Sampling fallback = defaults.sampling();
+        Sampling sampling = new Sampling(options.temperature().orElse(fallback.temperature()),
+                options.topK().orElse(fallback.topK()), options.topP().orElse(fallback.topP()),
+                options.minP().orElse(fallback.minP()),
+                options.repetitionPenalty().orElse(fallback.repetitionPenalty()),
                 seed);
         int most = options.maxTokens().or(defaults::maxNewTokens).orElse(LocalModel.MOST_TOKENS);
         int length = Math.max(1, Math.min(most, positions - prompt));

@@ -49,7 +49,7 @@ record Prompts(Tokenizer tokenizer, Optional<ChatTemplate> template, Pattern spe
 
     /** The positions after the first character of each special token's name in a message. */
     private List<Integer> cuts(RenderedText rendered, List<Message> messages) {
-        List<Span> said = rendered.sources().pieces().isEmpty()
+        List<Span> contents = rendered.sources().pieces().isEmpty()
                 ? messages.stream().map(Message::content).filter(content -> rendered.text().contains(content))
                         .map(content -> new Span(rendered.text().indexOf(content),
                                 rendered.text().indexOf(content) + content.length()))
@@ -59,7 +59,9 @@ record Prompts(Tokenizer tokenizer, Optional<ChatTemplate> template, Pattern spe
         Matcher marks = special.matcher(rendered.text());
         while (marks.find()) {
             int start = marks.start();
-            if (said.stream().anyMatch(span -> span.start() <= start && start < span.end())) { cuts.add(start + 1); }
+            if (contents.stream().anyMatch(span -> span.start() <= start && start < span.end())) {
+                cuts.add(start + 1);
+            }
         }
         return cuts;
     }

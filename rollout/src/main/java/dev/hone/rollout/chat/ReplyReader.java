@@ -149,10 +149,10 @@ public final class ReplyReader {
     }
 
     private Delta kept(String newReasoning, String newText) {
-        String shown = tools.isPresent() ? withoutMarks(newText) : newText;
+        String visible = tools.isPresent() ? withoutMarks(newText) : newText;
         reasoning.append(newReasoning);
-        text.append(shown);
-        return new Delta(newReasoning, shown);
+        text.append(visible);
+        return new Delta(newReasoning, visible);
     }
 
     /** The number of pending characters that cannot belong to one of these marks. */
@@ -196,8 +196,8 @@ public final class ReplyReader {
 
     /** Whether a text without a readable call contains the beginning of one. */
     private boolean triesToCall(String rest) {
-        String said = rest.strip();
-        return !said.isEmpty() && tools.filter(reader -> reader.certain(said + " .", false) < said.length()
-                || BARE_CALL.matcher(said).matches()).isPresent();
+        String stripped = rest.strip();
+        return !stripped.isEmpty() && tools.filter(reader -> reader.certain(stripped + " .", false) < stripped.length()
+                || BARE_CALL.matcher(stripped).matches()).isPresent();
     }
 }

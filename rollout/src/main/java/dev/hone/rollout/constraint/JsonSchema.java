@@ -162,20 +162,20 @@ public final class JsonSchema {
         requireOpen(other, one, path);
         for (Map.Entry<String, JsonNode> entry : other.properties()) {
             String keyword = entry.getKey();
-            JsonNode theirs = entry.getValue();
-            JsonNode ours = both.get(keyword);
-            if (ours == null || NOTES.contains(keyword) || ours.equals(theirs)) {
-                both.set(keyword, theirs);
+            JsonNode incoming = entry.getValue();
+            JsonNode existing = both.get(keyword);
+            if (existing == null || NOTES.contains(keyword) || existing.equals(incoming)) {
+                both.set(keyword, incoming);
             } else if (BOUNDS.containsKey(keyword)) {
-                boolean larger = theirs.asDouble() > ours.asDouble();
-                both.set(keyword, larger == Boolean.TRUE.equals(BOUNDS.get(keyword)) ? theirs : ours);
+                boolean larger = incoming.asDouble() > existing.asDouble();
+                both.set(keyword, larger == Boolean.TRUE.equals(BOUNDS.get(keyword)) ? incoming : existing);
             } else if (keyword.equals("required")) {
-                Set<JsonNode> names = new LinkedHashSet<>(ours.valueStream().toList());
-                theirs.forEach(names::add);
+                Set<JsonNode> names = new LinkedHashSet<>(existing.valueStream().toList());
+                incoming.forEach(names::add);
                 both.putArray(keyword).addAll(names);
             } else if (keyword.equals("properties")) {
-                ObjectNode properties = both.putObject(keyword).setAll(ours.asObject());
-                theirs.properties()
+                ObjectNode properties = both.putObject(keyword).setAll(existing.asObject());
+                incoming.properties()
                         .forEach(property -> properties.set(property.getKey(), properties.has(property.getKey())
                                 ? JsonNodeFactory.instance.objectNode().set("allOf",
                                         JsonNodeFactory.instance.arrayNode()
@@ -185,7 +185,8 @@ public final class JsonSchema {
                 both.put(keyword, false);
             } else {
                 throw refused(path,
-                        "combines two values of " + keyword + ", " + ours + " and " + theirs + ": write one schema");
+                        "combines two values of " + keyword + ", " + existing + " and " + incoming
+                                + ": write one schema");
             }
         }
         return both;

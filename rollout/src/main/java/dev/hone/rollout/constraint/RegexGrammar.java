@@ -32,8 +32,8 @@ final class RegexGrammar {
         return Grammar.choice(ways);
     }
 
-    private IllegalArgumentException unknown(String what) {
-        return new IllegalArgumentException("the pattern " + source + " has " + what + " at character " + (at + 1)
+    private IllegalArgumentException unknown(String found) {
+        return new IllegalArgumentException("the pattern " + source + " has " + found + " at character " + (at + 1)
                 + ", expected characters, classes, groups, |, repetitions, and ^ or $ at its ends");
     }
 

@@ -69,8 +69,8 @@ public record Sampler(Sampling sampling, boolean keepsSupport) {
         public static List<Choice> ofFirst(Collective ranks, List<Choice> own) {
             if (ranks.size() == 1) { return own; }
             try (Scope scope = Scope.open()) {
-                long[] told = own.stream().filter(any -> ranks.isFirst()).flatMapToLong(Choice::numbers).toArray();
-                PrimitiveIterator.OfLong all = LongStream.of(ranks.gather(Tensors.of(told, told.length)).toLongs())
+                long[] sent = own.stream().filter(any -> ranks.isFirst()).flatMapToLong(Choice::numbers).toArray();
+                PrimitiveIterator.OfLong all = LongStream.of(ranks.gather(Tensors.of(sent, sent.length)).toLongs())
                         .iterator();
                 return own.stream().map(any -> read(all)).toList();
             }

@@ -235,7 +235,7 @@ public final class Annotation implements AutoCloseable {
                 Route.post("/annotate/judge", this::judge),
                 Route.post("/annotate/undo", request -> {
                     String annotator = annotator(request.json().text("annotator"));
-                    return Reply.json(annotations.undo(annotator).map(last -> shown(annotations.require(last.item()),
+                    return Reply.json(annotations.undo(annotator).map(last -> view(annotations.require(last.item()),
                             annotator, Optional.of(last))).orElseThrow(
                                     () -> ApiException.badRequest("there is nothing to undo")));
                 }));
@@ -276,7 +276,7 @@ public final class Annotation implements AutoCloseable {
 
     private Map<String, Object> latest(String annotator) {
         return Json.object("latest", annotations.latest(annotator, LATEST).stream()
-                .map(judgement -> shown(annotations.require(judgement.item()), annotator, Optional.of(judgement)))
+                .map(judgement -> view(annotations.require(judgement.item()), annotator, Optional.of(judgement)))
                 .toList());
     }
 
@@ -286,7 +286,7 @@ public final class Annotation implements AutoCloseable {
             case "skipped" -> Judgement.State.SKIPPED;
             default -> throw ApiException.badField("queue", "queue is '" + name + "', expected draft or skipped");
         });
-        return annotations.next(annotator, state).map(item -> shown(item, annotator,
+        return annotations.next(annotator, state).map(item -> view(item, annotator,
                 annotations.judgement(item.id(), annotator))).orElseGet(() -> {
                     synchronized (prompts) {
                         return Json.object("item", Json.orNull(Optional.empty()), "waiting",
@@ -295,10 +295,10 @@ public final class Annotation implements AutoCloseable {
                 });
     }
 
-    private static Map<String, Object> shown(Item item, String annotator, Optional<Judgement> judgement) {
+    private static Map<String, Object> view(Item item, String annotator, Optional<Judgement> judgement) {
         return Json.object("item", item.id(), "prompt", Item.turns(item.prompt()), "answers",
                 item.order(annotator).stream().map(item.answers()::get).toList(), "judgement",
-                Json.orNull(judgement.map(each -> each.shown(item))));
+                Json.orNull(judgement.map(each -> each.view(item))));
     }
 
     private Reply judge(Request request) throws IOException {

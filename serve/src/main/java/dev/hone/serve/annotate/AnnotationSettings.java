@@ -5,7 +5,7 @@ import dev.hone.config.Checks;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 
-/** What is annotated and how. */
+/** Settings of an annotation task. */
 @SettingGroup("Annotation")
 public record AnnotationSettings(
         @Setting(names = Setting.Names.DATASET, doc = "Files with prompts, with or without answers: all formats that training reads. Not needed to continue in a folder.") List<String> data,

@@ -11,7 +11,7 @@ public interface AnswerWriter {
     /**
      * Samples different answers.
      *
-     * @param round counts the calls, so that each call samples anew
+     * @param round counts the calls, so that each call draws new samples
      * @return the distinct answers of each prompt
      */
     List<List<String>> write(List<List<Message>> prompts, int round);

@@ -43,7 +43,7 @@ final class ItemReader {
                 : sample.prompt().messages();
     }
 
-    /** Answers in a column beside the prompt, which have no order or scores yet. */
+    /** Answers in a separate column of the prompt's row, which have no order or scores yet. */
     private static List<String> unlabelled(Sample sample) {
         return LISTS.stream().filter(sample.fields()::containsKey).findFirst().map(column -> {
             try {

@@ -41,7 +41,7 @@ record Judgement(String id, String item, String annotator, Instant time, State s
                     default -> throw form.wrong("state", "done, draft or skipped");
                 },
                 form.items("groups").stream().map(group -> group.valueStream()
-                        .map(shown -> order.get(place(form, shown, order.size()))).toList()).toList(),
+                        .map(displayed -> order.get(place(form, displayed, order.size()))).toList()).toList(),
                 form.flag("all_bad").orElse(false), form.text("text").orElse("").strip(),
                 unshuffled(form.items("scores"), order, form), form.number("seconds", 0, 1e9).orElse(0.0));
         if (given.text.length() > LONGEST) { throw form.wrong("text", "at most " + LONGEST + " characters"); }
@@ -49,19 +49,19 @@ record Judgement(String id, String item, String annotator, Instant time, State s
         return given;
     }
 
-    private static int place(Fields form, JsonNode shown, int size) {
-        if (!shown.isIntegralNumber() || shown.intValue() < 0 || shown.intValue() >= size) {
+    private static int place(Fields form, JsonNode displayed, int size) {
+        if (!displayed.isIntegralNumber() || displayed.intValue() < 0 || displayed.intValue() >= size) {
             throw form.wrong("groups", "lists of answer indices, from 0 to " + (size - 1));
         }
-        return shown.intValue();
+        return displayed.intValue();
     }
 
-    private static List<Double> unshuffled(List<JsonNode> shown, List<Integer> order, Fields form) {
-        if (shown.isEmpty()) { return List.of(); }
-        if (shown.size() != order.size()) { throw form.wrong("scores", order.size() + " values"); }
+    private static List<Double> unshuffled(List<JsonNode> displayed, List<Integer> order, Fields form) {
+        if (displayed.isEmpty()) { return List.of(); }
+        if (displayed.size() != order.size()) { throw form.wrong("scores", order.size() + " values"); }
         Double[] scores = new Double[order.size()];
         for (int i = 0; i < scores.length; i++) {
-            scores[order.get(i)] = shown.get(i).isNumber() ? shown.get(i).doubleValue() : Double.NaN;
+            scores[order.get(i)] = displayed.get(i).isNumber() ? displayed.get(i).doubleValue() : Double.NaN;
         }
         return List.of(scores);
     }
@@ -110,7 +110,7 @@ record Judgement(String id, String item, String annotator, Instant time, State s
     }
 
     /** The judgement for the browser, with the answers numbered as they are shown. */
-    Map<String, Object> shown(Item record) {
+    Map<String, Object> view(Item record) {
         List<Integer> order = record.order(annotator);
         return Json.object("state", state.text(), "groups",
                 groups.stream().map(group -> group.stream().map(order::indexOf).toList()).toList(), "all_bad", allBad,

@@ -83,13 +83,13 @@ final class SyncedLog implements AutoCloseable {
             file.getFD().sync();
             end += bytes.length;
         } catch (IOException failure) {
-            UncheckedIOException told = RunFiles.unwritable(path, failure);
+            UncheckedIOException unwritable = RunFiles.unwritable(path, failure);
             try {
                 file.setLength(end);
             } catch (IOException second) {
-                told.addSuppressed(second);
+                unwritable.addSuppressed(second);
             }
-            throw told;
+            throw unwritable;
         }
     }
 

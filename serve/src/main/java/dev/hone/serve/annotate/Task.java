@@ -2,7 +2,7 @@ package dev.hone.serve.annotate;
 
 import module java.base;
 
-/** What annotators do with a record. */
+/** The type of annotation task. */
 public enum Task {
     /** Order the answers, with ties, or call all of them bad. */
     RANK,

@@ -108,12 +108,12 @@ final class ListedRun {
         String state = about.has("ended")
                 ? "finished"
                 : process.isPresent() ? "running" : started.orElse(fresh ? "running" : "stopped");
-        Map<String, Double> shown = new LinkedHashMap<>();
-        KeyMetrics.of(last.keySet()).names().stream().limit(2).forEach(name -> shown.put(name, last.get(name)));
+        Map<String, Double> latest = new LinkedHashMap<>();
+        KeyMetrics.of(last.keySet()).names().stream().limit(2).forEach(name -> latest.put(name, last.get(name)));
         Map<String, Object> run = Json.object("id", id, "state", state, "method",
                 about.path("command").path(0).asString(""), "model",
                 about.path("configuration").path("model").asString(""), "started", about.path("started").asString(""),
-                "step", step, "share", share(), "values", shown, "changed", metrics.time().toEpochMilli(), "version",
+                "step", step, "share", share(), "values", latest, "changed", metrics.time().toEpochMilli(), "version",
                 metrics.size() + "-" + metrics.time().toEpochMilli());
         process.flatMap(ListedRun::memory).ifPresent(memory -> run.put("memory", memory));
         return run;

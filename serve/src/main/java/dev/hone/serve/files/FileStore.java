@@ -135,9 +135,9 @@ public final class FileStore {
     public StoredFile require(String id) { return find(id).orElseThrow(() -> unknown("file_id", "file", id)); }
 
     /** Creates an error with status 404 for an unknown id. */
-    public static ApiException unknown(String param, String what, String id) {
+    public static ApiException unknown(String param, String kind, String id) {
         return ApiException
-                .notFound("there is no " + what + " '" + id.replaceAll("\\p{Cntrl}", " ") + "' on this server")
+                .notFound("there is no " + kind + " '" + id.replaceAll("\\p{Cntrl}", " ") + "' on this server")
                 .at(param).code("not_found");
     }
 

@@ -102,7 +102,7 @@ public final class FineTuning implements AutoCloseable {
                 RunFiles.createFolder(aside);
                 files.copy(training, aside.resolve(RunPlan.source(RunPlan.TRAINING)));
                 validation.ifPresent(file -> files.copy(file, aside.resolve(RunPlan.source(RunPlan.VALIDATION))));
-                Job.write(aside, id, body, request, shown(base), clock.instant().getEpochSecond());
+                Job.write(aside, id, body, request, displayName(base), clock.instant().getEpochSecond());
                 Files.move(aside, folder.resolve(id), StandardCopyOption.ATOMIC_MOVE);
             } catch (IOException | UncheckedIOException failure) {
                 FileStore.remove(aside);
@@ -148,7 +148,7 @@ public final class FineTuning implements AutoCloseable {
     }
 
     /** Returns the model's name for clients, without the path of its folder. */
-    private static String shown(String base) {
+    private static String displayName(String base) {
         return Files.isDirectory(Path.of(base)) ? String.valueOf(Path.of(base).getFileName()) : base;
     }
 
@@ -203,7 +203,7 @@ public final class FineTuning implements AutoCloseable {
         String label = files.find(id).map(StoredFile::filename).orElse("the file") + " (" + id + ")";
         TrainingFile file = TrainingFile.convert(job.folder().resolve(RunPlan.source(name)), job.folder().resolve(name),
                 job.request().method());
-        if (file.wrong() > 0) { throw new UnusableFileException(field, "invalid_" + field, file.told(label)); }
+        if (file.wrong() > 0) { throw new UnusableFileException(field, "invalid_" + field, file.summary(label)); }
         if (file.rows() == 0) { throw new UnusableFileException(field, "invalid_n_examples", label + " has no rows"); }
         if (file.rows() < 10 && field.equals("training_file")) {
             job.events().warn(label + " has fewer than the 10 rows that OpenAI requires (" + file.rows() + "): expect a"
@@ -217,9 +217,9 @@ public final class FineTuning implements AutoCloseable {
 
     private void fail(Job job, String code, String message, Optional<String> param) {
         job.events().error(message);
-        job.change(shown -> {
-            shown.put("status", Job.Status.FAILED.key()).put("finished_at", clock.instant().getEpochSecond());
-            shown.putObject("error").put("code", code).put("message", message).put("param", param.orElse(null));
+        job.change(state -> {
+            state.put("status", Job.Status.FAILED.key()).put("finished_at", clock.instant().getEpochSecond());
+            state.putObject("error").put("code", code).put("message", message).put("param", param.orElse(null));
         });
     }
 
@@ -263,7 +263,7 @@ public final class FineTuning implements AutoCloseable {
 
     /** Converts new metrics and warnings of the run to events. */
     private void look(Job job) {
-        RunProcess.warnings(job.folder()).forEach(warning -> job.events().warnOnce(told(job, warning)));
+        RunProcess.warnings(job.folder()).forEach(warning -> job.events().warnOnce(withoutPaths(job, warning)));
         List<MetricRow> rows = JobMetrics.rows(job.run().resolve("metrics.jsonl"));
         if (rows.isEmpty()) { return; }
         double epochs = job.json().path("hyperparameters").path("n_epochs").asDouble(1);
@@ -276,7 +276,7 @@ public final class FineTuning implements AutoCloseable {
             double pace = (last.time() - first.time()) / (last.step() - first.step());
             long finish = Math.round(last.time() + pace * (total - last.step()));
             if (Math.abs(finish - job.json().path("estimated_finish").asLong(0)) > 1) {
-                job.change(shown -> shown.put("estimated_finish", finish));
+                job.change(state -> state.put("estimated_finish", finish));
             }
         }
     }
@@ -286,7 +286,7 @@ public final class FineTuning implements AutoCloseable {
         if (end.finished()) {
             succeed(job);
         } else if (!end.error().isEmpty()) {
-            fail(job, end.data() ? "invalid_training_file" : "server_error", told(job, end.error()),
+            fail(job, end.data() ? "invalid_training_file" : "server_error", withoutPaths(job, end.error()),
                     end.data() ? Optional.of("training_file") : Optional.empty());
         } else if (!closing) { // paused, or already resumed: schedule() continues it
             job.become(Job.Status.QUEUED, Job.Status.RUNNING);
@@ -294,7 +294,7 @@ public final class FineTuning implements AutoCloseable {
     }
 
     /** Removes local paths from a message of the run before clients see it. */
-    private static String told(Job job, String message) {
+    private static String withoutPaths(Job job, String message) {
         return message.replace(job.folder() + File.separator, "").replace(job.folder().toString(), job.id());
     }
 
@@ -310,11 +310,11 @@ public final class FineTuning implements AutoCloseable {
         Optional<String> id = results.map(StoredFile::id);
         job.events().info("New fine-tuned model created: " + job.modelName());
         job.events().info("The job has successfully completed");
-        job.change(shown -> {
-            shown.put("status", Job.Status.SUCCEEDED.key()).put("finished_at", clock.instant().getEpochSecond())
+        job.change(state -> {
+            state.put("status", Job.Status.SUCCEEDED.key()).put("finished_at", clock.instant().getEpochSecond())
                     .put("fine_tuned_model", job.modelName())
                     .put("trained_tokens", (long) history.last("num_tokens").orElse(0)).putNull("estimated_finish");
-            id.ifPresent(file -> shown.putArray("result_files").add(file));
+            id.ifPresent(file -> state.putArray("result_files").add(file));
         });
     }
 
@@ -331,7 +331,7 @@ public final class FineTuning implements AutoCloseable {
         Job job = require(id);
         move(job, Job.Status.CANCELLED, Job.Status.VALIDATING_FILES, Job.Status.QUEUED, Job.Status.RUNNING,
                 Job.Status.PAUSED);
-        job.change(shown -> shown.put("finished_at", clock.instant().getEpochSecond()).putNull("estimated_finish"));
+        job.change(state -> state.put("finished_at", clock.instant().getEpochSecond()).putNull("estimated_finish"));
         job.events().info("Fine-tuning job cancelled");
         return job;
     }
@@ -350,7 +350,7 @@ public final class FineTuning implements AutoCloseable {
                 && job.json().path("error").path("code").asString("").equals("server_error")
                 && Files.exists(job.folder().resolve("run.json"));
         move(job, Job.Status.QUEUED, mended ? Job.Status.FAILED : Job.Status.PAUSED);
-        job.change(shown -> shown.putNull("error").putNull("finished_at"));
+        job.change(state -> state.putNull("error").putNull("finished_at"));
         job.events().info("Fine-tuning job resumed");
         schedule();
         return job;

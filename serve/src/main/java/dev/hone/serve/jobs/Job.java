@@ -34,42 +34,42 @@ final class Job {
     private final JobRequest request;
     private final JobEvents events;
     private final Consumer<String> log;
-    private volatile ObjectNode shown;
+    private volatile ObjectNode state;
 
-    private Job(Path folder, JobRequest request, ObjectNode shown, InstantSource clock, Consumer<String> log) {
+    private Job(Path folder, JobRequest request, ObjectNode state, InstantSource clock, Consumer<String> log) {
         this.folder = folder;
         this.request = request;
-        this.shown = shown;
+        this.state = state;
         this.log = log;
         this.events = new JobEvents(folder, clock, log);
     }
 
     /** Writes a new job to a hidden folder. {@link #read} opens it after the folder has been moved. */
     static void write(Path aside, String id, Fields body, JobRequest request, String base, long now) {
-        ObjectNode shown = Json.MAPPER.createObjectNode().put("id", id).put("object", "fine_tuning.job")
+        ObjectNode state = Json.MAPPER.createObjectNode().put("id", id).put("object", "fine_tuning.job")
                 .put("created_at", now).putNull("finished_at").put("status", Status.VALIDATING_FILES.key())
                 .put("model", base).putNull("fine_tuned_model").put("organization_id", ORGANISATION)
                 .put("training_file", request.trainingFile())
                 .put("validation_file", request.validationFile().orElse(null));
-        shown.putArray("result_files");
-        shown.put("seed", request.seed()).putNull("trained_tokens").putNull("error").putNull("estimated_finish");
-        shown.set("integrations", Json.MAPPER.valueToTree(body.items("integrations")));
-        shown.set("metadata", Json.MAPPER.valueToTree(request.metadata()));
-        shown.put("user_provided_suffix", request.suffix().orElse(null));
-        hyperparameters(shown, request, Map.of());
+        state.putArray("result_files");
+        state.put("seed", request.seed()).putNull("trained_tokens").putNull("error").putNull("estimated_finish");
+        state.set("integrations", Json.MAPPER.valueToTree(body.items("integrations")));
+        state.set("metadata", Json.MAPPER.valueToTree(request.metadata()));
+        state.put("user_provided_suffix", request.suffix().orElse(null));
+        hyperparameters(state, request, Map.of());
         RunFiles.replace(aside.resolve(REQUEST), Json.MAPPER.writeValueAsBytes(body.json()));
-        RunFiles.replace(aside.resolve(STATE), Json.MAPPER.writeValueAsBytes(shown));
+        RunFiles.replace(aside.resolve(STATE), Json.MAPPER.writeValueAsBytes(state));
     }
 
     static Job read(Path folder, InstantSource clock, Consumer<String> log) {
         JobRequest request = JobRequest.of(Fields.parse(RunFiles.read(folder.resolve(REQUEST))));
-        JsonNode shown = Json.MAPPER.readTree(RunFiles.read(folder.resolve(STATE)));
-        Ids.seen(shown.path("id").asString(""));
-        return new Job(folder, request, (ObjectNode) shown, clock, log);
+        JsonNode state = Json.MAPPER.readTree(RunFiles.read(folder.resolve(STATE)));
+        Ids.seen(state.path("id").asString(""));
+        return new Job(folder, request, (ObjectNode) state, clock, log);
     }
 
     /** Adds the hyperparameters, with {@code auto} for those that are not chosen yet. */
-    private static void hyperparameters(ObjectNode shown, JobRequest request, Map<String, Double> chosen) {
+    private static void hyperparameters(ObjectNode state, JobRequest request, Map<String, Double> chosen) {
         ObjectNode numbers = Json.MAPPER.createObjectNode();
         for (String key : Stream.concat(Stream.of("n_epochs", "batch_size", "learning_rate_multiplier"),
                 Stream.concat(request.hyperparameters().keySet().stream(), chosen.keySet().stream())).distinct()
@@ -84,16 +84,16 @@ final class Job {
             }
         }
         request.effort().ifPresent(effort -> numbers.put("reasoning_effort", effort));
-        shown.set("hyperparameters", numbers);
+        state.set("hyperparameters", numbers);
         ObjectNode method = Json.MAPPER.createObjectNode().put("type", request.method().key());
         ObjectNode own = method.putObject(request.method().key());
         own.set("hyperparameters", numbers.deepCopy());
         request.grader().ifPresent(grader -> own.set("grader", grader));
         request.responseFormat().ifPresent(format -> own.set("response_format", format));
-        shown.set("method", method);
+        state.set("method", method);
     }
 
-    String id() { return shown.path("id").stringValue(); }
+    String id() { return state.path("id").stringValue(); }
 
     Path folder() { return folder; }
 
@@ -104,23 +104,23 @@ final class Job {
     JobEvents events() { return events; }
 
     /** The base model. */
-    String base() { return shown.path("model").stringValue(); }
+    String base() { return state.path("model").stringValue(); }
 
-    Status status() { return Status.valueOf(shown.path("status").stringValue().toUpperCase(Locale.ROOT)); }
+    Status status() { return Status.valueOf(state.path("status").stringValue().toUpperCase(Locale.ROOT)); }
 
     /** Returns the job object in OpenAI's format. */
-    ObjectNode json() { return shown.deepCopy(); }
+    ObjectNode json() { return state.deepCopy(); }
 
     /** Changes the job. If the disk is full, the change remains in memory and is stored with the next one. */
     synchronized void change(Consumer<ObjectNode> change) {
-        ObjectNode next = shown.deepCopy();
+        ObjectNode next = state.deepCopy();
         change.accept(next);
         try {
             RunFiles.replace(folder.resolve(STATE), Json.MAPPER.writeValueAsBytes(next));
         } catch (UncheckedIOException full) {
             log.accept("the state of the fine-tuning job " + id() + " was not stored: " + full.getMessage());
         }
-        shown = next;
+        state = next;
     }
 
     /**

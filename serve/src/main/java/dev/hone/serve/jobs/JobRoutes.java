@@ -16,8 +16,8 @@ public record JobRoutes(FineTuning jobs) {
     private static final String JOBS = "/v1/fine_tuning/jobs";
     private static final String PERMISSIONS = "/v1/fine_tuning/checkpoints/{model}/permissions";
     private static final int MOST = 1000;
-    private static final int JOBS_SHOWN = 20;
-    private static final int CHECKPOINTS_SHOWN = 10;
+    private static final int JOBS_PER_PAGE = 20;
+    private static final int CHECKPOINTS_PER_PAGE = 10;
 
     public List<Route> routes() {
         List<Route> own = List.of(
@@ -52,13 +52,13 @@ public record JobRoutes(FineTuning jobs) {
         });
         return Reply.json(jobs.list(job -> (!none || job.request().metadata().isEmpty())
                 && job.request().metadata().entrySet().containsAll(wanted.entrySet()),
-                Page.Request.of(request::query, JOBS_SHOWN, MOST)).json(Job::json));
+                Page.Request.of(request::query, JOBS_PER_PAGE, MOST)).json(Job::json));
     }
 
     private Reply events(Request request) {
         Job job = jobs.require(request.part("id"));
         return Reply.json(Page.of(job.events().all(), event -> event.path("id").stringValue(),
-                Page.Request.of(request::query, JOBS_SHOWN, MOST)).json(event -> event));
+                Page.Request.of(request::query, JOBS_PER_PAGE, MOST)).json(event -> event));
     }
 
     private Reply checkpoints(Request request) {
@@ -77,7 +77,7 @@ public record JobRoutes(FineTuning jobs) {
             return checkpoint;
         }).toList();
         return Reply.json(Page.of(all, checkpoint -> checkpoint.path("id").stringValue(),
-                Page.Request.of(request::query, CHECKPOINTS_SHOWN, MOST)).json(checkpoint -> checkpoint));
+                Page.Request.of(request::query, CHECKPOINTS_PER_PAGE, MOST)).json(checkpoint -> checkpoint));
     }
 
     private static long written(Path folder) {

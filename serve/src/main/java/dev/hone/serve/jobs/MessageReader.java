@@ -52,7 +52,7 @@ final class MessageReader {
         if (role == null) {
             throw new RowMistake(message.path("role").isMissingNode()
                     ? at + " has no role"
-                    : at + ".role is " + shown(message.path("role"))
+                    : at + ".role is " + describe(message.path("role"))
                             + ", expected system, developer, user, assistant or tool");
         }
         message.propertyNames().stream().filter(key -> !READ.contains(key))
@@ -70,7 +70,7 @@ final class MessageReader {
     private static Optional<Integer> weight(JsonNode weight, String role, String at) {
         if (weight.isMissingNode() || weight.isNull()) { return Optional.empty(); }
         if (!weight.isNumber() || weight.doubleValue() != 0 && weight.doubleValue() != 1) {
-            throw new RowMistake(at + " is " + shown(weight) + ", expected 0 or 1");
+            throw new RowMistake(at + " is " + describe(weight) + ", expected 0 or 1");
         }
         if (!role.equals("assistant")) {
             throw new RowMistake(
@@ -92,7 +92,7 @@ final class MessageReader {
         for (int i = 0; i < content.size(); i++) {
             JsonNode part = content.get(i);
             if (!part.path("text").isString()) {
-                throw new RowMistake(at + "[" + i + "] is of the type " + shown(part.path("type"))
+                throw new RowMistake(at + "[" + i + "] is of the type " + describe(part.path("type"))
                         + ", expected text: this server trains on text only");
             }
             text.append(part.get("text").stringValue());
@@ -125,11 +125,11 @@ final class MessageReader {
                         ? JSON.createObjectNode()
                         : JSON.readTree(arguments.stringValue());
             } catch (JacksonException broken) {
-                throw new RowMistake(at + ".arguments is not valid JSON: " + shown(function.path("arguments")));
+                throw new RowMistake(at + ".arguments is not valid JSON: " + describe(function.path("arguments")));
             }
         }
         if (!arguments.isObject()) {
-            throw new RowMistake(at + ".arguments is " + shown(function.path("arguments"))
+            throw new RowMistake(at + ".arguments is " + describe(function.path("arguments"))
                     + ", expected a JSON object written as a string");
         }
         ObjectNode call = JSON.createObjectNode().put("type", "function");
@@ -137,7 +137,7 @@ final class MessageReader {
         return call;
     }
 
-    static String shown(JsonNode value) {
+    static String describe(JsonNode value) {
         String text = value.isMissingNode() ? "nothing" : value.toString();
         return text.length() <= 60 ? text : text.substring(0, 60) + "…";
     }

@@ -77,7 +77,7 @@ record RunPlan(String method, Map<String, Object> settings, Optional<JsonNode> g
         all.put("data", List.of(folder.resolve(TRAINING).toString()));
         if (request.validationFile().isPresent()) {
             all.put("eval_data", Collections.nCopies(numbers.getOrDefault("eval_samples", 1.0).intValue(),
-                    folder.resolve(VALIDATION).toString())); // each copy of a prompt gets an answer of its own
+                    folder.resolve(VALIDATION).toString())); // each copy of a prompt gets its own answer
         }
         all.put("out", folder.resolve(RUN).toString());
         all.put("resume", true);

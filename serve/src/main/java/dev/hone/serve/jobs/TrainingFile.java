@@ -21,7 +21,7 @@ record TrainingFile(int rows, boolean completions, List<String> mistakes, int wr
     /** The column with the values for graders. */
     static final String ITEM = "item";
     private static final JsonMapper JSON = new JsonMapper();
-    private static final int SHOWN = 10;
+    private static final int LISTED_MISTAKES = 10;
     private static final Set<String> SUPERVISED = Set.of("messages", "tools", "functions", "parallel_tool_calls",
             "prompt", "completion");
     private static final Set<String> PAIRS = Set.of("input", "preferred_output", "non_preferred_output",
@@ -46,7 +46,7 @@ record TrainingFile(int rows, boolean completions, List<String> mistakes, int wr
     }
 
     /** Combines the mistakes into one message. */
-    String told(String filename) {
+    String summary(String filename) {
         return wrong + (wrong == 1 ? " row" : " rows") + " of " + filename + " cannot be used. "
                 + String.join(". ", mistakes) + "."
                 + (wrong > mistakes.size() ? " " + (wrong - mistakes.size()) + " more follow." : "");
@@ -71,7 +71,7 @@ record TrainingFile(int rows, boolean completions, List<String> mistakes, int wr
                 return Optional.of(read);
             } catch (RowMistake mistake) {
                 wrong++;
-                if (mistakes.size() < SHOWN) { mistakes.add("Line " + line + ": " + mistake.getMessage()); }
+                if (mistakes.size() < LISTED_MISTAKES) { mistakes.add("Line " + line + ": " + mistake.getMessage()); }
                 return Optional.empty();
             }
         }
@@ -97,7 +97,8 @@ record TrainingFile(int rows, boolean completions, List<String> mistakes, int wr
                 ObjectNode read = JSON.createObjectNode();
                 for (String key : List.of("prompt", "completion")) {
                     if (!row.path(key).isString()) {
-                        throw new RowMistake(key + " is " + MessageReader.shown(row.path(key)) + ", expected a text");
+                        throw new RowMistake(
+                                key + " is " + MessageReader.describe(row.path(key)) + ", expected a text");
                     }
                     read.set(key, row.get(key));
                 }
@@ -119,7 +120,8 @@ record TrainingFile(int rows, boolean completions, List<String> mistakes, int wr
             ignore(row, PAIRS);
             JsonNode input = row.path("input");
             if (!input.isObject()) {
-                throw new RowMistake("input is " + MessageReader.shown(input) + ", expected an object with messages");
+                throw new RowMistake(
+                        "input is " + MessageReader.describe(input) + ", expected an object with messages");
             }
             ObjectNode read = JSON.createObjectNode();
             read.set("prompt", messages.read(input.path("messages"), "input.messages"));
@@ -164,7 +166,7 @@ record TrainingFile(int rows, boolean completions, List<String> mistakes, int wr
             if (tools.isMissingNode() || tools.isNull() || tools.isArray() && tools.isEmpty()) { return read; }
             if (!tools.isArray()
                     || !tools.valueStream().allMatch(tool -> tool.path("function").path("name").isString())) {
-                throw new RowMistake(at + "tools is " + MessageReader.shown(tools)
+                throw new RowMistake(at + "tools is " + MessageReader.describe(tools)
                         + ", expected a list of {\"type\": \"function\", \"function\": {\"name\": …}}");
             }
             read.set("tools", tools);

@@ -45,7 +45,8 @@ final class ChatBody {
         return new ChatRequest(messages.stream().map(ChatBody::message).toList(), tools, choice(body, tools),
                 ResponseFormat.schema(body),
                 body.flag("continue_final_message").orElse(false), variables(body),
-                Wishes.options(body, body.has("max_completion_tokens") ? "max_completion_tokens" : "max_tokens",
+                GenerationFields.options(body,
+                        body.has("max_completion_tokens") ? "max_completion_tokens" : "max_tokens",
                         Optional.empty(), new ReportedLogProbs(false, top), adapter));
     }
 

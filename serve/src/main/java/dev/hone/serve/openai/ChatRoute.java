@@ -114,10 +114,10 @@ public final class ChatRoute {
 
     private static Map<String, Object> logProbs(Answerer model, List<Token> tokens) {
         return Json.object("content", tokens.stream().map(token -> {
-            Map<String, Object> shown = token(model, token.id(), Answering.logProb(token));
-            shown.put("top_logprobs", IntStream.range(0, token.topIds().length)
+            Map<String, Object> entry = token(model, token.id(), Answering.logProb(token));
+            entry.put("top_logprobs", IntStream.range(0, token.topIds().length)
                     .mapToObj(i -> token(model, token.topIds()[i], token.topLogProbs()[i])).toList());
-            return shown;
+            return entry;
         }).toList());
     }
 

@@ -50,8 +50,8 @@ final class CompletionRoute {
         if (body.text("suffix").filter(text -> !text.isEmpty()).isPresent()) {
             throw body.wrong("suffix", "no value: this server only continues texts");
         }
-        long samples = body.whole("n", 1, Wishes.MOST_SAMPLES).orElse(1L);
-        if (body.whole("best_of", 1, Wishes.MOST_SAMPLES).orElse(samples) != samples) {
+        long samples = body.whole("n", 1, GenerationFields.MOST_SAMPLES).orElse(1L);
+        if (body.whole("best_of", 1, GenerationFields.MOST_SAMPLES).orElse(samples) != samples) {
             throw body.wrong("best_of", "the same number as n");
         }
         boolean echo = body.flag("echo").orElse(false);
@@ -59,7 +59,7 @@ final class CompletionRoute {
         Wanted wanted = new Wanted(served.model(), "cmpl-" + UUID.randomUUID().toString().replace("-", ""),
                 served.name(), echo, top,
                 body.whole("max_tokens", 0, Integer.MAX_VALUE).equals(Optional.of(0L)),
-                Wishes.options(body, "max_tokens", Optional.of(USUAL_TOKENS),
+                GenerationFields.options(body, "max_tokens", Optional.of(USUAL_TOKENS),
                         new ReportedLogProbs(echo && top >= 0, Math.max(0, top)),
                         served.adapter()));
         List<int[]> prompts = prompts(body, served.model());

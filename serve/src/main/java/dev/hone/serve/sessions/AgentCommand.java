@@ -14,7 +14,7 @@ import dev.hone.serve.Json;
 record AgentCommand(String command) implements Agent {
     /** Systems limit the length of a variable. */
     private static final int LONGEST = 100_000;
-    private static final int TOLD = 2000;
+    private static final int TAIL_LENGTH = 2000;
 
     /** The command ended with an error. */
     static final class FailedException extends Exception {
@@ -62,16 +62,16 @@ record AgentCommand(String command) implements Agent {
         CompletableFuture<String> last = new CompletableFuture<>();
         Thread.ofPlatform().daemon().name("output of an agent").start(() -> {
             StringBuilder text = new StringBuilder();
-            char[] buffer = new char[TOLD];
+            char[] buffer = new char[TAIL_LENGTH];
             try (Reader reader = process.inputReader()) {
                 for (int read = reader.read(buffer); read >= 0; read = reader.read(buffer)) {
                     text.append(buffer, 0, read);
-                    if (text.length() > 2 * TOLD) { text.delete(0, text.length() - TOLD); }
+                    if (text.length() > 2 * TAIL_LENGTH) { text.delete(0, text.length() - TAIL_LENGTH); }
                 }
             } catch (IOException ended) {
                 // the output until then is enough
             }
-            last.complete(text.substring(Math.max(0, text.length() - TOLD)).strip());
+            last.complete(text.substring(Math.max(0, text.length() - TAIL_LENGTH)).strip());
         });
         return last;
     }

@@ -40,7 +40,7 @@ final class SessionModel implements AutoCloseable {
     private int begun;
     private boolean closed;
 
-    /** What all episodes of a generation share. */
+    /** The policy and settings that all episodes of a generation share. */
     record Rules(Policy policy, ChatProtocol protocol, GenerationConfig generation) {
         static Rules of(Policy policy, GenerationConfig generation) {
             Optional<ChatTemplate> template = Optional.of(policy.template());

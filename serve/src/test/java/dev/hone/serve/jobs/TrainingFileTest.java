@@ -40,13 +40,13 @@ class TrainingFileTest {
     void aBrokenRowIsNamedWithItsLineAndField(String row, String words) throws IOException {
         TrainingFile file = read(Method.SUPERVISED, "{\"messages\":[" + ANSWER + "]}", "", row);
         assertThat(file.mistakes()).containsExactly("Line 3: " + words);
-        assertThat(file.told("a.jsonl")).isEqualTo("1 row of a.jsonl cannot be used. Line 3: " + words + ".");
+        assertThat(file.summary("a.jsonl")).isEqualTo("1 row of a.jsonl cannot be used. Line 3: " + words + ".");
     }
 
     @Test
     void allMistakesAreCountedAndTheFirstOnesShown() throws IOException {
         TrainingFile file = read(Method.SUPERVISED, Collections.nCopies(12, "{\"messages\":1}").toArray(String[]::new));
-        assertThat(file.told("a")).startsWith("12 rows of a cannot be used. Line 1: ").endsWith(" 2 more follow.");
+        assertThat(file.summary("a")).startsWith("12 rows of a cannot be used. Line 1: ").endsWith(" 2 more follow.");
     }
 
     @Test

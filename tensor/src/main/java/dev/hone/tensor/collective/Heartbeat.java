@@ -14,7 +14,7 @@ final class Heartbeat implements AutoCloseable {
     private final String next;
     private final Duration interval;
     private final Thread thread;
-    private volatile long heard;
+    private volatile long received;
 
     /** @param interval between two beats */
     Heartbeat(Store store, Rank rank, Duration interval) {
@@ -31,7 +31,7 @@ final class Heartbeat implements AutoCloseable {
             while (!Thread.currentThread().isInterrupted()) {
                 store.add(own, 1);
                 long beats = store.add(next, 0);
-                if (beats != last) { heard = beats; }
+                if (beats != last) { received = beats; }
                 last = beats;
                 Thread.sleep(interval);
             }
@@ -46,7 +46,7 @@ final class Heartbeat implements AutoCloseable {
      * A number that changes while the next rank and the store respond. It is not a timestamp, because a scheduler may
      * suspend all ranks for hours.
      */
-    long heard() { return heard; }
+    long received() { return received; }
 
     @Override public void close() {
         thread.interrupt();

@@ -24,7 +24,7 @@ final class Nccl {
     private Nccl() {}
 
     /**
-     * What a rank reports before the ranks decide together.
+     * One rank's status, which the ranks exchange to decide whether to use NCCL.
      *
      * @param gpu unique identifier of its GPU
      * @param problem why the rank cannot use NCCL; empty if it can

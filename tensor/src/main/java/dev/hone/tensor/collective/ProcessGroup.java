@@ -225,10 +225,10 @@ public final class ProcessGroup implements Collective {
      * thread notices.
      */
     private void guard() {
-        long heard = heartbeat.heard();
+        long heard = heartbeat.received();
         for (int silent = 0; !closed && !lost;) {
             LockSupport.parkNanos(silence.dividedBy(CHECKS).toNanos());
-            long now = heartbeat.heard();
+            long now = heartbeat.received();
             silent = now == heard ? silent + 1 : 0;
             heard = now;
             if (silent == CHECKS && !closed) {
@@ -403,9 +403,9 @@ public final class ProcessGroup implements Collective {
                 work.close();
                 return;
             }
-            long heard = heartbeat.heard();
+            long heard = heartbeat.received();
             for (int silent = 0; !arrived(work);) {
-                long now = heartbeat.heard();
+                long now = heartbeat.received();
                 silent = now == heard ? silent + 1 : 0;
                 heard = now;
                 if (silent == CHECKS) {

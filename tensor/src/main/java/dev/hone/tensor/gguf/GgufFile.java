@@ -108,7 +108,7 @@ public final class GgufFile implements AutoCloseable {
         int keys = count(MOST_TENSORS, "keys");
         for (int i = 0; i < keys; i++) {
             String key = text();
-            require(!metadata.has(key), "the key " + shown(key) + " twice", "every key once");
+            require(!metadata.has(key), "the key " + printable(key) + " twice", "every key once");
             metadata.set(key, value(int32(), 0));
         }
         long alignment = metadata.path(ALIGNMENT).asLong(DEFAULT_ALIGNMENT);
@@ -116,7 +116,7 @@ public final class GgufFile implements AutoCloseable {
                 "a multiple of 8");
         for (int i = 0; i < count; i++) {
             Entry entry = entry(alignment);
-            require(tensors.putIfAbsent(entry.name(), entry) == null, "tensor " + shown(entry.name()) + " twice",
+            require(tensors.putIfAbsent(entry.name(), entry) == null, "tensor " + printable(entry.name()) + " twice",
                     "every name once");
         }
         at = Math.ceilDiv(at, alignment) * alignment;
@@ -126,24 +126,24 @@ public final class GgufFile implements AutoCloseable {
     private Entry entry(long alignment) {
         String name = text();
         int dimensions = int32();
-        require(dimensions >= 1 && dimensions <= MOST_DIMENSIONS, dimensions + " dimensions of " + shown(name),
+        require(dimensions >= 1 && dimensions <= MOST_DIMENSIONS, dimensions + " dimensions of " + printable(name),
                 "1 to " + MOST_DIMENSIONS);
         long[] shape = new long[dimensions];
         long values = 1;
         for (int i = dimensions - 1; i >= 0; i--) { // innermost dimension first
             shape[i] = int64();
             require(shape[i] > 0 && shape[i] <= Long.MAX_VALUE / 8 / values, "a size of " + shape[i] + " in "
-                    + shown(name), "a shape with fewer than 2^60 elements");
+                    + printable(name), "a shape with fewer than 2^60 elements");
             values *= shape[i];
         }
         int id = int32();
-        GgmlType type = GgmlType.of(id).orElseThrow(() -> new GgufException("tensor " + shown(name) + " of " + path
+        GgmlType type = GgmlType.of(id).orElseThrow(() -> new GgufException("tensor " + printable(name) + " of " + path
                 + " is " + GgmlType.name(id) + ", expected one of " + Arrays.toString(GgmlType.values()) + ": use a"
                 + " file of the same model with one of these types, such as Q4_K_M or Q8_0"));
-        require(shape[dimensions - 1] % type.count() == 0, shown(name) + " as " + type + " in rows of "
+        require(shape[dimensions - 1] % type.count() == 0, printable(name) + " as " + type + " in rows of "
                 + shape[dimensions - 1], "whole blocks of " + type.count());
         long begin = int64();
-        require(begin >= 0 && begin % alignment == 0, shown(name) + " at byte " + begin,
+        require(begin >= 0 && begin % alignment == 0, printable(name) + " at byte " + begin,
                 "a multiple of " + alignment);
         return new Entry(name, type, shape, begin);
     }
@@ -152,9 +152,9 @@ public final class GgufFile implements AutoCloseable {
         long end = 0;
         long room = all.byteSize() - at;
         for (Entry entry : tensors.values().stream().sorted(Comparator.comparingLong(Entry::begin)).toList()) {
-            require(entry.begin() >= end, shown(entry.name()) + " overlapping the previous"
+            require(entry.begin() >= end, printable(entry.name()) + " overlapping the previous"
                     + " tensor", "separate byte ranges");
-            require(entry.bytes() <= room - entry.begin(), shown(entry.name()) + " beyond the end of the file",
+            require(entry.bytes() <= room - entry.begin(), printable(entry.name()) + " beyond the end of the file",
                     entry.bytes() + " bytes from byte " + entry.begin() + " of " + Math.max(0, room));
             end = entry.begin() + entry.bytes();
         }
@@ -190,10 +190,10 @@ public final class GgufFile implements AutoCloseable {
     }
 
     /** Reads a count. It cannot exceed the remaining bytes, because each entry takes at least one. */
-    private int count(int most, String what) {
+    private int count(int most, String unit) {
         long count = int64();
         require(count >= 0 && count <= Math.min(most, all.byteSize() - at),
-                Long.toUnsignedString(count) + " " + what, "at most " + Math.min(most, all.byteSize() - at));
+                Long.toUnsignedString(count) + " " + unit, "at most " + Math.min(most, all.byteSize() - at));
         return (int) count;
     }
 
@@ -220,7 +220,7 @@ public final class GgufFile implements AutoCloseable {
         return new GgufException(path + " has " + found + ", expected " + expected + AGAIN);
     }
 
-    private static String shown(String name) {
+    private static String printable(String name) {
         return "'" + name.substring(0, Math.min(80, name.length())).replaceAll("[\\p{Cntrl}\\p{Cf}]", "?") + "'";
     }
 
@@ -240,7 +240,7 @@ public final class GgufFile implements AutoCloseable {
 
     private Entry entry(String name) {
         Entry entry = tensors.get(name);
-        if (entry == null) { throw new GgufException(path + " has no tensor " + shown(name) + ", expected one"); }
+        if (entry == null) { throw new GgufException(path + " has no tensor " + printable(name) + ", expected one"); }
         return entry;
     }
 

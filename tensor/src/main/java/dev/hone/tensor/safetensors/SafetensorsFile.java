@@ -446,16 +446,16 @@ public final class SafetensorsFile implements AutoCloseable {
                     : found("the unknown dtype " + quoted(dtype), known, where, DAMAGED);
         }
 
-        private long[] integers(String what, int most) {
-            expect(JsonToken.START_ARRAY, " as " + what, "an array of integers");
+        private long[] integers(String field, int most) {
+            expect(JsonToken.START_ARRAY, " as " + field, "an array of integers");
             long[] values = new long[most];
             int count = 0;
             while (parser.nextToken() != JsonToken.END_ARRAY) {
                 if (parser.currentToken() != JsonToken.VALUE_NUMBER_INT
                         || parser.getNumberType() == JsonParser.NumberType.BIG_INTEGER || parser.getLongValue() < 0) {
-                    throw broken("a " + kind() + " in " + what, "integers from 0 to below 2^63");
+                    throw broken("a " + kind() + " in " + field, "integers from 0 to below 2^63");
                 }
-                if (count == most) { throw broken("more than " + most + " integers in " + what, "at most " + most); }
+                if (count == most) { throw broken("more than " + most + " integers in " + field, "at most " + most); }
                 values[count++] = parser.getLongValue();
             }
             return Arrays.copyOf(values, count);

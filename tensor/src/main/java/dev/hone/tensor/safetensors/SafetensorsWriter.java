@@ -384,17 +384,17 @@ public final class SafetensorsWriter {
         }
 
         private static SafetensorsException failure(IOException e, Path where, String expected) {
-            String told = e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
+            String message = e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
             String advice = "Free some space or choose another folder.";
             if (e instanceof ClosedByInterruptException) {
-                told = "the thread was interrupted";
+                message = "the thread was interrupted";
                 advice = "Write it again.";
             } else if (e instanceof AccessDeniedException || e instanceof FileAlreadyExistsException
-                    || told.toLowerCase(Locale.ROOT).contains("read-only")) {
-                told = e instanceof AccessDeniedException ? "access denied" : told;
+                    || message.toLowerCase(Locale.ROOT).contains("read-only")) {
+                message = e instanceof AccessDeniedException ? "access denied" : message;
                 advice = "Choose a folder that this user may write to.";
             }
-            return found("a failure to write (" + told + ")", expected, where,
+            return found("a failure to write (" + message + ")", expected, where,
                     advice + " Existing files are unchanged.").because(e);
         }
 

@@ -62,7 +62,7 @@ final class DatasetReader {
         List<String> others = ways.entrySet().stream().skip(1)
                 .map(way -> Path.of(way.getValue()).getFileName() + " as " + way.getKey()).toList();
         samples.warning().ifPresent(warnings::add);
-        return new Dataset(samples.all(), first.beside(others).warning(warnings),
+        return new Dataset(samples.all(), first.withOtherFiles(others).warning(warnings),
                 new Dataset.Skipped(skipped, examples));
     }
 

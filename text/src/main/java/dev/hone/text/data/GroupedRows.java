@@ -38,7 +38,7 @@ final class GroupedRows {
 
     /** The conversation of a row that is a single turn; otherwise empty. */
     private static Optional<JsonNode> conversation(Row row) {
-        return !TurnReader.isSaid(row.fields())
+        return !TurnReader.isTurnRow(row.fields())
                 ? Optional.empty()
                 : CONVERSATIONS.stream().map(row.fields()::path).filter(id -> !id.isMissingNode() && !id.isNull())
                         .findFirst();

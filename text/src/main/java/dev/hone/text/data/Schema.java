@@ -52,7 +52,7 @@ public record Schema(Shape shape, Map<String, String> fields, List<String> unuse
         return new Schema(shape, fields, unused, format, others, prompt, notes, warnings);
     }
 
-    Schema beside(List<String> files) {
+    Schema withOtherFiles(List<String> files) {
         return new Schema(shape, fields, unused, dialogues, files, prompt, notes, warnings);
     }
 

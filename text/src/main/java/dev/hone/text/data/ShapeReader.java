@@ -146,7 +146,7 @@ final class ShapeReader {
 
     /** Whether rows are plain texts. */
     private boolean isWhole() {
-        boolean turns = !named.containsKey("text") && columns.all(TurnReader::isSaid);
+        boolean turns = !named.containsKey("text") && columns.all(TurnReader::isTurnRow);
         if (turns) {
             throw new DataException(where + ": each row seems to be a single turn of a dialogue (the columns are "
                     + String.join(", ", columns.all()) + "), but no column identifies the dialogue: add a column"

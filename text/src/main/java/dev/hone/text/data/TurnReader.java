@@ -43,8 +43,8 @@ final class TurnReader {
     }
 
     /** Whether a row is a single turn: a text with a known role. */
-    static boolean isSaid(JsonNode row) {
-        return ROLE_KEYS.stream().map(row::path).anyMatch(who -> role(Part.normal(who.asString(""))).isPresent())
+    static boolean isTurnRow(JsonNode row) {
+        return ROLE_KEYS.stream().map(row::path).anyMatch(name -> role(Part.normal(name.asString(""))).isPresent())
                 && CONTENT_KEYS.stream().map(row::path).anyMatch(JsonNode::isString);
     }
 
@@ -136,7 +136,7 @@ final class TurnReader {
         JsonNode role = turn.path(roleKey);
         String name = Part.normal(role.asString(""));
         if (CALLS.contains(name)) { return calls(turn, at); }
-        Role who = role(name).orElseThrow(() -> row.unexpected(at + "." + roleKey, role,
+        Role speaker = role(name).orElseThrow(() -> row.unexpected(at + "." + roleKey, role,
                 "system, user, assistant or tool (or human, gpt, bot, function …)"));
         // Arrow gives all turns the same keys, and all calls the same arguments
         boolean filled = turn.properties().stream()
@@ -149,14 +149,14 @@ final class TurnReader {
                         : JsonText.plain(value));
             }
         });
-        if (who == Role.ASSISTANT && turn.path("function_call").isObject()) { // OpenAI's older format
+        if (speaker == Role.ASSISTANT && turn.path("function_call").isObject()) { // OpenAI's older format
             extras.remove("function_call");
             extras.putIfAbsent("tool_calls", List.of(call(turn.path("function_call"), at + ".function_call")));
         }
         if (isContext(turn, at)) { extras.put("weight", 0); }
-        if (who == Role.TOOL && !open.isEmpty()) { open.removeFirst().forEach(extras::putIfAbsent); }
+        if (speaker == Role.TOOL && !open.isEmpty()) { open.removeFirst().forEach(extras::putIfAbsent); }
         boolean onlyCalls = extras.containsKey("tool_calls") && CONTENT_KEYS.stream().noneMatch(turn::hasNonNull);
-        return new Message(who, onlyCalls ? "" : content(turn, at), extras);
+        return new Message(speaker, onlyCalls ? "" : content(turn, at), extras);
     }
 
     private static Optional<Role> role(String name) {

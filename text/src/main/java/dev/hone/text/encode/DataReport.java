@@ -161,7 +161,7 @@ public record DataReport(Schema schema, Map<String, String> facts, Map<String, D
 
         private void warn(boolean wrong, String warning) { if (wrong) { warnings.add(warning); } }
 
-        private int count(Predicate<Example> what) { return (int) rows.stream().filter(what).count(); }
+        private int count(Predicate<Example> condition) { return (int) rows.stream().filter(condition).count(); }
 
         private void share(String name, double part, double whole) { shares.put(name, whole == 0 ? 0 : part / whole); }
 

@@ -196,12 +196,12 @@ public final class ExampleEncoder {
         return new Fitted(new Example(fitted.packed(), length, numbers), fitted.shortened());
     }
 
-    private static Fitted different(Sample sample, Fitted fitted, String what) {
+    private static Fitted different(Sample sample, Fitted fitted, String subject) {
         Packed packed = fitted.example().packed();
         if (Arrays.equals(packed.sequence(0).ids(), packed.sequence(1).ids())) {
             boolean calls = sample.answers().stream().flatMap(answer -> answer.messages().stream())
                     .anyMatch(turn -> turn.extras().containsKey("tool_calls"));
-            throw new LeftOutException(what + " the same text (" + packed.length(0) + " tokens with the prompt); "
+            throw new LeftOutException(subject + " the same text (" + packed.length(0) + " tokens with the prompt); "
                     + (calls && !sample.answers().getFirst().equals(sample.answers().get(1))
                             ? "the chat template does not write their tool calls: choose another one"
                             : "remove or correct the row"),

@@ -7,8 +7,8 @@ import module java.base;
  *
  * @param bins ranges of equal width from 0 to the longest sample
  * @param minimum the shortest
- * @param median half of the samples are no longer
- * @param percentile95 95 % of the samples are no longer
+ * @param median median length in tokens
+ * @param percentile95 95th percentile of the lengths
  * @param maximum the longest
  */
 public record LengthHistogram(List<Bin> bins, int minimum, int median, int percentile95, int maximum) {

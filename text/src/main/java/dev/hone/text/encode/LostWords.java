@@ -17,7 +17,7 @@ import dev.hone.text.template.ConversationRenderer;
 /** Finds words in the data that the chat template does not write, so that the model cannot learn them. */
 public final class LostWords {
     private static final int MOST_ROWS = 5000;
-    private static final int SHOWN = 40;
+    private static final int EXCERPT_LENGTH = 40;
     private static final Set<String> REASONING = Set.of("reasoning_content", "thinking", "reasoning");
     private static final Pattern MARK = Pattern.compile("<[^<>\\s]+>");
 
@@ -61,7 +61,9 @@ public final class LostWords {
 
     private static String excerpt(String words) {
         String line = words.strip().replaceAll("\\s+", " ");
-        return line.length() <= SHOWN ? line : line.substring(0, line.offsetByCodePoints(0, SHOWN / 2)) + "…";
+        return line.length() <= EXCERPT_LENGTH
+                ? line
+                : line.substring(0, line.offsetByCodePoints(0, EXCERPT_LENGTH / 2)) + "…";
     }
 
     private static List<Loss> of(Sample sample, ConversationRenderer renderer) {

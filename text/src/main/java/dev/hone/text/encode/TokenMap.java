@@ -27,19 +27,19 @@ public record TokenMap(int[] from, int[] to, float[] weight) {
      */
     public static TokenMap of(Tokenizer one, int ones, Tokenizer other, int others) {
         Words own = new Words(one, ones);
-        Words theirs = new Words(other, others);
+        Words otherWords = new Words(other, others);
         List<Map<Integer, Double>> rows = new ArrayList<>();
         BitSet same = new BitSet();
         for (int id = 0; id < own.count(); id++) {
-            int[] pieces = own.text(id).map(theirs::pieces).orElse(new int[0]);
+            int[] pieces = own.text(id).map(otherWords::pieces).orElse(new int[0]);
             Map<Integer, Double> row = new TreeMap<>();
             add(pieces, (piece, share) -> row.merge(piece, share, Double::sum));
             rows.add(row);
-            same.set(id, pieces.length == 1 && theirs.text(pieces[0]).equals(own.text(id)));
+            same.set(id, pieces.length == 1 && otherWords.text(pieces[0]).equals(own.text(id)));
         }
-        for (int id = 0; id < theirs.count(); id++) {
+        for (int id = 0; id < otherWords.count(); id++) {
             int theirId = id;
-            add(theirs.text(id).map(own::pieces).orElse(new int[0]), (piece, share) -> {
+            add(otherWords.text(id).map(own::pieces).orElse(new int[0]), (piece, share) -> {
                 if (!same.get(piece)) { rows.get(piece).merge(theirId, share, Double::sum); }
             });
         }

@@ -218,9 +218,9 @@ final class VocabularyReader {
         }
     }
 
-    private DataException broken(String what) {
+    private DataException broken(String problem) {
         return new DataException(
-                file + " is not a " + file.getFileName() + ": " + what + "; download or copy it again");
+                file + " is not a " + file.getFileName() + ": " + problem + "; download or copy it again");
     }
 
     /** Priority: tokenizer_config.json, then special_tokens_map.json, then the ids in config.json. */

@@ -41,7 +41,8 @@ public record JudgePrompt(String criteria, double lowest, double highest) {
                 + reference.map(text -> marked("reference answer", text)).orElse("") + marked("answer", answer)
                 + criteria
                 + "\n\nReply with a JSON object and nothing else: {\"reason\": \"one or two sentences\", \"score\":"
-                + " N}, where N is a number from " + shown(lowest) + " (worst) to " + shown(highest) + " (best)."));
+                + " N}, where N is a number from " + formatted(lowest) + " (worst) to " + formatted(highest)
+                + " (best)."));
     }
 
     /** Prompts for the better of two answers. */
@@ -80,7 +81,7 @@ public record JudgePrompt(String criteria, double lowest, double highest) {
                 + "]\n\n";
     }
 
-    private static String shown(double number) {
+    private static String formatted(double number) {
         return number == Math.rint(number) ? String.valueOf((long) number) : String.valueOf(number);
     }
 

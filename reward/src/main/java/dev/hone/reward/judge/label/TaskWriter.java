@@ -14,7 +14,7 @@ import tools.jackson.databind.JsonNode;
  * skipped.
  */
 public final class TaskWriter {
-    private static final int SHOWN = 6;
+    private static final int EXAMPLES = 6;
     private static final int ASKED = 5;
     private static final double SIMILAR = 0.7;
     /** Number of requests without a new task after which the writer stops. */
@@ -85,10 +85,10 @@ public final class TaskWriter {
     private List<String> invented() throws InterruptedException {
         List<String> examples = new ArrayList<>(tasks);
         Collections.shuffle(examples, random);
-        String shown = examples.stream().limit(SHOWN).map(task -> "* " + task.replace('\n', ' '))
+        String bullets = examples.stream().limit(EXAMPLES).map(task -> "* " + task.replace('\n', ' '))
                 .collect(Collectors.joining("\n"));
         ChatService.Reply reply = model.ask(List.of(Message.user("Here are tasks that people give to an assistant:\n"
-                + shown + "\n\nWrite " + ASKED
+                + bullets + "\n\nWrite " + ASKED
                 + " new tasks of the same kind about other things. Reply with a JSON object"
                 + " and nothing else: {\"tasks\": [\"…\", \"…\"]}")), random.nextInt(Integer.MAX_VALUE));
         if (reply.text().isEmpty()) {
@@ -105,13 +105,13 @@ public final class TaskWriter {
     private Optional<List<Message>> dialogue(String task) throws InterruptedException {
         List<Message> dialogue = new ArrayList<>(List.of(Message.user(task)));
         for (int turn = 1;; turn++) {
-            Optional<String> answer = said(dialogue);
+            Optional<String> answer = replyTo(dialogue);
             if (answer.isEmpty()) { return Optional.empty(); }
             dialogue.add(Message.assistant(answer.get()));
             if (turn == turns) { return Optional.of(dialogue); }
             String before = dialogue.stream().map(message -> message.role().text() + ": " + message.content())
                     .collect(Collectors.joining("\n\n"));
-            Optional<String> question = said(
+            Optional<String> question = replyTo(
                     List.of(Message.user("Here is a conversation between a user and an assistant:\n\n"
                             + before + "\n\nWrite the user's next message, and nothing else.")));
             if (question.isEmpty()) { return Optional.empty(); }
@@ -119,7 +119,7 @@ public final class TaskWriter {
         }
     }
 
-    private Optional<String> said(List<Message> messages) throws InterruptedException {
+    private Optional<String> replyTo(List<Message> messages) throws InterruptedException {
         ChatService.Reply reply = model.ask(messages, random.nextInt(Integer.MAX_VALUE));
         Optional<String> text = reply.text().map(String::strip).filter(each -> !each.isEmpty());
         if (text.isEmpty()) {

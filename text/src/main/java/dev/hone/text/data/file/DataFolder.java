@@ -10,7 +10,7 @@ import dev.hone.text.DataException;
 public final class DataFolder {
     private static final Set<String> EVALUATION = Set.of("test", "tests", "testing", "val", "valid", "validation",
             "dev", "eval", "evaluation", "heldout");
-    private static final int SHOWN = 5;
+    private static final int LISTED_FILES = 5;
 
     private final Path folder;
     private final List<Path> training;
@@ -53,7 +53,7 @@ public final class DataFolder {
     private static List<String> unusual(List<String> inputs) {
         List<String> notes = new ArrayList<>();
         try {
-            for (Path file : DataFiles.find(forTraining(inputs)).stream().limit(SHOWN).toList()) {
+            for (Path file : DataFiles.find(forTraining(inputs)).stream().limit(LISTED_FILES).toList()) {
                 try (RowReader rows = DataFiles.open(file, false)) {
                     if (!rows.note().isEmpty()) { notes.add(file + ": reading a table: " + rows.note()); }
                 }
@@ -70,7 +70,8 @@ public final class DataFolder {
     }
 
     private String names(List<Path> files) {
-        return files.stream().limit(SHOWN).map(file -> folder.relativize(file).toString())
-                .collect(Collectors.joining(", ")) + (files.size() > SHOWN ? ", … (" + files.size() + " files)" : "");
+        return files.stream().limit(LISTED_FILES).map(file -> folder.relativize(file).toString())
+                .collect(Collectors.joining(", "))
+                + (files.size() > LISTED_FILES ? ", … (" + files.size() + " files)" : "");
     }
 }

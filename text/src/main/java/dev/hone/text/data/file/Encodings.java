@@ -5,7 +5,7 @@ import module java.base;
 /** Detects the encoding of text files. UTF-8, UTF-16 and UTF-32 are supported. */
 final class Encodings {
     private static final List<String> OTHERS = List.of("windows-1252", "windows-1251", "GB18030", "Shift_JIS");
-    private static final int SHOWN = 12;
+    private static final int CONTEXT_BYTES = 12;
 
     private Encodings() {}
 
@@ -83,10 +83,11 @@ final class Encodings {
             bad = bytes.position();
         }
         int from = bad;
-        while (from > 0 && bad - from < SHOWN && line[from - 1] > 0) { from--; } // ASCII is the same in all of them
-        byte[] shown = Arrays.copyOfRange(line, from, Math.min(line.length, bad + SHOWN));
+        // ASCII is the same in all of them
+        while (from > 0 && bad - from < CONTEXT_BYTES && line[from - 1] > 0) { from--; }
+        byte[] excerpt = Arrays.copyOfRange(line, from, Math.min(line.length, bad + CONTEXT_BYTES));
         return String.format(Locale.ROOT, "not UTF-8 text: byte %d of the line is 0x%02X%s", bad + 1, line[bad],
-                OTHERS.stream().flatMap(name -> reading(name, shown).stream())
+                OTHERS.stream().flatMap(name -> reading(name, excerpt).stream())
                         .collect(Collectors.joining(", ", " (it could be ", ")")));
     }
 

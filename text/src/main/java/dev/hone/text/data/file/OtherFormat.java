@@ -43,29 +43,29 @@ enum OtherFormat {
     static final int LONGEST = 64;
 
     private final Pattern endings;
-    private final Pattern begins;
-    private final String what;
-    private final String way;
+    private final Pattern signature;
+    private final String description;
+    private final String advice;
 
-    OtherFormat(String endings, String what, String begins, String way) {
+    OtherFormat(String endings, String description, String signature, String advice) {
         this.endings = Pattern.compile(".*\\.(" + endings + ")");
-        this.begins = Pattern.compile(begins, Pattern.DOTALL);
-        this.what = what;
-        this.way = way;
+        this.signature = Pattern.compile(signature, Pattern.DOTALL);
+        this.description = description;
+        this.advice = advice;
     }
 
     /** Advice for a file whose ending is known. */
     static Optional<String> advice(Path file) {
         String name = file.getFileName().toString().toLowerCase(Locale.ROOT);
         return Arrays.stream(values()).filter(format -> format.endings.matcher(name).matches()).findFirst()
-                .map(format -> "it is " + format.what + "; " + format.way);
+                .map(format -> "it is " + format.description + "; " + format.advice);
     }
 
     /** Refuses a file if its first bytes are those of another format. */
     static void refuse(Path file, String first) {
-        Arrays.stream(values()).filter(format -> format.begins.matcher(first).lookingAt()).findFirst()
+        Arrays.stream(values()).filter(format -> format.signature.matcher(first).lookingAt()).findFirst()
                 .ifPresent(format -> {
-                    throw new DataException(file + " is " + format.what + " despite its name: " + format.way);
+                    throw new DataException(file + " is " + format.description + " despite its name: " + format.advice);
                 });
     }
 }

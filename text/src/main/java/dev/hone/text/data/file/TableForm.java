@@ -13,7 +13,7 @@ import dev.hone.text.data.file.CellReader.Quotes;
 record TableForm(char separator, int above, boolean spaced) {
     private static final String SEPARATORS = ",;\t|";
     private static final Pattern DECLARED = Pattern.compile("\"?sep=(.)\"?[,;\\s]*", Pattern.CASE_INSENSITIVE);
-    /** The number of lines used to tell a table from texts. */
+    /** The number of lines used to distinguish a table from plain text. */
     static final int LOOK = 100;
     /** The most lines that a title and notes have. */
     private static final int MOST_ABOVE = 20;

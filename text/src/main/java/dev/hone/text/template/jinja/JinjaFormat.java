@@ -232,14 +232,14 @@ final class JinjaFormat {
     // writing
 
     private static CharSequence text(JinjaRun run, CharSequence text, Form form) {
-        CharSequence shown = form.precision() >= 0 && JinjaText.length(text) > form.precision()
+        CharSequence clipped = form.precision() >= 0 && JinjaText.length(text) > form.precision()
                 ? JinjaString.part(text, 0, Character.offsetByCodePoints(text, 0, form.precision()))
                 : text;
         if (form.align() != '^') {
-            return JinjaText.fill(run, shown, form.width(), form.fill(), form.align() != '<', form.align() == '<');
+            return JinjaText.fill(run, clipped, form.width(), form.fill(), form.align() != '<', form.align() == '<');
         }
-        long missing = Math.max(0, form.width() - JinjaText.length(shown));
-        return new Builder(run).append(run.repeat(form.fill(), missing / 2)).append(shown)
+        long missing = Math.max(0, form.width() - JinjaText.length(clipped));
+        return new Builder(run).append(run.repeat(form.fill(), missing / 2)).append(clipped)
                 .append(run.repeat(form.fill(), missing - missing / 2)).build();
     }
 

@@ -119,7 +119,7 @@ final class JinjaGlobals {
         });
     }
 
-    private static String directive(ZonedDateTime now, String letter, String shown) {
+    private static String directive(ZonedDateTime now, String letter, String source) {
         int day = now.getDayOfWeek().getValue();
         int ofYear = now.getDayOfYear();
         return switch (letter) {
@@ -146,7 +146,7 @@ final class JinjaGlobals {
             case "r" -> String.format(Locale.ENGLISH, "%1$tI:%1$tM:%1$tS %1$Tp", now);
             case "a", "A", "b", "B", "C", "d", "D", "F", "h", "H", "I", "j", "m", "M", "R", "s", "S", "T", "y", "Y" ->
                 String.format(Locale.ENGLISH, "%t" + letter, now);
-            default -> throw new JinjaError("strftime_now: the directive " + shown + " is not supported; supported are"
+            default -> throw new JinjaError("strftime_now: the directive " + source + " is not supported; supported are"
                     + " those of Python, from %a to %z");
         };
     }

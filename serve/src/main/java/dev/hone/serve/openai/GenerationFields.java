@@ -7,13 +7,13 @@ import dev.hone.serve.ApiException;
 import dev.hone.serve.Fields;
 
 /** Parses the fields that chat and completion requests share. */
-final class Wishes {
+final class GenerationFields {
     static final int MOST_SAMPLES = 128;
     private static final int MOST_STOPS = 64;
     private static final int LONGEST_STOP = 1000;
     private static final int MOST_TOKENS = 1 << 24;
 
-    private Wishes() {}
+    private GenerationFields() {}
 
     /**
      * Parses the generation options.
