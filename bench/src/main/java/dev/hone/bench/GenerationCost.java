@@ -63,11 +63,11 @@ public final class GenerationCost {
                 .panel(title, curves.values().stream().map(curve -> Spread.of(List.of(curve))).toList()).svg());
     }
 
-    private Curve curve(String what, int[] values, IntFunction<Call> calls, boolean asRate) {
+    private Curve curve(String label, int[] values, IntFunction<Call> calls, boolean asRate) {
         double[] y = IntStream.of(values).mapToDouble(value -> {
             Call call = calls.apply(value);
             double seconds = seconds(call, ROUNDS);
-            System.out.printf(Locale.ROOT, "%s %d: %.3f s, %.0f tokens/s%n", what, value, seconds,
+            System.out.printf(Locale.ROOT, "%s %d: %.3f s, %.0f tokens/s%n", label, value, seconds,
                     call.written() / seconds);
             return asRate ? call.written() / seconds : seconds;
         }).toArray();

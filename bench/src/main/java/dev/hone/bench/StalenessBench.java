@@ -39,7 +39,7 @@ public final class StalenessBench {
     /** Answers after a time. */
     private static final class SlowPartner implements Environment {
         private final Duration wait;
-        private final StringBuilder said = new StringBuilder();
+        private final StringBuilder transcript = new StringBuilder();
         private int replies;
 
         SlowPartner(Duration wait) { this.wait = wait; }
@@ -47,13 +47,13 @@ public final class StalenessBench {
         @Override public Observation call(ToolCall call) { throw new IllegalStateException("there are no tools"); }
 
         @Override public Observation reply(String text) throws InterruptedException {
-            said.append(text);
+            transcript.append(text);
             Thread.sleep(wait);
             return ++replies == 2 ? Observation.end() : Observation.of("more");
         }
 
         @Override public Optional<Score> reward() {
-            int[] letters = said.chars().filter(Character::isLetter).map(Character::toLowerCase).toArray();
+            int[] letters = transcript.chars().filter(Character::isLetter).map(Character::toLowerCase).toArray();
             return Optional.of(Score.of(letters.length == 0
                     ? 0
                     : Arrays.stream(letters).filter(letter -> letter <= 'm').count() / (double) letters.length));

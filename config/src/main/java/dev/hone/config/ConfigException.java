@@ -4,7 +4,7 @@ import module java.base;
 
 /** An invalid configuration, with all mistakes in it. */
 public final class ConfigException extends RuntimeException {
-    private static final int SHOWN = 200;
+    private static final int MAX_LISTED = 200;
 
     private final transient List<Problem> problems;
 
@@ -18,9 +18,9 @@ public final class ConfigException extends RuntimeException {
     public List<Problem> problems() { return problems; }
 
     private static String message(List<Problem> problems) {
-        String lines = problems.stream().limit(SHOWN).map(problem -> "\n  " + problem.text())
+        String lines = problems.stream().limit(MAX_LISTED).map(problem -> "\n  " + problem.text())
                 .collect(Collectors.joining());
-        String rest = problems.size() > SHOWN ? "\n  … and " + (problems.size() - SHOWN) + " more" : "";
+        String rest = problems.size() > MAX_LISTED ? "\n  … and " + (problems.size() - MAX_LISTED) + " more" : "";
         String count = problems.size() == 1 ? "1 mistake" : problems.size() + " mistakes";
         return count + " in the configuration:" + lines + rest;
     }

@@ -37,7 +37,7 @@ public @interface Setting {
     /** Whether the texts may be file names, in which {@code ~} is the home folder, as in every Path. */
     boolean files() default false;
 
-    /** What the value refers to; models and data sets can also be names on a hub. */
+    /** The kind of file that the value names; models and data sets can also be names on a hub. */
     Names names() default Names.OTHER;
 
     /** Objects with names on a hub, by the files that are needed. */

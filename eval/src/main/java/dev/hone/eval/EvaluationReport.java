@@ -7,7 +7,7 @@ import dev.hone.train.report.ReportPage;
 
 /** Writes the HTML report of an evaluation: scores with intervals, the comparison, and the changed answers. */
 final class EvaluationReport {
-    private static final int SHOWN = 30;
+    private static final int MAX_LISTED = 30;
 
     private EvaluationReport() {}
 
@@ -80,7 +80,7 @@ final class EvaluationReport {
     }
 
     private static List<ReportPage.Answers> answers(Evaluation.Result result, List<Integer> which) {
-        return which.stream().limit(SHOWN).map(i -> {
+        return which.stream().limit(MAX_LISTED).map(i -> {
             Map<String, String> given = new LinkedHashMap<>();
             List<String> expected = result.expected().get(i);
             if (!expected.isEmpty()) { given.put("Expected", String.join("\n", expected)); }

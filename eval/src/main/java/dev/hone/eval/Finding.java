@@ -10,13 +10,13 @@ import module java.base;
  * @param places the first few, by file and line
  */
 public record Finding(String what, int count, List<String> places) {
-    private static final int SHOWN = 5;
+    private static final int MAX_LISTED = 5;
 
     /** Returns a finding, or an empty stream if there are no places. */
     static Stream<Finding> of(String what, List<String> places) {
         return places.isEmpty()
                 ? Stream.empty()
-                : Stream.of(new Finding(what, places.size(), places.stream().limit(SHOWN).toList()));
+                : Stream.of(new Finding(what, places.size(), places.stream().limit(MAX_LISTED).toList()));
     }
 
     @Override public String toString() {

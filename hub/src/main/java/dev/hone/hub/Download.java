@@ -114,7 +114,7 @@ record Download(HubClient client, CachedRepository cached, HubName name, String 
                 for (int i = 0; i < futures.size(); i++) { running.take().get(); }
                 return futures.stream().map(Future::resultNow).toList();
             } catch (ExecutionException failed) {
-                if (failed.getCause() instanceof HubException told) { throw told; }
+                if (failed.getCause() instanceof HubException hubFailure) { throw hubFailure; }
                 throw new IllegalStateException(failed.getCause());
             } catch (InterruptedException stopped) {
                 throw new HubException(

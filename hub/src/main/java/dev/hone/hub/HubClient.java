@@ -119,7 +119,7 @@ final class HubClient {
         };
     }
 
-    /** Suggests what to do after a permanent fault. */
+    /** Suggests a fix for a permanent fault. */
     String advice(IOException fault) {
         return fault instanceof RateLimitException limit
                 ? "run the same command again in " + Math.max(1, Math.ceilDiv(limit.left.toSeconds(), 60)) + " min"

@@ -17,7 +17,7 @@ final class MlflowServer {
     private final String address;
     private final Optional<String> authorization;
 
-    /** @throws IllegalArgumentException if the address is none of HTTP */
+    /** @throws IllegalArgumentException if the address is not an HTTP address */
     MlflowServer(Map<String, String> environment) {
         address = environment.getOrDefault("MLFLOW_TRACKING_URI", "").strip().replaceFirst("/+$", "");
         if (!address.matches("https?://[^/\\s]+.*")) {

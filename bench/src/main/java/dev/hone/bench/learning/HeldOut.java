@@ -41,7 +41,7 @@ import dev.hone.text.tokenizer.HubTokenizer;
  */
 final class HeldOut implements AutoCloseable {
     private static final long SEED = 1000;
-    private static final int SHOWN = 6;
+    private static final int EXAMPLE_ANSWERS = 6;
     private static final double ADVANTAGE = 4;
 
     private final Task task;
@@ -66,8 +66,8 @@ final class HeldOut implements AutoCloseable {
         this.rewards = new Rewards(named, RewardLimits.defaults(), MissingScores.LEAVE_OUT);
     }
 
-    /** Returns means over the answers by name. Writes some answers to {@code shown}. */
-    Map<String, Double> measure(Path model, Path shown) throws IOException {
+    /** Returns means over the answers by name. Writes some answers to {@code examplesFile}. */
+    Map<String, Double> measure(Path model, Path examplesFile) throws IOException {
         try (Decoder policy = Models.decoder(model, DType.FLOAT32, Device.CPU)) {
             List<Rollout> rollouts = answers(policy, model);
             List<RewardInput> inputs = rollouts.stream()
@@ -82,7 +82,7 @@ final class HeldOut implements AutoCloseable {
             means.put("tokens", rollouts.stream().mapToInt(it -> it.completionIds().length).average().orElseThrow());
             means.put("ended", rollouts.stream().mapToInt(it -> it.stop() == StopReason.END_TOKEN ? 1 : 0).average()
                     .orElseThrow());
-            Files.write(shown, inputs.stream().limit(SHOWN).map(it -> it.prompt() + " |" + it.completion()).toList());
+            Files.write(examplesFile, inputs.stream().limit(EXAMPLE_ANSWERS).map(it -> it.prompt() + " |" + it.completion()).toList());
             return means;
         }
     }

@@ -37,17 +37,17 @@ final class SentimentTask {
         }
         if (!Files.exists(folder.resolve("judge/model"))) { judge(folder, otherHalf, test); }
         NaiveBayes bayes = new NaiveBayes(List.of(of(otherHalf, 0), of(otherHalf, 1)));
-        Map<String, Double> makings = new LinkedHashMap<>();
+        Map<String, Double> preparationMetrics = new LinkedHashMap<>();
         for (String name : List.of("reward", "judge")) {
-            makings.put(name, accuracy(RunHistory.read(folder.resolve(name + "/metrics.jsonl"))));
+            preparationMetrics.put(name, accuracy(RunHistory.read(folder.resolve(name + "/metrics.jsonl"))));
         }
-        makings.put("bayes", test.stream().mapToInt(s -> bayes.probability(s.text()) > 0.5 == (s.label() == 1) ? 1 : 0)
+        preparationMetrics.put("bayes", test.stream().mapToInt(s -> bayes.probability(s.text()) > 0.5 == (s.label() == 1) ? 1 : 0)
                 .average().orElseThrow());
         String reward = PROBABILITY.formatted("reward", folder.resolve("reward/model"));
         String judge = PROBABILITY.formatted("judge", folder.resolve("judge/model"));
         return new Task("sentiment", "positive film reviews", folder.resolve("base/model"),
                 folder.resolve("prompts.jsonl"), folder.resolve("held-out.jsonl"), Optional.empty(), 24, reward,
-                new Task.Judges(List.of(judge), List.of(NamedReward.of("bayes", bayes))), makings);
+                new Task.Judges(List.of(judge), List.of(NamedReward.of("bayes", bayes))), preparationMetrics);
     }
 
     /** Returns the accuracy at the lowest held-out loss, which belongs to the saved model. */

@@ -14,8 +14,8 @@ public record Spread(double[] xs, double[] mean, double[] least, double[] greate
                 each(columns, column -> Arrays.stream(column).max().orElse(Double.NaN)));
     }
 
-    private static double[] each(double[][] columns, ToDoubleFunction<double[]> what) {
-        return Arrays.stream(columns).mapToDouble(what).toArray();
+    private static double[] each(double[][] columns, ToDoubleFunction<double[]> statistic) {
+        return Arrays.stream(columns).mapToDouble(statistic).toArray();
     }
 
     /**

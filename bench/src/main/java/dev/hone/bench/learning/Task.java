@@ -15,10 +15,10 @@ import dev.hone.reward.NamedReward;
  * @param longest maximum length of an answer in tokens
  * @param reward value of {@code --reward}
  * @param judges further scores for the evaluation
- * @param makings results of preparing the task, such as a classifier's accuracy
+ * @param preparationMetrics results of preparing the task, such as a classifier's accuracy
  */
 record Task(String name, String title, Path base, Path prompts, Path heldOut, Optional<Path> given,
-        int longest, String reward, Judges judges, Map<String, Double> makings) {
+        int longest, String reward, Judges judges, Map<String, Double> preparationMetrics) {
     /**
      * Rewards that are only used for evaluation, never for training.
      *

@@ -35,7 +35,7 @@ public final class ChatCommand extends Command {
     }
 
     /** With a URL, the chat uses a server and has other settings. */
-    @Override public Command meant(List<String> words, Commands commands, Consumer<String> told) {
+    @Override public Command meant(List<String> words, Commands commands, Consumer<String> notes) {
         return words.stream().anyMatch(word -> word.equals("--url") || word.startsWith("--url="))
                 ? new RemoteChatCommand()
                 : this;

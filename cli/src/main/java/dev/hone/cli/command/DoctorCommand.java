@@ -69,12 +69,12 @@ public final class DoctorCommand extends Command {
             terminal.result(JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build()
                     .writeValueAsString(json));
         } else {
-            findings.forEach(finding -> tell(finding, terminal));
+            findings.forEach(finding -> printFinding(finding, terminal));
         }
         return findings.getLast().verdict().equals("failed") ? 1 : 0;
     }
 
-    private static void tell(Finding finding, Terminal terminal) {
+    private static void printFinding(Finding finding, Terminal terminal) {
         terminal.result(String.format(Locale.ROOT, "%-8s %-10s %s", finding.verdict(), finding.subject(),
                 finding.value()));
         if (!finding.advice().isEmpty()) { terminal.result(" ".repeat(9) + "→ " + finding.advice()); }

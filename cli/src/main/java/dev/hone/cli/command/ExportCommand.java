@@ -35,14 +35,14 @@ public final class ExportCommand extends Command {
         terminal.note(
                 String.format(Locale.ROOT, "%.1f MB; log-probs of tokens differ from the model's by %.4f on average",
                         written.bytes() / 1e6, written.difference()));
-        Path beside = settings.out().resolveSibling(settings.out().getFileName() + ".Modelfile");
+        Path modelfilePath = settings.out().resolveSibling(settings.out().getFileName() + ".Modelfile");
         try {
-            Files.writeString(beside, modelfile);
+            Files.writeString(modelfilePath, modelfile);
         } catch (IOException e) {
-            throw new UncheckedIOException(beside + " cannot be written: " + e, e);
+            throw new UncheckedIOException(modelfilePath + " cannot be written: " + e, e);
         }
         terminal.result("file:   " + settings.out());
-        terminal.result("ollama: ollama create NAME -f " + beside);
+        terminal.result("ollama: ollama create NAME -f " + modelfilePath);
         return 0;
     }
 }

@@ -160,12 +160,12 @@ public final class GenerateCommand extends Command {
         Map<Integer, Integer> best = new TreeMap<>();
         for (int i = 0; i < all.size(); i++) {
             best.merge(all.get(i).prompt(), i,
-                    (first, next) -> worth(totals.get(next)) > worth(totals.get(first)) ? next : first);
+                    (first, next) -> totalReward(totals.get(next)) > totalReward(totals.get(first)) ? next : first);
         }
         best.values().forEach(i -> writer.write(all.get(i), Optional.of(totals.get(i)).filter(Score::usable)));
     }
 
-    private static double worth(Score score) { return score.usable() ? score.total() : Double.NEGATIVE_INFINITY; }
+    private static double totalReward(Score score) { return score.usable() ? score.total() : Double.NEGATIVE_INFINITY; }
 
     /** Prints completions as soon as they are finished, in the order of prompts and samples. */
     private static final class CompletionWriter implements GenerationListener {

@@ -77,7 +77,7 @@ public final class PlanCommand extends Command {
     private static void scaling(ForecastScaling scaling, Terminal terminal) {
         terminal.table(scaling.table(room(scaling.settings())));
         terminal.result("");
-        scaling.assumptions().forEach((what, value) -> terminal.result(what + ": " + value));
+        scaling.assumptions().forEach((label, value) -> terminal.result(label + ": " + value));
         scaling.settings().report().ifPresent(file -> {
             scaling.page(room(scaling.settings())).write(file);
             terminal.result("charts: " + file);
@@ -107,8 +107,8 @@ public final class PlanCommand extends Command {
                 : String.format(Locale.ROOT, ", but only %.1f GB are free now: close other programs", free / 1e9));
     }
 
-    private static String line(double bytes, String what) {
-        return String.format(Locale.ROOT, "%9.2f GB  %s", bytes / 1e9, what);
+    private static String line(double bytes, String label) {
+        return String.format(Locale.ROOT, "%9.2f GB  %s", bytes / 1e9, label);
     }
 
     private static HubConfig config(Path given) {

@@ -77,14 +77,14 @@ final class ScoreRun {
     }
 
     private Map<String, Object> json(int number, Row row, Scorer.Score score) {
-        List<TokenView.Shown> shown = TokenView.of(row.encoded(), model.tokenizer()).tokens();
+        List<TokenView.Shown> tokenViews = TokenView.of(row.encoded(), model.tokenizer()).tokens();
         Sample sample = dataset.samples().get(number);
         boolean turns = !sample.messages().isEmpty();
         Map<String, Object> json = Results.row("row", number, "source", sample.origin().toString(),
                 turns ? "messages" : "text",
                 turns ? sample.messages().stream().map(Chat::json).toList() : sample.answers().getFirst().text(),
                 "tokens",
-                IntStream.of(score.positions()).mapToObj(i -> shown.get(i).text()).toList(), "token_ids",
+                IntStream.of(score.positions()).mapToObj(i -> tokenViews.get(i).text()).toList(), "token_ids",
                 IntStream.of(score.positions()).map(i -> row.encoded().ids()[i]).toArray(), "logprobs",
                 score.logProbs(), "logprob", score.total(), "token_count", score.tokens());
         score.perplexity().ifPresent(perplexity -> json.put("perplexity", perplexity));

@@ -24,7 +24,7 @@ import dev.hone.serve.jobs.JudgeSettings;
 import dev.hone.train.report.Interrupts;
 import dev.hone.train.settings.ModelSettings;
 
-/** {@code hone serve}: models behind OpenAI's HTTP interface. */
+/** {@code hone serve}: serves models with an OpenAI-compatible API. */
 public final class ServeCommand extends Command {
     private static final Duration LOOK = Duration.ofMillis(200);
 

@@ -51,7 +51,7 @@ public final class LaunchCommand extends Command {
                         restart == 0 ? method : resumed(method), out, gpus)) {
                     RankProcesses.End end = ranks.await(interrupts::requested);
                     if (!end.died() || interrupts.requested()) { return interrupts.exitCode().orElse(end.code()); }
-                    terminal.note(end.told());
+                    terminal.note(end.reason());
                     if (end.mistake() || restart == settings.maxRestarts()) { return end.code(); }
                     terminal.note("hone: restarting all ranks from the last checkpoint, " + (restart + 1) + " of "
                             + settings.maxRestarts());

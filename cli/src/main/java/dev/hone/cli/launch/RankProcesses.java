@@ -107,10 +107,10 @@ final class RankProcesses implements AutoCloseable {
      * How the ranks ended.
      *
      * @param code exit code
-     * @param told reason, if a rank failed
+     * @param reason error message if a rank failed; otherwise empty
      */
-    record End(int code, String told) {
-        boolean died() { return !told.isEmpty(); }
+    record End(int code, String reason) {
+        boolean died() { return !reason.isEmpty(); }
 
         /** Whether a restart would fail in the same way. */
         boolean mistake() { return code == MISTAKE; }
@@ -123,10 +123,10 @@ final class RankProcesses implements AutoCloseable {
      */
     End await(BooleanSupplier stop) {
         long end = Long.MAX_VALUE;
-        boolean told = false;
+        boolean signalled = false;
         while (processes.stream().anyMatch(Process::isAlive) && System.nanoTime() < end) {
-            if (stop.getAsBoolean() && !told) {
-                told = true;
+            if (stop.getAsBoolean() && !signalled) {
+                signalled = true;
                 processes.forEach(RankProcesses::release);
             }
             if (end == Long.MAX_VALUE && processes.stream().anyMatch(RankProcesses::dead)) {

@@ -21,7 +21,7 @@ public final class Pipeline {
     private final Terminal terminal;
     private final List<String> words;
     private final Map<String, String> digests = new LinkedHashMap<>();
-    /** The settings behind the digests. */
+    /** The settings that the digests were computed from. */
     private final Map<String, Map<String, String>> texts = new HashMap<>();
 
     public interface Listener {

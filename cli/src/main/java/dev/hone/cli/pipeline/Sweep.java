@@ -71,7 +71,7 @@ final class Sweep {
                 }
             }
         }
-        return new SweepReport(plan, state).tell(terminal);
+        return new SweepReport(plan, state).print(terminal);
     }
 
     /** Runs a trial to the end of a part. */

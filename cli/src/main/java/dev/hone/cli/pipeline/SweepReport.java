@@ -16,7 +16,7 @@ record SweepReport(SweepPlan plan, SweepState state) {
     private static final int DRAWN = 12;
 
     /** @return the exit code */
-    int tell(Terminal terminal) {
+    int print(Terminal terminal) {
         List<Integer> order = order();
         terminal.result("");
         terminal.table(rows(order));

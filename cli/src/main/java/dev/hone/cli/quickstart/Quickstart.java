@@ -37,7 +37,7 @@ final class Quickstart implements Pipeline.Listener {
     private static final double TEMPERATURE = 0.7;
     /** Temperature of the chat at the end, which prefers learned answers. */
     private static final double CAREFUL = 0.3;
-    private static final int SHOWN = 3;
+    private static final int EXAMPLE_ANSWERS = 3;
     private static final int BAR = 30;
     private static final Map<String, String> TITLES = Map.of(
             "sft", "Demonstrations (hone sft): 480 questions with answers, most of them rude",
@@ -166,7 +166,7 @@ final class Quickstart implements Pipeline.Listener {
 
     private static Map<String, String> answers(Path folder) {
         Map<String, String> answers = new LinkedHashMap<>();
-        Results.rows(folder.resolve("answers.jsonl"), SHOWN).forEach(row -> answers
+        Results.rows(folder.resolve("answers.jsonl"), EXAMPLE_ANSWERS).forEach(row -> answers
                 .put(row.path("prompt").asString(""), row.path("after").path("completion").asString("")));
         return answers;
     }

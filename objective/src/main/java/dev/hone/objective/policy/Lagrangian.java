@@ -68,10 +68,10 @@ public record Lagrangian(
          * @param costs with the values of the cost critic
          */
         public Estimates estimate(Gae gae, Experience rewards, Experience costs) {
-            Estimate earned = gae.unwhitened().of(rewards);
+            Estimate rewardEstimate = gae.unwhitened().of(rewards);
             Estimate caused = gae.unwhitened().of(costs);
-            double[][] advantages = combined(earned.advantages(), caused.advantages());
-            return new Estimates(List.of(earned, caused),
+            double[][] advantages = combined(rewardEstimate.advantages(), caused.advantages());
+            return new Estimates(List.of(rewardEstimate, caused),
                     gae.whitenAdvantages() ? Statistics.whitened(advantages, true) : advantages);
         }
 

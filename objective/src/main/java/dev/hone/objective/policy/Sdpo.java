@@ -70,12 +70,12 @@ public record Sdpo(
     }
 
     @Override public Tensor compute(RolloutInputs s) {
-        Tensor earned = distillationWeight < 1
+        Tensor rewardLoss = distillationWeight < 1
                 ? lossType.reduce(s, policyLoss(s)).mul(1 - distillationWeight)
                 : s.completions().logProbs().mul(0).sum();
         return distillationWeight > 0
-                ? earned.add(s.rowMean(s.rowMeans(distance(s))).mul(distillationWeight))
-                : earned;
+                ? rewardLoss.add(s.rowMean(s.rowMeans(distance(s))).mul(distillationWeight))
+                : rewardLoss;
     }
 
     @Override public Metrics metrics(RolloutInputs s) {

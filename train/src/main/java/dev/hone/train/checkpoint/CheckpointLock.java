@@ -63,8 +63,8 @@ final class CheckpointLock implements AutoCloseable {
     private static String holder(FileChannel channel) throws IOException {
         ByteBuffer text = ByteBuffer.allocate(64);
         int length = channel.read(text, 0);
-        String told = length <= 0 ? "" : new String(text.array(), 0, length, StandardCharsets.UTF_8);
-        return told.matches("process [0-9]+") ? told : "another process";
+        String content = length <= 0 ? "" : new String(text.array(), 0, length, StandardCharsets.UTF_8);
+        return content.matches("process [0-9]+") ? content : "another process";
     }
 
     private static CheckpointException taken(Path folder, String holder) {

@@ -34,7 +34,7 @@ record CheckpointParts(Collective ranks) {
                     Optional.of(writer.apply(aside.resolve(name(ranks.rank())))),
                     "");
         } catch (IOException | RuntimeException e) {
-            word = new Word(String.valueOf(aside.getFileName()), Optional.empty(), CheckpointStore.told(aside, e));
+            word = new Word(String.valueOf(aside.getFileName()), Optional.empty(), CheckpointStore.describeFailure(aside, e));
         }
         ranks.tell(key(save, ranks.rank()), CheckpointJson.bytes(word));
         return aside;
@@ -44,11 +44,11 @@ record CheckpointParts(Collective ranks) {
     List<Checkpoint.Entry> take(long save, Path staging) {
         List<Checkpoint.Entry> files = new ArrayList<>();
         for (int rank = 1; rank < ranks.size(); rank++) {
-            int whose = rank;
+            int partRank = rank;
             Word word = CheckpointJson.read(heard(key(save, rank)), Word.class, staging);
             Path aside = staging.resolveSibling(word.folder);
             Checkpoint.Entry file = word.file.orElseThrow(() -> new CheckpointException(
-                    "rank " + whose + " could not write its part: " + word.failure));
+                    "rank " + partRank + " could not write its part: " + word.failure));
             try {
                 Files.move(aside.resolve(file.name()), staging.resolve(file.name()), StandardCopyOption.ATOMIC_MOVE);
                 RunFiles.removeTree(aside);

@@ -203,7 +203,7 @@ public final class CheckpointStore implements AutoCloseable {
             if (state.isBest()) { folder.point(step); }
         } catch (IOException | RuntimeException | Error e) {
             CheckpointException failed = new CheckpointException("The checkpoint of step " + step + " was not saved: "
-                    + told(target, e) + ". Older checkpoints are unchanged.", e);
+                    + describeFailure(target, e) + ". Older checkpoints are unchanged.", e);
             failure.set(Optional.of(failed));
             throw failed;
         }
@@ -234,7 +234,7 @@ public final class CheckpointStore implements AutoCloseable {
         return new Checkpoint.Entry(name, bytes.length, FileDigest.sha256(bytes));
     }
 
-    static String told(Path target, Throwable e) {
+    static String describeFailure(Path target, Throwable e) {
         String message = switch (e) {
             case IOException io -> RunFiles.unwritable(target, io).getMessage();
             case UncheckedIOException io -> io.getMessage();

@@ -62,7 +62,7 @@ public final class ReadFiles {
             try {
                 return DataFiles.find(given.stream().map(each -> Described.of(String.valueOf(each)).name()).toList())
                         .stream().map(ReadFiles::real);
-            } catch (DataException told) {
+            } catch (DataException unreadable) {
                 return Stream.empty(); // reported when the data is read
             }
         }
@@ -78,7 +78,7 @@ public final class ReadFiles {
             return AdapterFolder.isAdapter(given)
                     ? Stream.concat(own, Stream.of(AdapterFolder.baseFolder(given)))
                     : own;
-        } catch (ModelException told) {
+        } catch (ModelException unreadable) {
             return own; // reported when the adapter is opened
         }
     }

@@ -77,8 +77,8 @@ public record ModelPlacement(List<Set<ModelRole>> models, Collective neighbours,
         if (!isApart()) { return own; }
         long[] none = LongStream.concat(LongStream.of(0), LongStream.of(rest)).toArray();
         return IntStream.range(0, count).mapToObj(i -> {
-            Tensor told = neighbours.gather(has(role) ? own.get(i).detach() : Tensors.zeros(dtype, device, none));
-            return has(role) ? own.get(i) : told;
+            Tensor gathered = neighbours.gather(has(role) ? own.get(i).detach() : Tensors.zeros(dtype, device, none));
+            return has(role) ? own.get(i) : gathered;
         }).toList();
     }
 }

@@ -92,7 +92,7 @@ record AlignedTeacher(ReferenceModel model, CommonTokens common, Function<int[],
         }
         TokenBatch read = TokenBatch.rounded(Packer.batch(others), decoder.vocabulary(), decoder.device());
         Tensor hidden = model.reading(() -> decoder.hidden(Tape.inference(), read, ForwardOptions.PLAIN));
-        return new Beside(this, stretches, rows, read, hidden, common.on(decoder.device()),
+        return new AlignedOpinion(this, stretches, rows, read, hidden, common.on(decoder.device()),
                 tokens(tokens, rows), tokens(otherTokens, read), step.tokens());
     }
 
@@ -156,14 +156,14 @@ record AlignedTeacher(ReferenceModel model, CommonTokens common, Function<int[],
             int row = g * Math.toIntExact(logProbs.size(0)) + shift;
             Arrays.fill(before, row + stretches.get(g).from(), row + stretches.get(g).to() - 1, 1);
         }
-        Tensor said = logProbs.gather(1, targets.unsqueeze(1));
-        Tensor chain = Tensors.of(before, stretches.size(), logProbs.size(0)).to(logProbs.device()).matmul(said);
+        Tensor targetLogProbs = logProbs.gather(1, targets.unsqueeze(1));
+        Tensor chain = Tensors.of(before, stretches.size(), logProbs.size(0)).to(logProbs.device()).matmul(targetLogProbs);
         int[] whole = stretches.stream().mapToInt(places -> late ? places.from() : places.to() - 1).toArray();
         return logProbs.indexSelect(0, TokenBatch.index(whole, logProbs.device())).add(chain).exp();
     }
 
     /** The probabilities of student and teacher for the spans of a micro-batch. */
-    private record Beside(AlignedTeacher teacher, List<Stretch> stretches, TokenBatch rows, TokenBatch read,
+    private record AlignedOpinion(AlignedTeacher teacher, List<Stretch> stretches, TokenBatch rows, TokenBatch read,
             Tensor hidden, AlignedInputs.Common common, Tensor tokens, Tensor otherTokens,
             double tokensInStep) implements Opinion<AlignedInputs> {
         /** Keeps each span in one chunk. */

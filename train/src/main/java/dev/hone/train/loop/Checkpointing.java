@@ -22,7 +22,7 @@ import dev.hone.train.optim.Optimizer;
 
 /** Saves a run's weights and state in checkpoints and restores them. The caller closes the checkpoint store. */
 public final class Checkpointing implements AutoCloseable {
-    private static final String BESIDE = "beside";
+    private static final String EXTRA_TENSORS = "beside";
     private static final String OPTIMIZER = "optimizer";
 
     private final Model policy;
@@ -30,7 +30,7 @@ public final class Checkpointing implements AutoCloseable {
     private final Optimizer optimizer;
     private final CheckpointStore store;
     private final Map<String, byte[]> companions;
-    private final Map<String, Tensor> beside = new LinkedHashMap<>();
+    private final Map<String, Tensor> extraTensors = new LinkedHashMap<>();
     private final Map<String, Stateful> others;
     private final LongConsumer steps;
 
@@ -52,7 +52,7 @@ public final class Checkpointing implements AutoCloseable {
         Set<Parameter> followers = Set.copyOf(whole.followers());
         whole.parameters().stream().filter(parameter -> !own.contains(parameter)).filter(
                 parameter -> parameter.trainable() || whole.adapter().isEmpty() || followers.contains(parameter))
-                .forEach(parameter -> beside.put(parameter.name(), parameter.value()));
+                .forEach(parameter -> extraTensors.put(parameter.name(), parameter.value()));
     }
 
     /**
@@ -92,7 +92,7 @@ public final class Checkpointing implements AutoCloseable {
     private StateDict stateDict() {
         StateDict all = StateDict.NONE.with(OPTIMIZER, optimizer.stateDict());
         if (!store.writes()) { return all; }
-        all = all.with(BESIDE, StateDict.ofTensors(beside));
+        all = all.with(EXTRA_TENSORS, StateDict.ofTensors(extraTensors));
         for (Map.Entry<String, Stateful> other : others.entrySet()) {
             all = all.with(other.getKey(), other.getValue().stateDict());
         }
@@ -149,9 +149,9 @@ public final class Checkpointing implements AutoCloseable {
             Map<String, Tensor> tensors = checkpoint.tensors(name -> !name.startsWith(OPTIMIZER + "/")
                     || optimizer.reads(name.substring(OPTIMIZER.length() + 1)));
             StateDict all = new StateDict(checkpoint.state().values(), tensors);
-            Map<String, Tensor> own = new LinkedHashMap<>(beside);
+            Map<String, Tensor> own = new LinkedHashMap<>(extraTensors);
             own.values().removeIf(Tensor::isSharded);
-            all.part(BESIDE).copyTo(own);
+            all.part(EXTRA_TENSORS).copyTo(own);
             others.forEach((name, other) -> other.loadStateDict(all.part(name)));
             optimizer.loadStateDict(withMasters(all, checkpoint));
         }
@@ -168,7 +168,7 @@ public final class Checkpointing implements AutoCloseable {
         for (Parameter parameter : whole.parameters()) {
             String master = parameter.name() + Optimizer.MASTER;
             if (expected.contains(master) && !state.containsKey(master)) {
-                state.put(master, Optional.ofNullable(all.part(BESIDE).tensors().get(parameter.name()))
+                state.put(master, Optional.ofNullable(all.part(EXTRA_TENSORS).tensors().get(parameter.name()))
                         .orElseGet(() -> weights(parameter, checkpoint)));
             }
         }

@@ -129,7 +129,7 @@ public final class RunLoop {
             }
             Trainer.Outcome outcome = trainer.step(batch);
             epoch = outcome.report().epoch();
-            tell(outcome);
+            reportStep(outcome);
             long step = trainer.stepsDone();
             OptionalDouble evaluated = evaluatesAt(step, total) ? evaluate(step) : OptionalDouble.empty();
             boolean exhausted = settings.earlyStoppingPatience() > 0 && withoutGain >= settings.earlyStoppingPatience();
@@ -173,7 +173,7 @@ public final class RunLoop {
         watch.listener().message(message);
     }
 
-    private void tell(Trainer.Outcome outcome) {
+    private void reportStep(Trainer.Outcome outcome) {
         StepReport report = outcome.report();
         outcome.skipped().ifPresent(watch.listener()::message);
         outcome.warnings().forEach(warning -> {

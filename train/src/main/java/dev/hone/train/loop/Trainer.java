@@ -192,11 +192,11 @@ public final class Trainer {
     }
 
     private String skipped(StepReport report, Batch batch) {
-        String what = "step " + report.step() + ": loss " + report.loss() + ", gradient norm " + report.gradientNorm()
+        String description = "step " + report.step() + ": loss " + report.loss() + ", gradient norm " + report.gradientNorm()
                 + "; no step was taken. Rows: " + String.join(", ", batch.names());
-        if (skippedInARow < plan.maxSkipped()) { return what; }
+        if (skippedInARow < plan.maxSkipped()) { return description; }
         throw new NonFiniteException(skippedInARow + " consecutive steps were not finite, expected fewer than "
-                + plan.maxSkipped() + ". The last one was " + what
+                + plan.maxSkipped() + ". The last one was " + description
                 + ". Lower learning_rate, check those rows, or train in dtype fp32. The weights from before these"
                 + " steps are intact.");
     }

@@ -555,11 +555,11 @@ public final class Forecast {
     private StepMemory memory(Role role) {
         ParameterCount census = role.census();
         boolean drops = settings.loraDropout() > 0 && settings.objective().equals(Objectives.DEMONSTRATIONS);
-        StepMemory.Adapting beside = settings.trainMode().ranked()
+        StepMemory.Adapting adapterMemory = settings.trainMode().ranked()
                 ? StepMemory.Adapting.of(census.adapterActivations(settings.loraR(), drops), census.load(), bytes,
                         drops, settings.trainMode() == TrainMode.QLORA)
                 : StepMemory.Adapting.NONE;
-        return new StepMemory(census.load(), beside, bytes,
+        return new StepMemory(census.load(), adapterMemory, bytes,
                 new StepMemory.Sequences(settings.maxLength(), true, virtual()),
                 switch (role.name()) {
                     case POLICY -> policy.load().layers() - layers();

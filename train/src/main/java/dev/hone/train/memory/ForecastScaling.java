@@ -14,7 +14,7 @@ import dev.hone.train.settings.ModelRole;
  */
 public record ForecastScaling(ForecastSettings settings, ForecastSpeed speed, List<Size> sizes) {
     /** Maximum relative step time at which models get separate devices. */
-    private static final double WORTH = 0.97;
+    private static final double MAX_TIME_RATIO = 0.97;
 
     /**
      * The forecast for one number of devices.
@@ -83,7 +83,7 @@ public record ForecastScaling(ForecastSettings settings, ForecastSpeed speed, Li
                         .map(way -> size(settings.on(together.devices(), sharding, together.writers(), way), forecasts))
                         .filter(way -> way.memory() <= room)
                         .min(Comparator.comparingDouble(Size::step))
-                        .filter(way -> together.memory() > room || way.step() < WORTH * together.step())
+                        .filter(way -> together.memory() > room || way.step() < MAX_TIME_RATIO * together.step())
                         .orElse(together);
     }
 

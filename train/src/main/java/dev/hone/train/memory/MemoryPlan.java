@@ -113,8 +113,8 @@ public record MemoryPlan(int microbatchTokens, int stepTokens, int checkpointedL
             int layers = policy.backbone().load().layers();
             this.models = Stream.concat(policy.parts().stream()
                     .map(part -> memory(part.model(), cut, part.model().backbone() == policy.backbone() ? frozen : 0)),
-                    Stream.of(policy.layersBeside()).filter(beside -> beside > 0)
-                            .map(beside -> memory(policy, cut, layers - beside)))
+                    Stream.of(policy.layersBeside()).filter(count -> count > 0)
+                            .map(count -> memory(policy, cut, layers - count)))
                     .toList();
             this.part = part();
         }
@@ -134,13 +134,13 @@ public record MemoryPlan(int microbatchTokens, int stepTokens, int checkpointedL
         private static StepMemory memory(Model model, Cut cut, int frozen) {
             var load = model.backbone().load();
             int bytes = model.dtype().bytes();
-            StepMemory.Adapting beside = Adapter.of(model)
+            StepMemory.Adapting adapterMemory = Adapter.of(model)
                     .map(adapter -> StepMemory.Adapting.of(adapter.activations(cut.dropout()), load, bytes,
                             adapter.spec() instanceof LoraSpec lora && lora.dropout() > 0 && cut.dropout(),
                             !model.quantised().isEmpty()))
                     .orElse(StepMemory.Adapting.NONE);
             int before = Adapter.of(model).map(Adapter::virtualTokens).orElse(0);
-            return new StepMemory(load, beside, bytes,
+            return new StepMemory(load, adapterMemory, bytes,
                     new StepMemory.Sequences(cut.longestSequence(), false, before), frozen);
         }
 

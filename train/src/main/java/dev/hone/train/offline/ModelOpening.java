@@ -139,7 +139,7 @@ public record ModelOpening(ModelSettings model, AdapterSettings adapter, long se
     }
 
     private Decoder adapted(Decoder base, Tokenizer tokenizer, List<Example> rows) {
-        return fitting(beside(base, weights(), former(), spec -> spec instanceof LoraSpec lora
+        return fitting(withAdapter(base, weights(), former(), spec -> spec instanceof LoraSpec lora
                 ? NewTokens.with(lora, base, rows.stream().flatMapToInt(row -> IntStream.of(row.packed().ids())))
                 : spec), tokenizer);
     }
@@ -218,12 +218,12 @@ public record ModelOpening(ModelSettings model, AdapterSettings adapter, long se
         Optional<Pooling> pooling = options.pooling().or(() -> former.flatMap(ScoreConfig::pooling));
         HeadOptions head = new HeadOptions(options.labels(), pooling, options.padToken(), options.meaning(),
                 options.seed(), options.roleEmbeddings() || former.filter(ScoreConfig::roleEmbeddings).isPresent());
-        return beside(RewardModel.start(weights, head, dtype, device, adapter.codes()), weights, saved,
+        return withAdapter(RewardModel.start(weights, head, dtype, device, adapter.codes()), weights, saved,
                 spec -> spec);
     }
 
     /** @param fitted adjusts the specification of a new adapter */
-    private <M extends Model> M beside(M base, Path weights, Optional<Path> saved,
+    private <M extends Model> M withAdapter(M base, Path weights, Optional<Path> saved,
             UnaryOperator<AdapterSpec> fitted) {
         try {
             if (adapter.trainMode().adapts()) {

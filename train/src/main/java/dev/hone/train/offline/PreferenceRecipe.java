@@ -50,9 +50,9 @@ public final class PreferenceRecipe extends OfflineRecipe<Decoder> {
         this.sync = settings.find(ReferenceSync.class).orElse(new ReferenceSync(false, 1, 1));
     }
 
-    private void requireRows(String what, EncodedDataset rows) {
+    private void requireRows(String label, EncodedDataset rows) {
         if (rows.size() < settings.leastRows()) {
-            throw new DataException(what + ": found " + rows.size() + ", expected at least " + settings.leastRows()
+            throw new DataException(label + ": found " + rows.size() + ", expected at least " + settings.leastRows()
                     + ": the objective compares the rows of a step; give more rows, or another share to eval_split");
         }
     }

@@ -125,12 +125,12 @@ public final class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe
 
     /** Completions from the data with their scores. */
     private Training.Samples samples(RewardModel model) {
-        List<Map.Entry<String, Encoded>> shown = data.evaluation().orElse(data.training()).examples().stream()
+        List<Map.Entry<String, Encoded>> reportRows = data.evaluation().orElse(data.training()).examples().stream()
                 .limit(settings.run().samples()).flatMap(row -> DataReport.named(row, data.kind()).stream()).toList();
-        return new Training.Samples(shown.stream().map(each -> each.getKey() + ": "
+        return new Training.Samples(reportRows.stream().map(each -> each.getKey() + ": "
                 + data.tokenizer().decodeWithoutSpecialTokens(each.getValue().ids()).strip()).toList(),
                 () -> new RewardScorer(model, SCORED_TOGETHER)
-                        .score(shown.stream().map(Map.Entry::getValue).toList()).stream()
+                        .score(reportRows.stream().map(Map.Entry::getValue).toList()).stream()
                         .map(scores -> Arrays.stream(scores)
                                 .mapToObj(score -> String.format(Locale.ROOT, "%.3f", score))
                                 .collect(Collectors.joining(", ")))

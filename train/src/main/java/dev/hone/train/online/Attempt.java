@@ -91,16 +91,16 @@ record Attempt(List<Rollout> rows, Optional<Score> reward, String turns, Map<Str
         }).toList();
     }
 
-    /** What rewards read: for an episode, the last reply, with the earlier turns in the context. */
+    /** The input of the rewards. For an episode, this is the last reply, with the earlier turns in the context. */
     RewardInput input(PromptRow prompt) {
         List<Message> asked = prompt.prompt().messages();
         RewardInput input = RewardInput.of(asked, whole(), facts(prompt.prompt().fields())).after(prompt.opening());
-        List<Message> said = messages();
-        if (said.isEmpty()) { return input; }
-        int last = said.size() - 1;
-        while (last > 0 && said.get(last).role() != Role.ASSISTANT) { last--; }
-        return new RewardInput(Stream.concat(asked.stream(), said.subList(0, last).stream()).toList(), input.prompt(),
-                said.get(last).content(), input.completionIds(), input.logProbs(), input.stop(), input.facts(),
+        List<Message> transcript = messages();
+        if (transcript.isEmpty()) { return input; }
+        int last = transcript.size() - 1;
+        while (last > 0 && transcript.get(last).role() != Role.ASSISTANT) { last--; }
+        return new RewardInput(Stream.concat(asked.stream(), transcript.subList(0, last).stream()).toList(), input.prompt(),
+                transcript.get(last).content(), input.completionIds(), input.logProbs(), input.stop(), input.facts(),
                 input.sample(), "");
     }
 

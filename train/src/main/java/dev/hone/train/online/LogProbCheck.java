@@ -46,9 +46,9 @@ public final class LogProbCheck implements StepCallback {
     }
 
     /** Fails if the gap is too large or NaN. */
-    private void require(String what, double gap) {
+    private void require(String messageFormat, double gap) {
         if (!(Math.abs(gap) <= bound)) {
-            throw new ModelException(String.format(Locale.ROOT, what
+            throw new ModelException(String.format(Locale.ROOT, messageFormat
                     + " before the first step, expected at most %.3g: sampler, trainer and reference model do not"
                     + " compute the same distribution. Try dtype fp32 without top_k, top_p and min_p. If the error"
                     + " remains, it is a bug in Hone: please report it", gap, bound));

@@ -18,8 +18,8 @@ record MixedStep(TrainStep policy, BatchSource demonstrations, TrainStep imitati
         double weight) implements TrainStep {
     @Override public Result train(Batch batch, long seed, long step) {
         Result result = policy.train(batch, seed, step);
-        Batch shown = demonstrations.batch(step).among(batch.ranks(), batch.gradients());
-        Result imitated = imitation.train(shown, seed, step);
+        Batch demonstrationBatch = demonstrations.batch(step).among(batch.ranks(), batch.gradients());
+        Result imitated = imitation.train(demonstrationBatch, seed, step);
         return new Result(result.loss() + imitated.loss(), result.metrics())
                 .plus(MetricTotals.mean("ptx_loss", imitated.loss() / weight, 1));
     }

@@ -172,12 +172,12 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
     StepSize size(boolean shared, int completions, int rows, List<Example> demonstrations) {
         int prompt = longestPrompt();
         int completion = rollouts.maxCompletionLength();
-        int shown = demonstrations.stream().mapToInt(row -> row.packed().tokens()).max().orElse(1);
-        int longest = Math.max(shown, (shared ? prompt : completions * prompt) + completions * completion);
+        int demonstrationTokens = demonstrations.stream().mapToInt(row -> row.packed().tokens()).max().orElse(1);
+        int longest = Math.max(demonstrationTokens, (shared ? prompt : completions * prompt) + completions * completion);
         OnlinePlan plan = OnlinePlan.of(settings);
         long steps = Math.ceilDiv(order().size(), plan.prompts()) * rollouts.steps()
                 * settings.find(Selection.class).map(Selection::cycle).orElse(1);
-        return new StepSize(longest, Math.max(shown, prompt + completion),
+        return new StepSize(longest, Math.max(demonstrationTokens, prompt + completion),
                 (long) longest * rows * Math.ceilDiv(settings.training().rowsPerStep(), plan.samples()),
                 Math.max(1, steps), content(demonstrations));
     }

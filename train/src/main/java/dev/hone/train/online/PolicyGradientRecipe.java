@@ -173,8 +173,8 @@ public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
         Optional<FollowingCopy> following = following(run, policy);
         Optional<ReferenceModel> teacher = teacher(run, policy, following);
         List<RolloutBatches.BackgroundSampler> copies = copies(run, policy, collectors);
-        List<Example> shown = demonstrations.map(data -> data.training().examples()).orElse(List.of());
-        StepPlan plan = run.plan(size(shared, samples(), 1, shown));
+        List<Example> demonstrationRows = demonstrations.map(data -> data.training().examples()).orElse(List.of());
+        StepPlan plan = run.plan(size(shared, samples(), 1, demonstrationRows));
 
         OptimalValues values = settings.find(OptimalValue.class)
                 .map(method -> values(method, reference.orElseThrow(), collectors, plan, run))
@@ -198,7 +198,7 @@ public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
         TrainStep step = objective instanceof TrustRegionObjective searched
                 ? new TrustRegionStep(inputs, searched, rollouts.steps())
                 : new SequenceStep<>(inputs, objective);
-        if (!shown.isEmpty()) { step = mixed(step, policy, plan); }
+        if (!demonstrationRows.isEmpty()) { step = mixed(step, policy, plan); }
         boolean same = settings.own(FrozenReference.class).refModel().isEmpty() && opening.startsAsReference();
         return new Training(batches, step, evaluation(plain), samples(policy)).with(following).with(mask)
                 .with(new LogProbCheck(model.dtype(), same)).with(new KlLimit(model.parameters(), limits()));

@@ -45,7 +45,7 @@ record AdamW8bit(AdamW adam) implements UpdateRule {
         adam.update(ready.stream().filter(AdamW8bit::small).toList(), learningRate, gradientScale);
     }
 
-    private static Moment moment(OptimizerSlot slot, String what) {
-        return new Moment(slot.moment(what), slot.moment(what + LARGEST));
+    private static Moment moment(OptimizerSlot slot, String stateName) {
+        return new Moment(slot.moment(stateName), slot.moment(stateName + LARGEST));
     }
 }

@@ -173,9 +173,9 @@ public final class Optimizer implements Stateful, AutoCloseable {
 
     /** Whether this rank loads a tensor of a saved state: it owns the parameter, or the parameter is unknown. */
     public boolean reads(String name) {
-        String whose = name.substring(0, Math.max(0, name.lastIndexOf('.')));
-        List<Predicate<Parameter>> ways = List.of(parameter -> parameter.name().equals(whose),
-                parameter -> parameter.slices().stream().anyMatch(slice -> slice.name().equals(whose)));
+        String ownerName = name.substring(0, Math.max(0, name.lastIndexOf('.')));
+        List<Predicate<Parameter>> ways = List.of(parameter -> parameter.name().equals(ownerName),
+                parameter -> parameter.slices().stream().anyMatch(slice -> slice.name().equals(ownerName)));
         return ways.stream().flatMap(way -> training().stream().filter(way)).findFirst()
                 .map(trainees.shards()::owns).orElse(true);
     }

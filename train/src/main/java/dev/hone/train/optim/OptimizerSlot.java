@@ -73,26 +73,26 @@ final class OptimizerSlot implements AutoCloseable {
     double decay(double weightDecay) { return parameter.value().rank() >= 2 ? weightDecay : 0; }
 
     /** Adds a moment with the parameter's shape, initially zero. */
-    void addMoment(String what) { addMoment(parameter.name(), what, weights.shape()); }
+    void addMoment(String stateName) { addMoment(parameter.name(), stateName, weights.shape()); }
 
-    void addMoment(String owner, String what, long... shape) { add(owner + "." + what, weights.dtype(), shape); }
+    void addMoment(String owner, String stateName, long... shape) { add(owner + "." + stateName, weights.dtype(), shape); }
 
     /** Adds state of any shape and type, initially zero. */
-    void addState(String what, DType dtype, long... shape) { add(parameter.name() + "." + what, dtype, shape); }
+    void addState(String stateName, DType dtype, long... shape) { add(parameter.name() + "." + stateName, dtype, shape); }
 
     private void add(String name, DType dtype, long... shape) {
         state.put(name, memory.zeros(dtype, weights.device(), shape));
     }
 
     /** Adds a number, initially zero. It is in host memory because the host reads it at every step. */
-    void addNumber(String what) {
-        state.put(parameter.name() + "." + what, Scope.owned(() -> Tensors.zeros(DType.FLOAT64, 1)));
+    void addNumber(String stateName) {
+        state.put(parameter.name() + "." + stateName, Scope.owned(() -> Tensors.zeros(DType.FLOAT64, 1)));
     }
 
-    Tensor moment(String what) { return moment(parameter.name(), what); }
+    Tensor moment(String stateName) { return moment(parameter.name(), stateName); }
 
-    Tensor moment(String owner, String what) {
-        return Objects.requireNonNull(state.get(owner + "." + what), () -> "no state " + owner + "." + what);
+    Tensor moment(String owner, String stateName) {
+        return Objects.requireNonNull(state.get(owner + "." + stateName), () -> "no state " + owner + "." + stateName);
     }
 
     /** The number of the current step, from 1. */
@@ -184,7 +184,7 @@ final class OptimizerSlot implements AutoCloseable {
 
         double decay(double weightDecay) { return OptimizerSlot.this.decay(weightDecay); }
 
-        Tensor moment(String what) { return piece.apply(OptimizerSlot.this.moment(what)); }
+        Tensor moment(String stateName) { return piece.apply(OptimizerSlot.this.moment(stateName)); }
     }
 
     @Override public void close() { state.values().forEach(Tensor::close); }

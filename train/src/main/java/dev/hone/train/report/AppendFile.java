@@ -35,13 +35,13 @@ public final class AppendFile implements AutoCloseable {
             file.write(record);
             end += record.length;
         } catch (IOException failure) {
-            UncheckedIOException told = RunFiles.unwritable(path, failure);
+            UncheckedIOException unwritableFile = RunFiles.unwritable(path, failure);
             try {
                 file.setLength(end);
             } catch (IOException second) {
-                told.addSuppressed(second);
+                unwritableFile.addSuppressed(second);
             }
-            throw told;
+            throw unwritableFile;
         }
     }
 

@@ -20,23 +20,23 @@ public final class Interrupts implements AutoCloseable {
 
     private final Map<Signal, SignalHandler> replaced = new HashMap<>();
     private final AtomicReference<@Nullable Signal> first = new AtomicReference<>();
-    private final Consumer<String> told;
+    private final Consumer<String> onSignal;
     private final IntConsumer halt;
 
-    private Interrupts(Consumer<String> told, IntConsumer halt) {
-        this.told = told;
+    private Interrupts(Consumer<String> onSignal, IntConsumer halt) {
+        this.onSignal = onSignal;
         this.halt = halt;
     }
 
     /**
      * Starts to handle the signals.
      *
-     * @param told receives the name of the first signal on a JVM thread, to inform the user that the job will end
+     * @param onSignal receives the name of the first signal on a JVM thread, to inform the user that the job will end
      */
-    public static Interrupts listen(Consumer<String> told) { return listen(told, Runtime.getRuntime()::halt); }
+    public static Interrupts listen(Consumer<String> onSignal) { return listen(onSignal, Runtime.getRuntime()::halt); }
 
-    static Interrupts listen(Consumer<String> told, IntConsumer halt) {
-        Interrupts interrupts = new Interrupts(told, halt);
+    static Interrupts listen(Consumer<String> onSignal, IntConsumer halt) {
+        Interrupts interrupts = new Interrupts(onSignal, halt);
         NAMES.forEach(interrupts::replace);
         return interrupts;
     }
@@ -52,7 +52,7 @@ public final class Interrupts implements AutoCloseable {
 
     private void arrived(Signal signal) {
         if (first.compareAndSet(null, signal)) {
-            told.accept("SIG" + signal.getName());
+            onSignal.accept("SIG" + signal.getName());
         } else {
             halt.accept(SIGNALLED + signal.getNumber());
         }

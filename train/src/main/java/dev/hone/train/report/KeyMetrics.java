@@ -35,9 +35,9 @@ public record KeyMetrics(List<Figure> watched, List<String> beside) {
      *
      * @param metric name in {@code metrics.jsonl}
      * @param label short name for the progress line
-     * @param told describes the change of the metric as part of a sentence
+     * @param description describes the change of the metric as part of a sentence
      */
-    record Figure(String metric, String label, Function<Change, String> told) {}
+    record Figure(String metric, String label, Function<Change, String> description) {}
 
     /** Selects the key metrics for a run that reports these names; empty if no name matches. */
     public static KeyMetrics of(Collection<String> names) {
@@ -62,12 +62,12 @@ public record KeyMetrics(List<Figure> watched, List<String> beside) {
      * @param time duration of the training
      */
     public static String sentence(RunHistory history, long step, Duration time) {
-        String told = of(history.names()).watched().stream().flatMap(figure -> Change
-                .of(history, figure.metric(), step, time).stream().map(change -> figure.told().apply(change)))
+        String text = of(history.names()).watched().stream().flatMap(figure -> Change
+                .of(history, figure.metric(), step, time).stream().map(change -> figure.description().apply(change)))
                 .collect(Collectors.joining("; "));
-        return told.isEmpty()
+        return text.isEmpty()
                 ? "Nothing was learned"
-                : told.substring(0, 1).toUpperCase(Locale.ROOT) + told.substring(1);
+                : text.substring(0, 1).toUpperCase(Locale.ROOT) + text.substring(1);
     }
 
     /**

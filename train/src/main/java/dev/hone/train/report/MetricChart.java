@@ -48,7 +48,7 @@ record MetricChart(String title, String across, boolean logarithmic, List<Line> 
     static List<MetricChart> others(RunHistory history) {
         List<String> key = KeyMetrics.of(history.names()).names();
         Map<String, Set<String>> groups = groups(
-                history.names().stream().filter(name -> tells(name, history.curve(name))).toList());
+                history.names().stream().filter(name -> isInformative(name, history.curve(name))).toList());
         groups.keySet().removeAll(key);
         return groups.entrySet().stream().map(group -> of(group.getKey(), group.getValue(), history)).toList();
     }
@@ -57,7 +57,7 @@ record MetricChart(String title, String across, boolean logarithmic, List<Line> 
      * Hides times, which the report shows as shares, and metrics that are always 0, such as most clip ratios and error
      * counts.
      */
-    private static boolean tells(String name, Curve curve) {
+    private static boolean isInformative(String name, Curve curve) {
         return !name.startsWith("time/") && !(name.contains("/") && curve.smallest() == 0 && curve.largest() == 0);
     }
 
@@ -107,14 +107,14 @@ record MetricChart(String title, String across, boolean logarithmic, List<Line> 
      * curve.
      */
     String markup() {
-        String told = lines.stream().map(line -> Arrays.stream(line.y()).filter(Double::isFinite).toArray()).filter(
+        String altText = lines.stream().map(line -> Arrays.stream(line.y()).filter(Double::isFinite).toArray()).filter(
                 values -> values.length > 0).map(
                         values -> Numbers.value(values[0]) + " to " + Numbers.value(values[values.length - 1]))
                 .collect(Collectors.joining(", "));
         return """
                 <figure class="card"><figcaption>%s</figcaption><div role="img" aria-label="%s" data-chart="%s"></div></figure>
                 """
-                .formatted(ReportPage.escape(title), ReportPage.escape(told),
+                .formatted(ReportPage.escape(title), ReportPage.escape(altText),
                         ReportPage.escape(JSON.writeValueAsString(this)));
     }
 }

@@ -21,9 +21,9 @@ public final class ProgressLine implements RunListener, MetricSink {
     private final LongSupplier nanoTime;
     private StepClock clock;
     private final String dot;
-    private String shown = "";
-    private long shownStep = -1;
-    private long shownNanos;
+    private String currentLine = "";
+    private long printedStep = -1;
+    private long printedNanos;
 
     /**
      * @param rewrite whether to update one line in place
@@ -107,15 +107,15 @@ public final class ProgressLine implements RunListener, MetricSink {
         clock.done(step, now);
         if (due(step, now)) {
             show(line(step, values, now));
-            shownStep = step;
-            shownNanos = now;
+            printedStep = step;
+            printedNanos = now;
         }
     }
 
     /** Prints a message, such as a warning or a saved checkpoint, on a separate line above the progress line. */
     @Override public void message(String text) {
-        if (rewrite && !shown.isEmpty()) {
-            out.print(CLEAR_LINE + text + System.lineSeparator() + shown);
+        if (rewrite && !currentLine.isEmpty()) {
+            out.print(CLEAR_LINE + text + System.lineSeparator() + currentLine);
             out.flush();
         } else {
             out.println(text);
@@ -124,21 +124,21 @@ public final class ProgressLine implements RunListener, MetricSink {
 
     /** Ends the progress line and keeps its last content. */
     @Override public void close() {
-        if (rewrite && !shown.isEmpty()) { out.println(); }
-        shown = "";
+        if (rewrite && !currentLine.isEmpty()) { out.println(); }
+        currentLine = "";
         out.flush();
     }
 
     private boolean due(long step, long now) {
-        if (shownStep < 0 || step == totalSteps) { return true; }
+        if (printedStep < 0 || step == totalSteps) { return true; }
         return rewrite
-                ? now - shownNanos >= REPAINT_NANOS
-                : now - shownNanos >= pause.toNanos() || step - shownStep >= steps;
+                ? now - printedNanos >= REPAINT_NANOS
+                : now - printedNanos >= pause.toNanos() || step - printedStep >= steps;
     }
 
     private void show(String line) {
         if (rewrite) {
-            shown = line;
+            currentLine = line;
             out.print(CLEAR_LINE + line);
             out.flush();
         } else {
@@ -165,9 +165,9 @@ public final class ProgressLine implements RunListener, MetricSink {
     }
 
     private static void part(List<String> parts, Map<String, Double> values, String name,
-            DoubleFunction<String> shown) {
+            DoubleFunction<String> formatter) {
         Double value = values.get(name);
-        if (value != null) { parts.add(shown.apply(value)); }
+        if (value != null) { parts.add(formatter.apply(value)); }
     }
 
     private String position(long step) { return "step " + step + (totalSteps > 0 ? "/" + totalSteps : ""); }

@@ -138,12 +138,12 @@ public final class ReportPage {
     /** Adds prompts with the completions of several stages, in columns if the window is wide enough. */
     public ReportPage answers(String heading, List<Answers> prompts) {
         return section(heading, join(prompts, each -> "<article class=\"card sample\">"
-                + said("prompt", "Prompt", each.prompt()) + "<div class=\"answers\">"
-                + join(each.given().entrySet(), answer -> said("answer", answer.getKey(), answer.getValue()))
+                + textBlock("prompt", "Prompt", each.prompt()) + "<div class=\"answers\">"
+                + join(each.given().entrySet(), answer -> textBlock("answer", answer.getKey(), answer.getValue()))
                 + "</div></article>\n"));
     }
 
-    private static String said(String style, String heading, String text) {
+    private static String textBlock(String style, String heading, String text) {
         return "<div class=\"" + style + "\"><h3>" + escape(heading) + "</h3>" + text("", text) + "</div>";
     }
 

@@ -77,7 +77,7 @@ public record RolloutPicks(List<Answer> best, List<Answer> worst, List<Answer> r
                     row.path("turns").valueStream().map(Turn::of).toList());
         }
 
-        private double worth() { return reward.orElse(Double.NaN); }
+        private double rewardOrNaN() { return reward.orElse(Double.NaN); }
     }
 
     private static String formatted(JsonNode value) {
@@ -119,8 +119,8 @@ public record RolloutPicks(List<Answer> best, List<Answer> worst, List<Answer> r
      */
     private void take(Answer answer, int place) {
         if (answer.reward().isPresent()) {
-            keep(best, answer, Comparator.comparingDouble(Answer::worth).reversed());
-            keep(worst, answer, Comparator.comparingDouble(Answer::worth));
+            keep(best, answer, Comparator.comparingDouble(Answer::rewardOrNaN).reversed());
+            keep(worst, answer, Comparator.comparingDouble(Answer::rewardOrNaN));
         }
         if (place < random.size()) {
             random.set(place, answer);

@@ -23,16 +23,16 @@ public record RunReport(RunHistory history, RunManifest manifest, List<String> w
      * @param subtitle model and data
      */
     public ReportPage page(String title, String headline, String subtitle) {
-        List<String> told = new ArrayList<>(warnings);
+        List<String> allWarnings = new ArrayList<>(warnings);
         if (history.unreadableLines() > 0) {
-            told.add(
+            allWarnings.add(
                     "Unreadable lines in the metrics file were skipped: " + history.unreadableLines());
         }
         Map<String, String> numbers = new LinkedHashMap<>();
         results.forEach((name, value) -> numbers.put(name, Numbers.value(value)));
         Map<String, String> settings = new LinkedHashMap<>();
         flatten("", CheckpointJson.MAPPER.valueToTree(manifest.configuration()), settings);
-        return new ReportPage(title, headline).subtitle(subtitle + size()).warnings(told)
+        return new ReportPage(title, headline).subtitle(subtitle + size()).warnings(allWarnings)
                 .answers("Before and after", samples.stream().map(sample -> new ReportPage.Answers(sample.prompt(),
                         row("Before", sample.before(), "After", sample.after()))).toList())
                 .charts("Training curves", MetricChart.key(history))

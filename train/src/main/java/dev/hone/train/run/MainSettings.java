@@ -38,7 +38,7 @@ final class MainSettings {
                 .filter(key -> common.containsKey(key) && (!OF_METHOD.contains(key) || values.containsKey(key)))
                 .filter(key -> !key.equals(settings.training().maxSteps() > 0 ? "num_train_epochs" : "max_steps"))
                 .filter(key -> !key.equals("max_length") || settings.find(RolloutSettings.class).isEmpty())
-                .forEach(key -> (given.contains(key) ? chosen : usual).put(key, shown(common.get(key))));
+                .forEach(key -> (given.contains(key) ? chosen : usual).put(key, formatValue(common.get(key))));
         List<String> lines = new ArrayList<>();
         if (!chosen.isEmpty()) { lines.add("settings: " + text(chosen)); }
         if (!usual.isEmpty()) { lines.add("defaults: " + text(usual)); }
@@ -68,7 +68,7 @@ final class MainSettings {
                 .collect(Collectors.joining(", "));
     }
 
-    private static String shown(@org.jspecify.annotations.Nullable Object value) {
+    private static String formatValue(@org.jspecify.annotations.Nullable Object value) {
         return switch (value) {
             case Double number when number == Math.rint(number) && Math.abs(number) < 1e15 ->
                 Long.toString(number.longValue());

@@ -45,7 +45,7 @@ public final class MethodChoice {
      *     message lists the possible methods
      */
     public static Supervision of(Config given, boolean rewarded) {
-        List<Supervision> found = new ArrayList<>(beside(given, rewarded));
+        List<Supervision> found = new ArrayList<>(configuredSignals(given, rewarded));
         List<DataKind> kinds = kinds(given.get(DataSettings.class), given.get(LabelledSettings.class), found.isEmpty());
         if (kinds.contains(DataKind.PREFERENCES)) {
             found.add(Supervision.PAIRS);
@@ -68,7 +68,7 @@ public final class MethodChoice {
                         : "") + "Or call the method by its name: " + names + "."));
     }
 
-    private static List<Supervision> beside(Config config, boolean rewarded) {
+    private static List<Supervision> configuredSignals(Config config, boolean rewarded) {
         Given given = config.get(Given.class);
         List<Supervision> found = new ArrayList<>();
         if (rewarded || !given.reward().isEmpty() || given.rewardModel().isPresent()

@@ -108,15 +108,15 @@ record RunIdentity(Map<String, Object> settings, Map<String, Object> data, Map<S
 
     /** Returns one line for each difference, with the current and the former value. */
     List<String> differences(RunIdentity former) {
-        List<String> told = new ArrayList<>(differences(settings, former.settings));
+        List<String> allDifferences = new ArrayList<>(differences(settings, former.settings));
         Map<String, Object> rows = comparable(former);
         rows.replaceAll((key, value) -> isCount(former.content.get(key)) ? count(value) : value);
         List<String> contents = differences(rows, former.comparable(this));
         if (!contents.isEmpty()) {
-            told.addAll(differences(data, former.data));
-            told.addAll(contents);
+            allDifferences.addAll(differences(data, former.data));
+            allDifferences.addAll(contents);
         }
-        return Collections.unmodifiableList(told);
+        return Collections.unmodifiableList(allDifferences);
     }
 
     /**

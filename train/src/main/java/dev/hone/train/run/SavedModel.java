@@ -29,9 +29,9 @@ record SavedModel(JobSettings settings, Function<Parameter, Tensor> weights) {
     /**
      * Writes a model or its adapter. Merging always computes in float32 from the files of the base model.
      *
-     * @param beside writes additional files to the folder before it is renamed to its final name
+     * @param extraFiles writes additional files to the folder before it is renamed to its final name
      */
-    void write(Model.Part part, RunFolder folder, Consumer<Path> beside) {
+    void write(Model.Part part, RunFolder folder, Consumer<Path> extraFiles) {
         Model model = part.model();
         Consumer<Path> writer = place -> ModelFolder.save(model, place, format(), weights);
         if (model.adapter().isPresent()) {
@@ -43,7 +43,7 @@ record SavedModel(JobSettings settings, Function<Parameter, Tensor> weights) {
                 writer = place -> Models.merge(adapter, AdapterFolder.baseFolder(adapter), place, format());
             }
         }
-        folder.put(part.name(), writer.andThen(beside).andThen(place -> {
+        folder.put(part.name(), writer.andThen(extraFiles).andThen(place -> {
             if (model instanceof Decoder) { nameEnd(place); }
         }));
     }

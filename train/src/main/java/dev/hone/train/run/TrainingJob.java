@@ -144,8 +144,8 @@ public final class TrainingJob<M extends Model> {
         this.listener = new RunListeners(context.ranks().isFirst()
                 ? Stream.concat(Stream.of(progress), context.listeners().stream()).toList()
                 : List.of());
-        this.context = QuestionEvaluators.find(settings, this::tell).map(context::with).orElse(context);
-        if (context.ranks().isFirst()) { Trackers.open(settings.run(), this::tell).forEach(listener::add); }
+        this.context = QuestionEvaluators.find(settings, this::notifyListener).map(context::with).orElse(context);
+        if (context.ranks().isFirst()) { Trackers.open(settings.run(), this::notifyListener).forEach(listener::add); }
         this.folder = RunFolder.open(settings.run().out());
         this.date = RunDate.of(settings.run());
     }
@@ -169,20 +169,20 @@ public final class TrainingJob<M extends Model> {
                 settings.model().place());
         Recipe<M> recipe = recipes.get();
         ModelRole.requireOnly(placement.models(), recipe.models());
-        DataFolder.notes(settings.data().inputs()).forEach(this::tell);
-        tell(recipe.reading().schema());
+        DataFolder.notes(settings.data().inputs()).forEach(this::notifyListener);
+        notifyListener(recipe.reading().schema());
         MainSettings main = new MainSettings(settings, context.origins().keySet());
-        main.lines(recipe.learned(), context.ranks().size()).forEach(this::tell);
+        main.lines(recipe.learned(), context.ranks().size()).forEach(this::notifyListener);
         main.unusedDropout(settings.training().dropout(recipe.dropout()))
-                .ifPresent(warning -> tell("warning: " + warning));
+                .ifPresent(warning -> notifyListener("warning: " + warning));
         Stream.concat(recipe.reading().warnings().stream(),
                 Decoder.requireFits(recipe.reading().tokenizer().vocabulary(), HubConfig.read(settings.model().model()))
                         .stream())
-                .forEach(warning -> tell("warning: " + warning));
+                .forEach(warning -> notifyListener("warning: " + warning));
         try (CheckpointStore store = store();
                 Resumption resumption = Resumption.open(settings, store)) {
             RunArithmetic arithmetic = RunArithmetic.of(settings, resumption.former());
-            arithmetic.note().ifPresent(this::tell);
+            arithmetic.note().ifPresent(this::notifyListener);
             settings = settings.in(arithmetic.dtype());
             RunModels models = new RunModels(sharding(), context.ranks(), placement);
             try (M policy = models.open(
@@ -201,8 +201,8 @@ public final class TrainingJob<M extends Model> {
         Collective parts = sharding() == Sharding.NONE ? Collective.ALONE : context.ranks();
         if (parts.size() > 1) { folder.requireShared(parts); }
         return context.ranks().isFirst()
-                ? CheckpointStore.open(folder.root(), settings.run().saveTotalLimit(), this::tell, parts)
-                : CheckpointStore.reading(folder.root(), this::tell, parts);
+                ? CheckpointStore.open(folder.root(), settings.run().saveTotalLimit(), this::notifyListener, parts)
+                : CheckpointStore.reading(folder.root(), this::notifyListener, parts);
     }
 
     private Sharding sharding() { return settings.training().sharding(); }
@@ -246,7 +246,7 @@ public final class TrainingJob<M extends Model> {
                         listener.add(RunListeners.files(folder, resumed, settings.run(),
                                 settings.find(RolloutSettings.class).filter(RolloutSettings::logCompletions)
                                         .isPresent(),
-                                this::tell));
+                                this::notifyListener));
                     }
                     Trainer trainer = new Trainer(policy.parameters(), prepared.step(), prepared.callbacks(), optimizer,
                             plan(course.totalSteps(), gradients), inBackward, draws, run.routerLoss());
@@ -282,7 +282,7 @@ public final class TrainingJob<M extends Model> {
         } else if (resumed.isEmpty()) {
             checkpointing.masters(() -> models.passing(() -> recipe.open(DType.FLOAT32, Device.CPU)));
         }
-        tell(resumed.map(state -> "resuming after step " + state.step()).orElse(
+        notifyListener(resumed.map(state -> "resuming after step " + state.step()).orElse(
                 settings.run().resume() ? "no checkpoint in " + folder.root() + ": starting anew" : "starting"));
         return resumed;
     }
@@ -291,7 +291,7 @@ public final class TrainingJob<M extends Model> {
     private void tryLongest(BatchSource batches, long from, long total, Trainer trainer, GradientSum gradients) {
         boolean whole = settings.training().optimFusedBackward() || settings.leastRows() > 1;
         DryRun.of(batches, from, total, whole, gradients).ifPresent(dryRun -> {
-            tell("dry run of the longest micro-batch, " + dryRun.tokens() + " tokens");
+            notifyListener("dry run of the longest micro-batch, " + dryRun.tokens() + " tokens");
             dryRun.run(trainer);
         });
     }
@@ -371,9 +371,9 @@ public final class TrainingJob<M extends Model> {
         Training.FinalMetrics measured = finish.steps().end() == RunLoop.End.INTERRUPTED
                 ? Training.FinalMetrics.NONE
                 : finish.prepared().finalMetrics().get();
-        if (!finish.steps().phases().isEmpty()) { tell("time: " + Phases.line(finish.steps().phases())); }
-        measured.lines().forEach(this::tell);
-        measured.warnings().forEach(warning -> tell("warning: " + warning));
+        if (!finish.steps().phases().isEmpty()) { notifyListener("time: " + Phases.line(finish.steps().phases())); }
+        measured.lines().forEach(this::notifyListener);
+        measured.warnings().forEach(warning -> notifyListener("warning: " + warning));
         if (finish.steps().saves()) { save(recipe, policy, optimizer, finish.steps()); }
         List<String> after = finish.prepared().samples().completions().get();
         List<BeforeAfter> samples = new ArrayList<>();
@@ -386,7 +386,7 @@ public final class TrainingJob<M extends Model> {
         Map<String, Double> last = history.results(finish.steps().kept());
         last.putAll(measured.numbers());
         String changed = KeyMetrics.sentence(history, finish.steps().kept(), finish.steps().time());
-        tell(changed);
+        notifyListener(changed);
         List<String> warnings = new ArrayList<>(recipe.reading().warnings());
         warnings.addAll(finish.steps().warnings());
         warnings.addAll(measured.warnings());
@@ -435,5 +435,5 @@ public final class TrainingJob<M extends Model> {
                 Machine.here());
     }
 
-    private void tell(String text) { listener.message(text); }
+    private void notifyListener(String text) { listener.message(text); }
 }
