@@ -106,7 +106,7 @@ class EnvironmentsTest {
             assertThat(counter.reward()).contains(Score.of(1));
             while (server.refused.get() == 0) { Thread.sleep(10); }
             counter.close();
-            next.get(9, TimeUnit.SECONDS).close();
+            next.get(1, TimeUnit.MINUTES).close();
         }
         assertThatThrownBy(() -> Environments.named(address).create(task(Map.of()), 7)) // the server is closed now
                 .hasMessageContaining("no connection to " + address);

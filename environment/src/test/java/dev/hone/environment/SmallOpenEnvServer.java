@@ -10,13 +10,14 @@ final class SmallOpenEnvServer implements AutoCloseable {
     private static final Pattern NUMBER = Pattern.compile("\"number\"\\s*:\\s*(-?\\d+)");
 
     private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    private final Thread accepting;
     private final AtomicInteger open = new AtomicInteger();
     final AtomicInteger refused = new AtomicInteger();
     /** The last message that started an episode. */
     volatile String reset = "";
 
     SmallOpenEnvServer() throws IOException {
-        Thread.ofVirtual().start(() -> {
+        accepting = Thread.ofVirtual().start(() -> {
             while (!server.isClosed()) {
                 try {
                     Socket socket = server.accept();
@@ -128,5 +129,9 @@ final class SmallOpenEnvServer implements AutoCloseable {
         socket.getOutputStream().write(frame.toByteArray());
     }
 
-    @Override public void close() throws IOException { server.close(); }
+    /** The port stays open until the thread that waits in {@code accept} has noticed the end. */
+    @Override public void close() throws IOException, InterruptedException {
+        server.close();
+        accepting.join();
+    }
 }
