@@ -8,6 +8,7 @@ import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.ForeignFile;
 import dev.hone.train.settings.Methods;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -53,6 +54,20 @@ class PublicRecipesTest {
                     .get("lora_target_modules"));
         }
         assertThat(read.toMap()).isEqualTo(reader.bind(expected, "").toMap());
+    }
+
+    @Test
+    void trackersAreKeptWithoutTheirKeys() throws IOException {
+        ConfigReader reader = Main.COMMANDS.require("sft").reader();
+        List<Config> configs = List.of(
+                reader.bind(with(Map.of("report_to", "wandb", "wandb_project", "p", "run_name", "n")), ""),
+                converted(new Recipe("", "sft", "axolotl", Map.of("base_model", "m", "datasets",
+                        List.of(Map.of("path", "d")), "wandb_project", "p", "wandb_name", "n"), null, null, null), reader),
+                converted(new Recipe("", "sft", "OpenRLHF", null, "openrlhf.cli.train_sft --pretrain m --dataset d"
+                        + " --use_wandb a-secret --wandb_project p --wandb_run_name n", null, null), reader));
+        assertThat(configs).allSatisfy(config -> assertThat(config.toMap()).containsEntry("report_to", List.of("wandb"))
+                .containsEntry("project", "p").containsEntry("run_name", "n"));
+        assertThat(folder.resolve("mine.yaml")).content().doesNotContain("a-secret");
     }
 
     private static Map<String, Object> with(Map<String, Object> own) {

@@ -8,6 +8,7 @@ import dev.hone.config.ConfigException;
 import dev.hone.config.Problem;
 import dev.hone.testkit.Golden;
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
@@ -83,6 +84,12 @@ class TrlKeysTest {
         fields(type).forEach((name, field) -> problems(command, Map.of(name, other(field))).forEach(
                 problem -> soft.assertThat(problem.found()).as(problem.text()).isNotEqualTo("an unknown key")));
         soft.assertAll();
+    }
+
+    @Test
+    void aLowerValueOfAMetricCanBeTheBetterOne() {
+        assertThat(read("sft", Map.of("metric_for_best_model", "eval_errors", "greater_is_better", false)).toMap())
+                .containsEntry("metric_for_best_model", "eval_errors").containsEntry("greater_is_better", false);
     }
 
     /** A value of the type that is not the default. */

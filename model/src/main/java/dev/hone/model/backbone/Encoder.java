@@ -45,7 +45,7 @@ public final class Encoder extends Backbone {
      */
     public Tensor hidden(Tape tape, TokenBatch rows, ForwardOptions options, int[] tokenTypes) {
         if (!options.dropout()) { tape.disableDropout(); }
-        rows.requireSeparate("an encoder's tokens look at what comes after them too");
+        rows.requireSeparate("an encoder's attention is bidirectional");
         if (rows.longest() > longest()) {
             throw new ModelException("a sequence of " + rows.longest() + " tokens, expected at most " + longest()
                     + ", the model's learned positions: shorten max_length");

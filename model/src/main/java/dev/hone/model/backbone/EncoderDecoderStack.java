@@ -128,7 +128,7 @@ final class EncoderDecoderStack implements LayerStack {
     }
 
     @Override public Pass packed(Tape tape, TokenBatch batch, Optional<Filled> filled) {
-        batch.requireSeparate("an encoder's tokens look at what comes after them too");
+        batch.requireSeparate("an encoder's attention is bidirectional");
         int[] starts = batch.starts();
         int[] first = new int[batch.given()]; // the first decoder row of each sequence
         for (int n = 0; n < first.length; n++) { first[n] = writes(batch, n); }

@@ -71,7 +71,7 @@ default_system_message: {else: {system_prompt: "{}"}}
 train_on_inputs: {false: {}, true: {assistant_only_loss: false}}
 special_tokens.pad_token special_tokens.unk_token special_tokens.bos_token: {else: {}}
 special_tokens.eos_token eot_tokens: {note: "A reply ends with the token that the chat template writes."}
-tokens added_tokens_overrides: {else: "Hone adds no tokens to a model: take one that has them in its tokenizer.json."}
+tokens added_tokens_overrides: {else: "Add the tokens first with `hone new --like MODEL --keep_weights --add_tokens …`, then train the new model."}
 group_by_length shuffle_merged_datasets skip_prepare_dataset dataset_exact_deduplication push_dataset_to_hub dataset_processes: {else: {}}
 
 # -------- steps --------
@@ -132,9 +132,16 @@ resume_from_checkpoint: {false: {}, else: {resume: true}}
 auto_resume_from_checkpoints: {false: {}, true: {resume: true}}
 hub_model_id: {later: "`hone push OUT/model {}` uploads the model after the run."}
 use_tensorboard: {else: {tensorboard: "{}"}}
-wandb_project wandb_entity wandb_watch wandb_name wandb_log_model wandb_run_id use_wandb use_swanlab swanlab_project swanlab_mode swanlab_log_completions swanlab_experiment_name swanlab_description swanlab_workspace swanlab_log_model swanlab_completion_log_interval swanlab_completion_max_buffer trackio_project_name trackio_run_name trackio_space_id project_name:
+wandb_project: {else: {report_to: wandb, project: "{}"}}
+use_wandb: {false: {}, true: {report_to: wandb}}
+trackio_project_name: {else: {report_to: trackio, project: "{}"}}
+wandb_name trackio_run_name: {else: {run_name: "{}"}}
+wandb_entity wandb_watch wandb_log_model wandb_run_id trackio_space_id:
   false: {}
-  later: "Hone sends nothing to a tracker; a run's folder has metrics.jsonl, report.html and TensorBoard files."
+  note: "Hone sends only settings and metrics. The tracker's client reads its other options from environment variables."
+use_swanlab swanlab_project swanlab_mode swanlab_log_completions swanlab_experiment_name swanlab_description swanlab_workspace swanlab_log_model swanlab_completion_log_interval swanlab_completion_max_buffer project_name:
+  false: {}
+  later: "The metrics were not sent to this tracker; report_to supports mlflow, wandb and trackio. The run's folder has metrics.jsonl, report.html and TensorBoard files."
 
 # -------- what changes no result --------
 

@@ -78,7 +78,7 @@ use_badam: {false: {}, true: "Hone has no BAdam. lisa_activated_layers trains so
 use_galore use_apollo use_muon: {false: {}, true: "Choose the optimizer with optim: adamw, muon, adafactor and others."}
 deepspeed:
   note: "`hone launch --devices N` needs no DeepSpeed file. If the run does not fit on one device, set sharding: zero1, zero2 or zero3."
-model_class sample_backend kernel_config init_config batching_strategy flash_attn enable_liger_kernel use_unsloth trust_remote_code preprocessing_num_workers dataloader_num_workers preprocessing_batch_size do_train do_eval plot_loss ddp_timeout overwrite_cache tokenized_path ray_num_workers per_device_eval_batch_size gradient_checkpointing_kwargs ddp_find_unused_parameters include_num_input_tokens_seen disable_gradient_checkpointing low_cpu_mem_usage cache_dir hf_hub_token save_only_model use_reentrant_gc upcast_layernorm run_name logging_dir: {else: {}}
+model_class sample_backend kernel_config init_config batching_strategy flash_attn enable_liger_kernel use_unsloth trust_remote_code preprocessing_num_workers dataloader_num_workers preprocessing_batch_size do_train do_eval plot_loss ddp_timeout overwrite_cache tokenized_path ray_num_workers per_device_eval_batch_size gradient_checkpointing_kwargs ddp_find_unused_parameters include_num_input_tokens_seen disable_gradient_checkpointing low_cpu_mem_usage cache_dir hf_hub_token save_only_model use_reentrant_gc upcast_layernorm logging_dir: {else: {}}
 
 # -------- preferences and rewards --------
 
@@ -97,7 +97,7 @@ temperature top_p top_k: same
 
 output_dir: {else: {out: "{}"}}
 overwrite_output_dir: {else: {overwrite: "{}"}}
-logging_steps save_steps save_strategy save_total_limit eval_steps eval_strategy load_best_model_at_end: same
+logging_steps save_steps save_strategy save_total_limit eval_steps eval_strategy load_best_model_at_end run_name: same
 resume_from_checkpoint: {false: {}, else: {resume: true}}
 report_to: {else: {report_to: "{*}"}}
 push_to_hub: {false: {}, later: "`hone push OUT/model org/name` uploads the model after the run."}

@@ -110,7 +110,7 @@ algo.dynamic_filtering_enable dynamic_filtering: {else: {dynamic_sampling: "{}"}
 algo.dynamic_filtering_range dynamic_filtering_reward_range: {note: "dynamic_sampling replaces groups whose rewards are all equal."}
 reward.normalize_enable normalize_reward: {else: {scale_rewards_running: "{}"}}
 reward.stop_properly_penalty_coef: {else: "The reward soft_overlong_punishment penalises long completions."}
-algo.advantage.is_correction_enable algo.advantage.is_correction_type algo.advantage.is_correction_threshold: {note: "Hone samples with the policy's own weights, so no correction is needed."}
+algo.advantage.is_correction_enable algo.advantage.is_correction_type algo.advantage.is_correction_threshold: {note: "Hone samples with the policy's own weights. With max_staleness above 0, importance_sampling_mode corrects for older weights."}
 
 # -------- run --------
 
@@ -121,7 +121,10 @@ ckpt.load_enable load_checkpoint: {false: {}, note: "To continue a run, add resu
 logger.logging_steps logging_steps: {else: {logging_steps: "{}"}}
 eval.steps eval_steps: {-1: {}, else: {eval_steps: "{}"}}
 eval.dataset eval_dataset: {else: {eval_data: "{}"}}
-logger.wandb.key use_wandb wandb_project wandb_run_name: {false: {}, later: "Hone sends nothing to a tracker; a run's folder has metrics.jsonl, report.html and TensorBoard files."}
+# the value may be an API key, which is not copied: the client of Weights & Biases reads WANDB_API_KEY
+logger.wandb.key use_wandb: {false: {}, else: {report_to: wandb}}
+logger.wandb.project wandb_project: {else: {project: "{}"}}
+logger.wandb.run_name wandb_run_name: {else: {run_name: "{}"}}
 
 # -------- what changes no result --------
 
@@ -133,6 +136,6 @@ vllm.enforce_eager enforce_eager vllm.enable_sleep vllm_enable_sleep deepspeed_e
 # -------- not in Hone --------
 
 data.image_key data.max_images_per_prompt actor.freeze_visual_encoder: {else: "Hone trains language models; it reads no images."}
-train.agent_func_path agent_func_path: {else: "Answers are written in one piece here, without an agent's environment."}
+train.agent_func_path agent_func_path: {else: "Python functions cannot run here. Start the agent with environment: agent:COMMAND, or serve its environment by OpenEnv (docs/agents.md)."}
 train.async_enable async_train: {false: {}, true: {max_staleness: 1}}
 train.partial_rollout_enable: {false: {}, note: "All tokens of a completion come from the same weights."}

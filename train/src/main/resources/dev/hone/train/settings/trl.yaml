@@ -1,6 +1,6 @@
-# What the keys of TRL's and transformers' configurations are here, where they are no keys of the same name and meaning;
-# those of accelerate, the alignment handbook, open-r1 and SimPO's scripts too. The class Dialect describes the form. Of two
-# keys that set a third one, the later one here wins. TrlKeysTest walks through all fields of TRL's classes.
+# Keys of TRL, transformers, accelerate, the alignment handbook, open-r1 and SimPO's scripts that have another name or
+# meaning in Hone. The class Dialect describes the form. If two keys set the same one of Hone, the later one in this file
+# wins. TrlKeysTest checks all fields of TRL's classes.
 
 # -------- model --------
 
@@ -19,7 +19,7 @@ use_cpu no_cuda: {false: {}, true: {device: cpu}}
 attn_implementation use_flash_attention_2: {else: {}}
 model_revision: {main: {}, else: {model: "{model}@{}"}}
 model_code_revision: {else: {}}
-trust_remote_code: {false: {}, note: "No code from a model's folder is run; Hone knows the families that the README lists."}
+trust_remote_code: {false: {}, note: "No code from a model's folder is run; docs/models.md lists the supported families."}
 model_init_kwargs ref_model_init_kwargs: {else: "Write dtype, device and similar options as top-level keys."}
 teacher_model_init_kwargs: {else: "Write teacher_dtype and teacher_quantisation as top-level keys."}
 tokenizer_name tokenizer_name_or_path: {else: "The tokenizer is the one in the model's folder: put its files there."}
@@ -126,7 +126,7 @@ num_machines machine_rank main_process_ip main_process_port main_process_address
 zero_stage: {0: {}, 1: {sharding: zero1}, 2: {sharding: zero2}, 3: {sharding: zero3}}
 ds3_gather_for_generation: {else: {}}
 
-# -------- checkpoints, evaluation and what is told --------
+# -------- checkpoints, evaluation and logging --------
 
 save_strategy: {best: {save_strategy: "no"}, false: {save_strategy: "no"}}
 eval_strategy evaluation_strategy: {false: {eval_strategy: "no"}}
@@ -135,14 +135,14 @@ do_train do_eval do_predict: {else: {}}
 logging_first_step logging_nan_inf_filter: {else: {}}
 per_device_eval_batch_size eval_accumulation_steps eval_do_concat_batches eval_use_gather_object batch_eval_metrics prediction_loss_only include_for_metrics: {else: {}}
 eval_delay: {0: {}, 0.0: {}, else: "Evaluations begin with the first epoch, or the first eval_steps."}
-metric_for_best_model: {loss: {}, eval_loss: {}, else: "The best model is that with the least eval_loss; leave it out."}
-greater_is_better: {false: {}, else: "The best model is that with the least eval_loss; leave it out."}
+metric_for_best_model: {loss: {}, eval_loss: {}}
 save_only_model: {false: {}, note: "Checkpoints include the optimizer state, so that a run can resume; save_strategy no writes only the last."}
 save_safetensors save_on_each_node enable_jit_checkpoint: {else: {}}
 ignore_data_skip restore_callback_states_from_checkpoint: {false: {}, note: "A resumed run always restores its exact state and position in the data."}
 push_to_hub: {false: {}, later: "the model was not uploaded; hone push {out}/model {hub_model_id|'org/name'} does it"}
 hub_model_id hub_strategy hub_token hub_private_repo hub_always_push hub_revision hub_model_revision push_to_hub_revision push_to_hub_model_id push_to_hub_organization push_to_hub_token: {else: {}}
-trackio_space_id trackio_bucket_id trackio_static_space_id wandb_project wandb_entity wandb_run_group: {else: {}}
+trackio_space_id trackio_bucket_id trackio_static_space_id wandb_entity wandb_run_group: {else: {}}
+wandb_project: {else: {project: "{}"}}
 logging_dir: {note: "TensorBoard files are written to out."}
 disable_tqdm log_level log_level_replica log_on_each_node: {else: {}}
 
@@ -157,7 +157,7 @@ sync_ref_model: {false: {}, else: "This method does not update the reference mod
 ref_model_mixup_alpha ref_model_sync_steps: {else: {}}
 gamma_beta_ratio: {else: {simpo_gamma: "= {} * {beta|'2'}"}}
 
-# -------- answers of the policy's own --------
+# -------- sampled completions --------
 
 steps_per_generation: {else: {num_mini_batches: "= {} / {gradient_accumulation_steps|'1'}"}}
 generation_batch_size: {else: {num_mini_batches: "= {} / {per_device_train_batch_size|'8'} / {gradient_accumulation_steps|'1'}"}}
@@ -187,7 +187,7 @@ loss_type: {chunked_nll: {loss_type: nll}, nll: {}, sigmoid: {}, else: "This met
 multi_objective_aggregation: {sum_then_normalize: {}, else: "Rewards are added up first, by their weights, then compared."}
 use_adaptive_entropy: {false: {}, else: "The weight of the entropy bonus is constant: entropy_coef."}
 entropy_coef_min entropy_coef_max entropy_coef_delta entropy_target: {else: {}}
-max_tool_calling_iterations: {else: "Answers call no tools."}
+max_tool_calling_iterations: {else: "Tools come from the setting environment. Limit its episodes with max_turns: this value plus 1 for the final reply."}
 log_completions_hub_repo log_unique_prompts log_multimodal num_completions_to_print num_sample_generations wandb_log_unique_prompts:
   true: {}
   false: {}

@@ -43,9 +43,12 @@ class AsynchronousRunTest {
     void runs() { runs = OnlineRuns.in(folder); }
 
     @AfterEach
-    void noThreadIsLeft() {
-        assertThat(Thread.getAllStackTraces().keySet()).extracting(Thread::getName)
-                .noneMatch(name -> name.startsWith("rollouts"));
+    void noThreadIsLeft() throws InterruptedException {
+        for (Thread thread : Thread.getAllStackTraces().keySet()) {
+            if (thread.getName().startsWith("rollouts")) { // an executor counts as ended just before its threads do
+                assertThat(thread.join(Duration.ofSeconds(10))).as(thread.getName()).isTrue();
+            }
+        }
     }
 
     private RunSummary run(String line, String out, BooleanSupplier stop, RewardFunction reward, String... more) {
