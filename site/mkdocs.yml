@@ -20,6 +20,7 @@ nav:
   - Home: index.md
   - Start:
       - Install: install.md
+      - Common questions: questions.md
       - Choose a method: choosing.md
       - Data: data.md
       - Data files: data-files.md
@@ -29,6 +30,7 @@ nav:
       - Preferences and reward models: preferences.md
       - Reinforcement learning: reinforcement-learning.md
       - Rewards: rewards.md
+      - Tools and environments: agents.md
       - Distillation: distillation.md
       - Adapters: adapters.md
       - Memory: memory.md
