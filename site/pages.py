@@ -50,6 +50,8 @@ def on_files(files, config):
         else:
             text = f"# {path}\n\n````{LANGUAGES.get(pathlib.Path(path).suffix, 'text')}\n{text}\n````\n"
         files.append(File.generated(config, page_of(path), content=text))
+    # build.sh replaces this page with the Javadoc
+    files.append(File.generated(config, "api/index.html", content="<p>Run site/build.sh to add the Javadoc.</p>"))
     return files
 
 
