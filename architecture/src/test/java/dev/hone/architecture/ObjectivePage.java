@@ -7,15 +7,22 @@ import dev.hone.cli.main.Main;
 import dev.hone.config.Descriptions;
 import dev.hone.config.SettingGroup;
 import dev.hone.objective.Need;
+import dev.hone.objective.policy.Lagrangian;
 import dev.hone.objective.registry.Objectives;
 
-/** The page of one objective, generated from its record, Javadoc, help text and metrics. */
+/**
+ * The page of one objective, generated from its record, Javadoc, help text and metrics. A record or enum that several
+ * objectives use is described on the page of the first one; the other pages link to it.
+ */
 final class ObjectivePage {
     static final String BORDER = "<!-- Above: made from the code. Below: written by hand, and kept. -->\n";
     private static final String MODULE = "objective";
     private static final String TESTS = "objective/src/test/java/dev/hone/objective/";
+    private static final Path GENERAL_TEST = Project.root().resolve(TESTS + "registry/ObjectivesTest.java");
     private static final String CHOICES = "Choices where sources differ:";
     private static final Pattern CHOICE = Pattern.compile(";\\s+(?![^(]*\\))");
+    private static final Pattern RANGE = Pattern.compile("(?m)^(\\| `\\w+` \\| [^|]+)( \\| .*)"
+            + " A (?:whole )?number (?:of )?((?:above|at|between) [^|]*)\\. \\|$");
     private final Objectives.Entry entry;
     private final Manual manual;
 
@@ -24,29 +31,84 @@ final class ObjectivePage {
         this.manual = Main.COMMANDS.require(entry.name()).manual();
     }
 
-    private static String title(Class<?> type) {
-        String group = type.getAnnotation(SettingGroup.class).value().replaceFirst("^Objective: ", "");
-        return group.substring(0, 1).toUpperCase(Locale.ROOT) + group.substring(1);
+    /** Objectives on labelled data, then the objectives on rewards that have a command. */
+    static List<Objectives.Entry> objectives() {
+        return Stream.concat(Objectives.all().stream(),
+                Objectives.online().stream().filter(entry -> !entry.extraSettings().isEmpty())).toList();
     }
 
-    /** The generated part, up to the border. */
-    String text() {
-        Explanation explanation = explanation(entry.type());
-        return "# " + entry.name() + "\n\n" + capital(entry.summary()) + ".\n\n" + explanation.text() + "\n"
-                + use() + settings() + explanation.choices("##") + reads() + metrics() + checks() + "\n" + BORDER;
+    private static Stream<Class<? extends Record>> records(Objectives.Entry entry) {
+        return Stream.concat(Stream.of(entry.type()), entry.extraSettings().stream());
+    }
+
+    private static Stream<RecordComponent> enumSettings(Class<? extends Record> record) {
+        return Arrays.stream(record.getRecordComponents()).filter(component -> element(component).isEnum());
+    }
+
+    /** The name of the page that describes a record or an enum. */
+    private static String home(Class<?> type) {
+        return objectives().stream().filter(entry -> records(entry).anyMatch(record -> record == type
+                || enumSettings(record).anyMatch(component -> element(component) == type)))
+                .findFirst().orElseThrow().name();
+    }
+
+    private boolean describes(Class<?> type) { return home(type).equals(entry.name()); }
+
+    private static String sectionLink(String label, Class<?> type, String heading) {
+        String anchor = heading.toLowerCase(Locale.ROOT).replaceAll("[^\\p{L}\\p{N} _-]", "").replace(' ', '-');
+        return "[" + label + "](" + home(type) + ".md#" + anchor + ")";
+    }
+
+    private static String key(RecordComponent component) {
+        return component.getName().replaceAll("([A-Z])", "_$1").toLowerCase(Locale.ROOT);
+    }
+
+    private static String title(Class<?> type) {
+        return capital(type.getAnnotation(SettingGroup.class).value().replaceFirst("^Objective: ", ""));
     }
 
     private static String capital(String text) {
         return text.substring(0, 1).toUpperCase(Locale.ROOT) + text.substring(1);
     }
 
-    /** When to use the method: the first paragraph of its help text. */
-    String when() { return manual.purpose().split("\n\n")[0].replace('\n', ' '); }
+    /** The generated part, up to the border. */
+    String text() {
+        boolean variant = !describes(entry.type());
+        Explanation loss = explanation(entry.type());
+        return "# " + entry.name() + "\n\n" + (variant ? variant(loss) : loss.text()) + "\n" + use() + settings()
+                + (variant ? "" : loss.choices("##") + metrics()) + code() + "\n" + BORDER;
+    }
 
+    /** The introduction of a method with the loss of another one: its own part first, then the formula of the loss. */
+    private String variant(Explanation loss) {
+        String own = entry.extraSettings().stream().filter(this::introduces)
+                .map(type -> explanation(type).text()).collect(Collectors.joining("\n\n"));
+        String home = home(entry.type());
+        int formula = loss.text().indexOf("\n```\n\n", loss.text().indexOf("```") + 1);
+        return (own.isEmpty() ? capital(entry.summary()) + "." : own) + "\n\nThe loss and its metrics come from ["
+                + home + "](" + home + ".md). " + (formula < 0 ? loss.text() : loss.text().substring(0, formula + 4));
+    }
+
+    /** Whether this record is the only difference from another method, so that the page begins with it. */
+    private boolean introduces(Class<?> type) {
+        return !describes(entry.type())
+                && objectives().stream().filter(other -> other.extraSettings().contains(type)).count() == 1;
+    }
+
+    /** The first two paragraphs of the help text describe when to use the method and a row of its data. */
     private String use() {
-        String row = manual.purpose().split("\n\n")[1].replaceAll("\\s+", " ").replaceFirst("(\\{.*})", "`$1`");
-        return "\n## Use\n\n" + when() + "\n\n```\n./" + manual.examples().getFirst() + "\n```\n\n" + row
-                + " ([all formats](../data.md)).\n";
+        String[] paragraphs = manual.purpose().split("\n\n");
+        String row = paragraphs[1].replaceAll("\\s+", " ").replaceFirst("(\\{.*})", "`$1`")
+                .replaceFirst("^[^:`]*:", "[Data](../data.md):");
+        return "\n## Use\n\n" + paragraphs[0].replace('\n', ' ').replaceAll("\\bhone [a-z][a-z-]*", "`$0`")
+                + "\n\n```\n./" + example() + "\n```\n\n" + row + "\n";
+    }
+
+    /** The first example of the help text. Methods on rewards share it, but a method with a cost limit needs a cost. */
+    private String example() {
+        String example = manual.examples().getFirst();
+        boolean lacksCost = entry.extraSettings().contains(Lagrangian.class) && !example.contains("--cost");
+        return lacksCost ? example + " --cost_model runs/cost/model" : example;
     }
 
     /**
@@ -78,30 +140,37 @@ final class ObjectivePage {
     }
 
     private String settings() {
-        StringBuilder text = new StringBuilder("\n## Settings\n\n`hone help ").append(entry.name())
-                .append("` also lists the [settings of training](../settings.md).\n\n")
-                .append(settings(entry.type(), "###"));
+        String shared = records(entry).filter(type -> !describes(type))
+                .map(type -> type == entry.type()
+                        ? sectionLink("loss", type, "Settings")
+                        : sectionLink(title(type).toLowerCase(Locale.ROOT), type, title(type)))
+                .map(link -> link + ", ").collect(Collectors.joining());
+        StringBuilder text = new StringBuilder("\n## Settings\n\nShared settings: " + shared)
+                .append("[training](../settings.md).\n");
+        if (describes(entry.type())) { text.append(settings(entry.type(), "###")); }
         for (Class<? extends Record> type : entry.extraSettings()) {
+            if (!describes(type)) { continue; }
             Explanation explanation = explanation(type);
-            text.append("\n### ").append(title(type)).append("\n\n").append(explanation.text()).append("\n\n")
+            text.append("\n### ").append(title(type)).append('\n')
+                    .append(introduces(type) ? "" : "\n" + explanation.text() + "\n")
                     .append(settings(type, "####")).append(explanation.choices("####"));
         }
         return text.toString();
     }
 
+    /** The table of a record. Ranges are next to the type, and a link replaces the list of an enum's values. */
     private String settings(Class<? extends Record> record, String heading) {
-        RecordComponent[] components = record.getRecordComponents();
-        StringBuilder text = new StringBuilder(components.length == 0
-                ? "This method has no additional settings.\n"
-                : Descriptions.markdownTable(record));
-        for (RecordComponent component : components) {
-            Class<?> type = element(component.getGenericType());
-            if (type.isEnum()) {
-                String key = component.getName().replaceAll("([A-Z])", "_$1").toLowerCase(Locale.ROOT);
-                text.append("\n").append(heading).append(" Values of ").append(key).append("\n\n").append(values(type));
-            }
+        if (record.getRecordComponents().length == 0) { return ""; }
+        String table = RANGE.matcher(Descriptions.markdownTable(record)).replaceAll("$1 ($3)$2 |");
+        StringBuilder values = new StringBuilder();
+        for (RecordComponent component : enumSettings(record).toList()) {
+            Class<?> type = element(component);
+            String title = "Values of " + key(component);
+            table = table.replaceFirst("(?m)^(\\| `" + key(component) + "` \\| )([^|]+)( \\| .*) One of [^|]*\\. \\|$",
+                    "$1" + sectionLink("$2", type, title) + "$3 |");
+            if (describes(type)) { values.append("\n" + heading + " " + title + "\n\n" + values(type)); }
         }
-        return text.toString();
+        return "\n" + table + values;
     }
 
     private String values(Class<?> type) {
@@ -116,46 +185,53 @@ final class ObjectivePage {
         return text.toString();
     }
 
-    /** The inputs of the objective, as one sentence. */
-    private String inputs() {
-        return DocMarkdown.first(comment(ObjectiveMetrics.inputs(entry.type()), ""), this::link);
-    }
-
-    private String reads() {
-        Class<?> inputs = ObjectiveMetrics.inputs(entry.type());
-        StringBuilder text = new StringBuilder("\n## Inputs\n\n")
-                .append(source(outermost(inputs).getSimpleName(), inputs.getSimpleName()).orElseThrow())
-                .append(": ").append(inputs()).append('\n');
-        List<Need> needs = entry.make().needs().stream().sorted().toList();
-        if (!needs.isEmpty()) { text.append("\nAdditional inputs with the default settings:\n\n"); }
-        for (Need need : needs) {
-            text.append("* `").append(need).append("`: ")
-                    .append(DocMarkdown.body(comment(Need.class, "." + need.name()), this::link)).append('\n');
-        }
-        return text.toString();
-    }
-
     private String metrics() {
         List<String> names = ObjectiveMetrics.of(entry.make());
         return names.isEmpty()
                 ? ""
-                : "\n## Metrics\n\nWith the default settings, in addition to the loss: "
-                        + names.stream().map(name -> "`" + name + "`").collect(Collectors.joining(", ")) + ".\n";
+                : "\n## Metrics\n\n" + names.stream().map(name -> "`" + name + "`").collect(Collectors.joining(", "))
+                        + "\n";
     }
 
-    private String checks() {
+    private String code() {
+        String type = entry.type().getSimpleName();
+        String inputs = Stream.concat(Stream.of(inputs().getSimpleName()), needs().stream().map(Need::name))
+                .map(name -> "`" + name + "`").collect(Collectors.joining(", "));
+        String tests = tests().stream().map(ObjectivePage::testLink).collect(Collectors.joining(", "));
+        return "\n## Code\n\n" + source(type, type).orElseThrow() + " reads the [inputs](README.md#inputs) " + inputs
+                + "." + (tests.isEmpty() ? "" : " Tests: " + tests + ".") + "\n";
+    }
+
+    private Class<?> inputs() { return ObjectiveMetrics.inputs(entry.type()); }
+
+    private List<Need> needs() { return entry.make().needs().stream().sorted().toList(); }
+
+    /** The tests that name this objective, except the test of all objectives. */
+    private List<Path> tests() {
         Pattern named = Pattern.compile("\\bnew " + entry.type().getSimpleName() + "\\b|\\b"
                 + entry.type().getSimpleName() + "\\.class\\b|\"" + entry.name() + "\"");
-        StringBuilder text = new StringBuilder("\n## Code and tests\n\n* ")
-                .append(source(entry.type().getSimpleName(), entry.type().getSimpleName()).orElseThrow()).append("\n");
-        for (Path test : Project.files(Project.root().resolve(TESTS), "Test.java")) {
-            String name = test.getFileName().toString().replace(".java", "");
-            if (name.equals("ObjectivesTest") || named.matcher(Project.read(test)).find()) {
-                text.append("* [").append(name).append("](../../").append(Project.name(test)).append(")").append(
-                        SourceDocs.of(test).find(name).map(doc -> ": " + DocMarkdown.body(doc, this::link)).orElse(""))
-                        .append('\n');
-            }
-        }
+        return Project.files(Project.root().resolve(TESTS), "Test.java").stream()
+                .filter(test -> !test.equals(GENERAL_TEST) && named.matcher(Project.read(test)).find()).toList();
+    }
+
+    private static String testName(Path test) { return test.getFileName().toString().replace(".java", ""); }
+
+    private static String testLink(Path test) { return "[" + testName(test) + "](../../" + Project.name(test) + ")"; }
+
+    /** The sections of the index that describe each input and each test once. */
+    static String inputsAndTests() {
+        List<ObjectivePage> pages = objectives().stream().map(ObjectivePage::new).toList();
+        UnaryOperator<String> links = name -> source(name, name).orElse("`" + name.replace('#', '.') + "`");
+        StringBuilder text = new StringBuilder("## Inputs\n\n| input | content |\n|---|---|\n");
+        pages.stream().map(ObjectivePage::inputs).distinct().forEach(type -> text.append("| "
+                + source(outermost(type).getSimpleName(), type.getSimpleName()).orElseThrow() + " | "
+                + DocMarkdown.first(comment(type, ""), links) + " |\n"));
+        pages.stream().flatMap(page -> page.needs().stream()).distinct().sorted().forEach(need -> text.append(
+                "| `" + need + "` | " + DocMarkdown.body(comment(Need.class, "." + need.name()), links) + " |\n"));
+        text.append("\n## Tests\n\n");
+        Stream.concat(Stream.of(GENERAL_TEST), pages.stream().flatMap(page -> page.tests().stream())).distinct()
+                .forEach(test -> SourceDocs.of(test).find(testName(test)).ifPresent(
+                        doc -> text.append("* " + testLink(test) + ": " + DocMarkdown.body(doc, links) + "\n")));
         return text.toString();
     }
 
@@ -184,6 +260,8 @@ final class ObjectivePage {
     private static Class<?> outermost(Class<?> type) {
         return type.isMemberClass() ? outermost(type.getEnclosingClass()) : type;
     }
+
+    private static Class<?> element(RecordComponent component) { return element(component.getGenericType()); }
 
     private static Class<?> element(Type type) {
         return type instanceof ParameterizedType generic

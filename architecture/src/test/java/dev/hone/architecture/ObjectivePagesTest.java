@@ -15,11 +15,7 @@ class ObjectivePagesTest {
             + " -Dsurefire.failIfNoSpecifiedTests=false -Dhone.docs=write";
     private static final String INDEX = "README";
 
-    /** Those on labelled data, and those on rewards that have a command. */
-    static List<Objectives.Entry> objectives() {
-        return Stream.concat(Objectives.all().stream(),
-                Objectives.online().stream().filter(entry -> !entry.extraSettings().isEmpty())).toList();
-    }
+    static List<Objectives.Entry> objectives() { return ObjectivePage.objectives(); }
 
     @ParameterizedTest
     @MethodSource("objectives")
@@ -60,22 +56,22 @@ class ObjectivePagesTest {
                 """
                         # Training methods
 
-                        Each method is a command, such as `hone dpo`. Its page has the formula, the paper, an example and the settings. [Choosing a method](../choosing.md) compares
-                        them with measured results.
+                        Each method is a command, such as `hone dpo`. Its page has the formula, the paper, an example and the settings.
+                        [Choosing a method](../choosing.md) compares the methods.
 
-                        | method | description | when |
-                        |---|---|---|
+                        | method | description |
+                        |---|---|
                         """);
         for (Objectives.Entry entry : objectives()) {
             text.append("| [").append(entry.name()).append("](").append(entry.name()).append(".md) | ")
-                    .append(entry.summary()).append(" | ").append(new ObjectivePage(entry).when()).append(" |\n");
+                    .append(entry.summary()).append(" |\n");
         }
-        return text
-                .append("""
+        return text.append("""
 
-                        These pages are generated from the records in `objective/` and their Javadoc. [CONTRIBUTING.md](../../CONTRIBUTING.md#add-an-objective) describes how to add a method.
+                The pages list the metrics and inputs of the default settings; every method also reports its loss. They are
+                generated from the records in `objective/` and their Javadoc ([add a method](../../CONTRIBUTING.md#add-an-objective)).
 
-                        """)
+                """).append(ObjectivePage.inputsAndTests()).append('\n')
                 .append(ObjectivePage.BORDER).toString();
     }
 }
