@@ -7,7 +7,6 @@ import dev.hone.cli.main.Main;
 import dev.hone.config.Descriptions;
 import dev.hone.config.SettingGroup;
 import dev.hone.objective.Need;
-import dev.hone.objective.policy.Lagrangian;
 import dev.hone.objective.registry.Objectives;
 
 /**
@@ -101,14 +100,7 @@ final class ObjectivePage {
         String row = paragraphs[1].replaceAll("\\s+", " ").replaceFirst("(\\{.*})", "`$1`")
                 .replaceFirst("^[^:`]*:", "[Data](../data.md):");
         return "\n## Use\n\n" + paragraphs[0].replace('\n', ' ').replaceAll("\\bhone [a-z][a-z-]*", "`$0`")
-                + "\n\n```\n./" + example() + "\n```\n\n" + row + "\n";
-    }
-
-    /** The first example of the help text. Methods on rewards share it, but a method with a cost limit needs a cost. */
-    private String example() {
-        String example = manual.examples().getFirst();
-        boolean lacksCost = entry.extraSettings().contains(Lagrangian.class) && !example.contains("--cost");
-        return lacksCost ? example + " --cost_model runs/cost/model" : example;
+                + "\n\n```\n./" + manual.examples().getFirst() + "\n```\n\n" + row + "\n";
     }
 
     /**

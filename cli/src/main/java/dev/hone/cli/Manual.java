@@ -40,7 +40,7 @@ public record Manual(String name, String summary, String usage, String purpose, 
 
     /** Values of the places in the texts of a command. */
     private static Map<String, String> places(String name) {
-        Map<String, String> places = new LinkedHashMap<>(Map.of("name", name));
+        Map<String, String> places = new LinkedHashMap<>(Map.of("name", name, "flags", ""));
         if (section("methods").get(name) instanceof Map<?, ?> method) {
             method.forEach((key, value) -> places.put(String.valueOf(key), String.valueOf(value)));
             places.put("row", String.valueOf(section("rows").get(method.get("data"))));

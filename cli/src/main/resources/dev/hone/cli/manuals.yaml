@@ -165,8 +165,8 @@ rewarded:
     read the other columns of a row, such as a reference answer. docs/objectives/{name}.md has the formula and all
     settings of the method. The output files are those of hone sft and rollouts.jsonl.
   examples:
-    - hone {name} --model models/chat --data questions.jsonl --out runs/{name} --reward numeric_match
-    - hone {name} --model models/chat --data questions.jsonl --out runs/{name} --reward_model runs/reward/model
+    - hone {name} --model models/chat --data questions.jsonl --out runs/{name} --reward numeric_match{flags}
+    - hone {name} --model models/chat --data questions.jsonl --out runs/{name} --reward_model runs/reward/model{flags}
 
 train:
   summary: choose the training method from the data and settings, and train
@@ -497,6 +497,7 @@ config:
     - hone config import their.yaml > mine.yaml
 
 # For each method: when to use it, and the file in its examples. {use}, {data} and {row} stand for them in the texts.
+# {flags} adds the settings that only this method requires to the examples.
 methods:
   sft:
     data: demonstrations
@@ -604,6 +605,7 @@ methods:
       hone grpo or hone rloo.
   ppo-lag:
     data: questions
+    flags: ' --cost_model runs/cost/model'
     use: |-
       Use it if you have a reward to increase and a cost, such as harm, that must stay below a limit.
   nlpo:
