@@ -66,12 +66,14 @@ class ObjectivePagesTest {
             text.append("| [").append(entry.name()).append("](").append(entry.name()).append(".md) | ")
                     .append(entry.summary()).append(" |\n");
         }
-        return text.append("""
+        return text
+                .append("""
 
-                The pages list the metrics and inputs of the default settings; every method also reports its loss. They are
-                generated from the records in `objective/` and their Javadoc ([add a method](../../CONTRIBUTING.md#add-an-objective)).
+                        The pages list the metrics and inputs of the default settings; every method also reports its loss. They are
+                        generated from the records in `objective/` and their Javadoc ([add a method](../../CONTRIBUTING.md#add-an-objective)).
 
-                """).append(ObjectivePage.inputsAndTests()).append('\n')
+                        """)
+                .append(ObjectivePage.inputsAndTests()).append('\n')
                 .append(ObjectivePage.BORDER).toString();
     }
 }

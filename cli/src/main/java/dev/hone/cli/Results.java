@@ -35,7 +35,9 @@ public final class Results implements AutoCloseable {
     }
 
     /** A part of a summary for a number of rows; empty for 0. */
-    public static String remark(long count, String description) { return count == 0 ? "" : "; " + count + " " + description; }
+    public static String remark(long count, String description) {
+        return count == 0 ? "" : "; " + count + " " + description;
+    }
 
     public void write(Map<String, ?> row) {
         String line = JSON.writeValueAsString(row);

@@ -147,7 +147,8 @@ class HubTest {
         assertThat(model().resolve("model.safetensors")).hasBinaryContent(WEIGHTS);
         server.put("models/org/other", Access.ALL, Map.of("model.safetensors", Arrays.copyOf(WEIGHTS, 1 << 19)));
         server.cut(5);
-        refused(Names.MODEL, "org/other", "model.safetensors of org/other could not be downloaded", "downloaded data is kept");
+        refused(Names.MODEL, "org/other", "model.safetensors of org/other could not be downloaded",
+                "downloaded data is kept");
         try (Stream<Path> blobs = Files.list(home.resolve("hub/models--org--other/blobs"))) {
             assertThat(blobs).singleElement().asString().endsWith(".incomplete");
         }

@@ -81,7 +81,7 @@ public final class GgufTokenizer {
         if (tokens.isEmpty() || !types.isEmpty() && types.size() != tokens.size()) {
             throw new DataException(
                     "the file has %d tokens with %d types, expected one type for each: download it again"
-                    .formatted(tokens.size(), types.size()));
+                            .formatted(tokens.size(), types.size()));
         }
         ObjectNode root = switch (kind) {
             case "gpt2" -> byteLevel(keys);
@@ -299,8 +299,10 @@ public final class GgufTokenizer {
         for (JsonNode step : steps(root, "pre_tokenizer")) {
             switch (step.path("type").asString("")) {
                 case "Split" -> patterns.add(step.path("pattern").path("Regex").asString("")
-                        + (step.path("behavior").asString("").equals("Isolated") ? "" : " with a behavior other than"
-                        + " Isolated"));
+                        + (step.path("behavior").asString("").equals("Isolated")
+                                ? ""
+                                : " with a behavior other than"
+                                        + " Isolated"));
                 case "Digits" -> patterns.add(step.path("individual_digits").asBoolean(false) ? DIGIT : DIGIT + "+");
                 case "ByteLevel" -> {
                     if (step.path("use_regex").asBoolean(true)) { patterns.add(GPT2); }

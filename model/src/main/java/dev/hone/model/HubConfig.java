@@ -236,8 +236,10 @@ public final class HubConfig {
     private List<Double> factors(JsonNode given, String key, int pairs) {
         List<Double> factors = new ArrayList<>();
         given.path(key).forEach(factor -> factors.add(positive(key, factor)));
-        if (factors.size() != pairs) { throw wrong(key, given.path(key), pairs + " numbers, one for each pair of rotary"
-                + " dimensions"); }
+        if (factors.size() != pairs) {
+            throw wrong(key, given.path(key), pairs + " numbers, one for each pair of rotary"
+                    + " dimensions");
+        }
         return factors;
     }
 

@@ -84,7 +84,8 @@ public record Device(Kind kind, int index) {
                 "a GPU with free memory: %.1f of %.1f GiB are free", free / (double) (1 << 30),
                 all / (double) (1 << 30)),
                 "Another process is using its memory: nvidia-smi shows which. Stop it, or choose another"
-                        + " device.").done();
+                        + " device.")
+                .done();
     }
 
     /**

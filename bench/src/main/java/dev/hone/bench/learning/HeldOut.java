@@ -82,7 +82,8 @@ final class HeldOut implements AutoCloseable {
             means.put("tokens", rollouts.stream().mapToInt(it -> it.completionIds().length).average().orElseThrow());
             means.put("ended", rollouts.stream().mapToInt(it -> it.stop() == StopReason.END_TOKEN ? 1 : 0).average()
                     .orElseThrow());
-            Files.write(examplesFile, inputs.stream().limit(EXAMPLE_ANSWERS).map(it -> it.prompt() + " |" + it.completion()).toList());
+            Files.write(examplesFile,
+                    inputs.stream().limit(EXAMPLE_ANSWERS).map(it -> it.prompt() + " |" + it.completion()).toList());
             return means;
         }
     }

@@ -83,8 +83,9 @@ final class Report {
         List<Measure> measures = part.measures();
         page.add("### " + part.name() + ": " + part.task().title());
         page.add("");
-        part.task().preparationMetrics().forEach((name, share) -> page.add(String.format(Locale.ROOT, "%s: right on %.1f %%%n",
-                name, 100 * share)));
+        part.task().preparationMetrics()
+                .forEach((name, share) -> page.add(String.format(Locale.ROOT, "%s: right on %.1f %%%n",
+                        name, 100 * share)));
         Measure each = part.bounded() ? Measure.COST : Measure.REWARD;
         page.add("| | " + measures.stream().map(it -> it.title).collect(Collectors.joining(" | ")) + " | " + each.title
                 + " of each seed |");

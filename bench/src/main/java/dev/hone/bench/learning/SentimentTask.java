@@ -41,8 +41,9 @@ final class SentimentTask {
         for (String name : List.of("reward", "judge")) {
             preparationMetrics.put(name, accuracy(RunHistory.read(folder.resolve(name + "/metrics.jsonl"))));
         }
-        preparationMetrics.put("bayes", test.stream().mapToInt(s -> bayes.probability(s.text()) > 0.5 == (s.label() == 1) ? 1 : 0)
-                .average().orElseThrow());
+        preparationMetrics.put("bayes",
+                test.stream().mapToInt(s -> bayes.probability(s.text()) > 0.5 == (s.label() == 1) ? 1 : 0)
+                        .average().orElseThrow());
         String reward = PROBABILITY.formatted("reward", folder.resolve("reward/model"));
         String judge = PROBABILITY.formatted("judge", folder.resolve("judge/model"));
         return new Task("sentiment", "positive film reviews", folder.resolve("base/model"),

@@ -69,7 +69,7 @@ public final class EpisodesCommand extends Command {
                 Results results = new Results(Optional.of(settings.out()), terminal::result)) {
             ChatTemplate template = generator.model().template().orElseThrow(() -> new DataException(
                     "the model has no chat template, which is needed to format tool results: choose one with"
-                    + " chat_template"));
+                            + " chat_template"));
             Policy policy = new Policy(generator.engine(), generator.model().tokenizer(), template);
             Tally tally = new Tally();
             for (int from = 0; from < rows.size(); from += TOGETHER) {

@@ -62,7 +62,8 @@ class PublicRecipesTest {
         List<Config> configs = List.of(
                 reader.bind(with(Map.of("report_to", "wandb", "wandb_project", "p", "run_name", "n")), ""),
                 converted(new Recipe("", "sft", "axolotl", Map.of("base_model", "m", "datasets",
-                        List.of(Map.of("path", "d")), "wandb_project", "p", "wandb_name", "n"), null, null, null), reader),
+                        List.of(Map.of("path", "d")), "wandb_project", "p", "wandb_name", "n"), null, null, null),
+                        reader),
                 converted(new Recipe("", "sft", "OpenRLHF", null, "openrlhf.cli.train_sft --pretrain m --dataset d"
                         + " --use_wandb a-secret --wandb_project p --wandb_run_name n", null, null), reader));
         assertThat(configs).allSatisfy(config -> assertThat(config.toMap()).containsEntry("report_to", List.of("wandb"))

@@ -117,7 +117,8 @@ class PipelineCommandTest {
 
         Cli settings = run(file(stage("sft", "rows.jsonl", "max_steps: 2"), second));
         ended(settings);
-        assertThat(settings.err()).contains("[1/2] sft: runs again, because max_steps changed", "[2/2] dpo: runs again");
+        assertThat(settings.err()).contains("[1/2] sft: runs again, because max_steps changed",
+                "[2/2] dpo: runs again");
         assertThat(written("sft")).isGreaterThan(sft);
     }
 

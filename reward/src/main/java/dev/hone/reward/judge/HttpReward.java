@@ -101,8 +101,10 @@ public final class HttpReward implements BatchReward, AutoCloseable {
             return Score.dense(values);
         }
         return Score
-                .unusable(node.isNull() ? "the service returned no score" : "the service returned a score that is not a"
-                        + " number");
+                .unusable(node.isNull()
+                        ? "the service returned no score"
+                        : "the service returned a score that is not a"
+                                + " number");
     }
 
     @Override public void close() { service.close(); }

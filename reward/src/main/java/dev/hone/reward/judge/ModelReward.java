@@ -278,7 +278,7 @@ public final class ModelReward implements BatchReward, AutoCloseable {
                     "another for " + path, "Only hone prm trains models that judge steps.")
                     .require(chosen != Output.EXPECTED || model.labels() > 1, "output", "expected",
                             "another for " + path,
-                                    "The model has one label; hone reward-bins trains models with several.")
+                            "The model has one label; hone reward-bins trains models with several.")
                     .require(chosen.ofLabel || label.isEmpty(), "label", label, "no label with output " + chosen,
                             "This output uses all labels.")
                     .require(chosen == Output.STEPS || steps == Steps.MIN, "steps", steps, "nothing for " + path,

@@ -55,7 +55,7 @@ final class Constraints {
         if (parameters.isEmpty()) {
             throw new IllegalArgumentException(
                     "tool_choice requires a call of " + request.choice().name().orElse("a tool")
-                    + ", expected one of the tools " + parameters(request.tools()).keySet());
+                            + ", expected one of the tools " + parameters(request.tools()).keySet());
         }
         ForcedCall call = ForcedCall.of(parameters, template);
         return forced

@@ -143,8 +143,10 @@ public final class SafetensorsFile implements AutoCloseable {
         long most = Math.min(LONGEST_HEADER, room);
         if (length < 0 || length > most) {
             throw found("a header of " + Long.toUnsignedString(length) + " bytes", "at most " + most
-                    + (room < LONGEST_HEADER ? " (the file size after the length"
-                    + " field)" : " (the limit of the format)"),
+                    + (room < LONGEST_HEADER
+                            ? " (the file size after the length"
+                                    + " field)"
+                            : " (the limit of the format)"),
                     file, forFile(first));
         }
         byte[] json = in.readNBytes((int) length);

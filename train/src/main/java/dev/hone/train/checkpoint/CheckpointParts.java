@@ -34,7 +34,8 @@ record CheckpointParts(Collective ranks) {
                     Optional.of(writer.apply(aside.resolve(name(ranks.rank())))),
                     "");
         } catch (IOException | RuntimeException e) {
-            word = new Word(String.valueOf(aside.getFileName()), Optional.empty(), CheckpointStore.describeFailure(aside, e));
+            word = new Word(String.valueOf(aside.getFileName()), Optional.empty(),
+                    CheckpointStore.describeFailure(aside, e));
         }
         ranks.tell(key(save, ranks.rank()), CheckpointJson.bytes(word));
         return aside;

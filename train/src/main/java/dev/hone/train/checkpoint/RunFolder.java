@@ -120,7 +120,7 @@ public record RunFolder(Path root) {
                 .findFirst().ifPresent(folder -> {
                     throw CheckpointException.of(folder.getFileName() + ", which was not written by a run",
                             "no file that this run would overwrite", root,
-                                    "Choose another --out, or move the file away.");
+                            "Choose another --out, or move the file away.");
                 });
     }
 

@@ -157,7 +157,8 @@ record AlignedTeacher(ReferenceModel model, CommonTokens common, Function<int[],
             Arrays.fill(before, row + stretches.get(g).from(), row + stretches.get(g).to() - 1, 1);
         }
         Tensor targetLogProbs = logProbs.gather(1, targets.unsqueeze(1));
-        Tensor chain = Tensors.of(before, stretches.size(), logProbs.size(0)).to(logProbs.device()).matmul(targetLogProbs);
+        Tensor chain = Tensors.of(before, stretches.size(), logProbs.size(0)).to(logProbs.device())
+                .matmul(targetLogProbs);
         int[] whole = stretches.stream().mapToInt(places -> late ? places.from() : places.to() - 1).toArray();
         return logProbs.indexSelect(0, TokenBatch.index(whole, logProbs.device())).add(chain).exp();
     }

@@ -192,7 +192,8 @@ public final class Trainer {
     }
 
     private String skipped(StepReport report, Batch batch) {
-        String description = "step " + report.step() + ": loss " + report.loss() + ", gradient norm " + report.gradientNorm()
+        String description = "step " + report.step() + ": loss " + report.loss() + ", gradient norm "
+                + report.gradientNorm()
                 + "; no step was taken. Rows: " + String.join(", ", batch.names());
         if (skippedInARow < plan.maxSkipped()) { return description; }
         throw new NonFiniteException(skippedInARow + " consecutive steps were not finite, expected fewer than "

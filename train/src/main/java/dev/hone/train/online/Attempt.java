@@ -99,7 +99,8 @@ record Attempt(List<Rollout> rows, Optional<Score> reward, String turns, Map<Str
         if (transcript.isEmpty()) { return input; }
         int last = transcript.size() - 1;
         while (last > 0 && transcript.get(last).role() != Role.ASSISTANT) { last--; }
-        return new RewardInput(Stream.concat(asked.stream(), transcript.subList(0, last).stream()).toList(), input.prompt(),
+        return new RewardInput(Stream.concat(asked.stream(), transcript.subList(0, last).stream()).toList(),
+                input.prompt(),
                 transcript.get(last).content(), input.completionIds(), input.logProbs(), input.stop(), input.facts(),
                 input.sample(), "");
     }

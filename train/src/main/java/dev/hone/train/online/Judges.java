@@ -81,7 +81,8 @@ record Judges(Rewards rewards, Optional<Rewards> costs, List<Backbone> backbones
         ModelReward reward = (ModelReward) first.function();
         new Checks().require(reward.model().meaning().kind() != ScoreMeaning.Kind.STEPS, "gate_data", data,
                 "no value for " + folder, "This reward model scores solution steps and cannot compare two"
-                        + " completions.").done();
+                        + " completions.")
+                .done();
         RewardQuality.of(new RewardScorer(reward.model(), SCORED_TOGETHER),
                 TrainingData.load(DataKind.PREFERENCES, folder, files, LabelledSettings.defaults()).training()
                         .examples())

@@ -138,7 +138,7 @@ record OnlinePlan(int prompts, int samples) {
                                 + " bf16.")
                 .require(!searches || settings.training().sharding() != Sharding.ZERO3, "sharding",
                         settings.training().sharding(), "none, zero1 or zero2",
-                                "The line search updates all weights at once.")
+                        "The line search updates all weights at once.")
                 .require(!searches || settings.training().placed().size() < 2, "model_placement",
                         settings.training().modelPlacement(), "nothing", "The line search updates all weights at"
                                 + " once.")

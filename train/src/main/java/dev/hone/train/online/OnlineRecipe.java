@@ -94,7 +94,7 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
                                 .orElseThrow(),
                         text.tokenizer(), text.template().orElseThrow(() -> new DataException(
                                 "environments need a chat template to format tool results: choose one with"
-                                + " chat_template")),
+                                        + " chat_template")),
                         new EpisodeStore(new RunFolder(settings.run().out()), rollouts.steps())))
                 : Optional.empty();
     }
@@ -173,7 +173,8 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
         int prompt = longestPrompt();
         int completion = rollouts.maxCompletionLength();
         int demonstrationTokens = demonstrations.stream().mapToInt(row -> row.packed().tokens()).max().orElse(1);
-        int longest = Math.max(demonstrationTokens, (shared ? prompt : completions * prompt) + completions * completion);
+        int longest = Math.max(demonstrationTokens,
+                (shared ? prompt : completions * prompt) + completions * completion);
         OnlinePlan plan = OnlinePlan.of(settings);
         long steps = Math.ceilDiv(order().size(), plan.prompts()) * rollouts.steps()
                 * settings.find(Selection.class).map(Selection::cycle).orElse(1);

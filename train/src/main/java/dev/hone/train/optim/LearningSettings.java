@@ -52,7 +52,7 @@ public record LearningSettings(
                 "above 0 with head_learning_rate", "To train only the head, set num_layers_unfrozen 0.")
                 .require(lisaActivatedLayers == 0 || numLayersUnfrozen == -1, "lisa_activated_layers",
                         lisaActivatedLayers, "0 with num_layers_unfrozen",
-                                "Both settings select the layers to train.")
+                        "Both settings select the layers to train.")
                 .require(!(sgd && nesterov) || momentum > 0, "momentum", momentum, "a number above 0 with nesterov")
                 .require(warmupSteps < 1 || warmupSteps == Math.rint(warmupSteps), "warmup_steps", warmupSteps,
                         "a whole number, or a share of all steps below 1")

@@ -75,10 +75,14 @@ final class OptimizerSlot implements AutoCloseable {
     /** Adds a moment with the parameter's shape, initially zero. */
     void addMoment(String stateName) { addMoment(parameter.name(), stateName, weights.shape()); }
 
-    void addMoment(String owner, String stateName, long... shape) { add(owner + "." + stateName, weights.dtype(), shape); }
+    void addMoment(String owner, String stateName, long... shape) {
+        add(owner + "." + stateName, weights.dtype(), shape);
+    }
 
     /** Adds state of any shape and type, initially zero. */
-    void addState(String stateName, DType dtype, long... shape) { add(parameter.name() + "." + stateName, dtype, shape); }
+    void addState(String stateName, DType dtype, long... shape) {
+        add(parameter.name() + "." + stateName, dtype, shape);
+    }
 
     private void add(String name, DType dtype, long... shape) {
         state.put(name, memory.zeros(dtype, weights.device(), shape));

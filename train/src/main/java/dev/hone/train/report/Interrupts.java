@@ -33,7 +33,9 @@ public final class Interrupts implements AutoCloseable {
      *
      * @param onSignal receives the name of the first signal on a JVM thread, to inform the user that the job will end
      */
-    public static Interrupts listen(Consumer<String> onSignal) { return listen(onSignal, Runtime.getRuntime()::halt); }
+    public static Interrupts listen(Consumer<String> onSignal) {
+        return listen(onSignal, Runtime.getRuntime()::halt);
+    }
 
     static Interrupts listen(Consumer<String> onSignal, IntConsumer halt) {
         Interrupts interrupts = new Interrupts(onSignal, halt);

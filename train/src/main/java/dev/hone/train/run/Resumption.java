@@ -38,7 +38,7 @@ final class Resumption implements AutoCloseable {
         if (newest.isEmpty() && there > 0) {
             throw CheckpointException.of(there + " checkpoints, none of which can be read (see above)",
                     "a checkpoint to resume from",
-                            settings.out(), "The folder was not changed. Restore the missing or changed"
+                    settings.out(), "The folder was not changed. Restore the missing or changed"
                             + " files, or start a new run with another --out or with --overwrite true.");
         }
         return new Resumption(job, newest);

@@ -110,7 +110,7 @@ final class RunStart {
                 "the value that the ranks were started with, " + ranks.context().size())
                 .require(size <= model.contextRanks(), "context_parallel_size", size,
                         "at most " + model.contextRanks() + " for this model",
-                                "The key heads are split among the devices. Recurrent layers, mixtures of experts and"
+                        "The key heads are split among the devices. Recurrent layers, mixtures of experts and"
                                 + " prefix tuning cannot be split.")
                 .done();
     }

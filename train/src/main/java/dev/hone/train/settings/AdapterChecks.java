@@ -75,7 +75,8 @@ final class AdapterChecks {
         }
         if (saved) {
             refuse(given.keySet().stream().filter(key -> !OF_CODES.contains(key) && !OF_ANY_ADAPTER.contains(key))
-                    .toList(), "its default with a saved adapter", "The value is read from the adapter's"
+                    .toList(), "its default with a saved adapter",
+                    "The value is read from the adapter's"
                             + " adapter_config.json.");
         }
     }

@@ -53,8 +53,10 @@ public record DataSettings(
         @Setting(value = "0.5", min = 0, below = 1, doc = "Probability of leaving out a property, so that the"
                 + " model also learns to reply without it.") double propertyDropout) {
     public DataSettings {
-        new Checks().require(evalData.isEmpty() || evalSplit == 0, "eval_split", evalSplit + " together with eval_data", "0",
-                "Give eval_data or eval_split, not both.")
+        new Checks()
+                .require(evalData.isEmpty() || evalSplit == 0, "eval_split", evalSplit + " together with eval_data",
+                        "0",
+                        "Give eval_data or eval_split, not both.")
                 .require(evalSplit < 1 || evalSplit == Math.rint(evalSplit), "eval_split", evalSplit,
                         "a share below 1, or a whole number of rows")
                 .done();

@@ -134,6 +134,6 @@ public record LabelledSettings(
                 .require(data.promptField().isEmpty()
                         || !columns.containsKey("prompt") && !columns.containsKey("completion"), "prompt_field",
                         data.promptField(), "no value if columns names prompt or completion",
-                                "Name each column in only one setting.");
+                        "Name each column in only one setting.");
     }
 }

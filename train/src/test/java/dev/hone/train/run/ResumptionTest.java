@@ -166,7 +166,8 @@ class ResumptionTest {
     void byItselfARunKeepsTheTypeThatItBeganWith() throws IOException {
         begun(with("fp32"));
         run(out, 0, with("auto", "--resume"));
-        assertThat(told.toString()).contains("computing in fp32: the run was started in fp32").doesNotContain("different arithmetic");
+        assertThat(told.toString()).contains("computing in fp32: the run was started in fp32")
+                .doesNotContain("different arithmetic");
         assertThat(out.resolve("manifest.json")).content().contains("\"dtype\" : \"fp32\"");
         assertThat(out.resolve("report.html")).content().containsPattern("dtype\\W[^%]{0,40}fp32");
     }

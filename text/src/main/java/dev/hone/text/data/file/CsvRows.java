@@ -70,9 +70,7 @@ final class CsvRows extends RowReader {
             throw new DataException(file + " is empty: expected a header line with the names of the columns");
         }
         Origin origin = lines.here();
-        if (file.toString().toLowerCase(Locale.ROOT).contains(".txt")) {
-            notes = "its first line is read as a header";
-        }
+        if (file.toString().toLowerCase(Locale.ROOT).contains(".txt")) { notes = "its first line is read as a header"; }
         if (!above.isEmpty()) {
             notes = "the header is on line " + origin.number() + ", the lines above it are ignored: "
                     + CellReader.shortened(above);
