@@ -256,9 +256,12 @@ class DistillationRunTest {
                 "--max_new_tokens", "8");
         double[] given = runs.history("run").curve("loss").ys();
         assertThat(Arrays.stream(given).allMatch(Double::isFinite)).isTrue();
-        double before = losses("before", TEACHER, "--lmbda", "1", "--beta", "1", "--max_steps", "1")[0];
-        runs.run("gkd", "after", folder.resolve("run/model"), data, "--teacher_model", TEACHER.toString(), "--lmbda",
-                "1", "--beta", "1", "--max_steps", "1");
+        // completions of the trained length: over five seeds, the reverse KL fell to between 0.67 and 0.82 of its value
+        String[] measure = with("--lmbda 1 --beta 1 --max_steps 1 --per_device_train_batch_size 12 --max_new_tokens 8");
+        double before = losses("before", TEACHER, measure)[0];
+        runs.run("gkd", "after", folder.resolve("run/model"), data,
+                Stream.concat(Stream.of("--teacher_model", TEACHER.toString()), Stream.of(measure))
+                        .toArray(String[]::new));
         assertThat(runs.history("after").curve("loss").ys()[0]).isLessThan(0.92 * before);
     }
 

@@ -53,11 +53,12 @@ class OnlineLearningTest {
         OnlineRuns runs = OnlineRuns.in(folder);
         List<String> words = runs.words("run", runs.prompts(), "--ref_model",
                 Golden.path("distill", "runs").resolve("teacher").toString(), "--beta", "1", "--num_generations", "4",
-                "--max_steps", "60", "--learning_rate", "1e-2", "--lr_scheduler_type", "constant",
-                "--per_device_train_batch_size", "16");
+                "--max_steps", "60", "--learning_rate", "5e-3", "--lr_scheduler_type", "constant",
+                "--per_device_train_batch_size", "64", "--save_steps", "0");
         runs.run("grpo", () -> false, input -> Score.of(1), words);
         double[] distance = runs.history("run").curve("kl").ys();
-        assertThat(mean(distance, 50, 60)).isLessThan(0.8 * mean(distance, 0, 3));
+        // processors round differently and so sample other completions; this mean varies by 0.01, its limit is 0.06 away
+        assertThat(mean(distance, 40, 60)).isLessThan(0.8 * mean(distance, 0, 3));
     }
 
     static List<String> online() {
