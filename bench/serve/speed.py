@@ -1,6 +1,6 @@
 """Compares two servers with OpenAI's HTTP interface: tokens per second, and time to the first token.
 
-hone serve --model model.gguf --quantisation stored --port 8000 --max_concurrent 64
+hone serve --model model.gguf --quantisation stored --port 8000
 llama-server -m model.gguf --port 8001 --parallel 64 --ctx-size 32768
 python speed.py http://127.0.0.1:8000 http://127.0.0.1:8001 [ROUNDS]
 

@@ -9,7 +9,7 @@ import module java.base;
  */
 final class Helpers {
     /** Helpers look for the next loop for this time before they sleep, because steps consist of many short loops. */
-    private static final long ALERT_NANOS = 200_000;
+    private static final long ALERT_NANOS = 1_000_000;
     private static final int CHECKS = 64;
     private static final Work IDLE = new Work(new SharedLoop(0, index -> {}), 0, 0);
 

@@ -11,7 +11,8 @@ import dev.hone.tensor.kernel.Vectors.Writer;
 /**
  * {@link DecodeAttention} that reads each row only up to its length, so that the result of a row does not depend on
  * other rows. Keys are stored in tiles by dimension and values by token, so that both products read contiguous memory.
- * Each thread computes some rows and reads their keys and values once for all queries of a group.
+ * Each thread computes some rows and reads their keys and values once for all queries of a group. The threads share a
+ * single row by its key heads.
  */
 final class VectorStepAttention {
     private static final int TILE = KvCache.TILE;
@@ -23,12 +24,11 @@ final class VectorStepAttention {
     private final int room;
     private final Writer newKeys;
     private final Writer newValues;
-    private final StepTiles tiles;
+    private final Tensor out;
+    private final Group group;
     private final VectorHeads.Turning turning;
     private final float[] values;
     private final float[] turned;
-    private final float[] queries;
-    private final float[] scores;
     private final float[] result;
 
     private VectorStepAttention(Kept kept, AttentionShape shape, Optional<Rotation> turn, Tensor out) {
@@ -37,12 +37,11 @@ final class VectorStepAttention {
         this.room = kept.room();
         this.newKeys = Writer.of(kept.keys());
         this.newValues = Writer.of(kept.values());
-        this.tiles = StepTiles.of(kept, shape, out);
+        this.out = out;
+        this.group = new Group();
         this.turning = new VectorHeads.Turning(shape.size(), turn, 1, 1);
         this.values = new float[shape.keyHeads() * shape.size()];
         this.turned = new float[(shape.heads() + shape.keyHeads()) * shape.size()];
-        this.queries = new float[shape.group() * shape.size()];
-        this.scores = new float[shape.group() * room];
         this.result = new float[shape.heads() * shape.size()];
     }
 
@@ -67,12 +66,12 @@ final class VectorStepAttention {
         Reader in = Reader.of(qkv);
         ParallelFor.each(parts, part -> {
             VectorStepAttention own = new VectorStepAttention(kept, shape, turn, out);
-            for (int row = part; row < rows; row += parts) { own.row(row, in); }
+            for (int row = part; row < rows; row += parts) { own.row(row, in, rows == 1); }
         });
         return out;
     }
 
-    private void row(int row, Reader in) {
+    private void row(int row, Reader in, boolean single) {
         Arrays.fill(result, 0);
         if (row < kept.lengths().length) {
             long start = (long) row * shape.width();
@@ -81,9 +80,13 @@ final class VectorStepAttention {
             VectorHeads.read(in, start, shape.values(), values, 0);
             turning.apply(row, turned, turned);
             append(row, kept.lengths()[row] - 1);
-            for (int head = 0; head < shape.keyHeads(); head++) { attend(row, head); }
+            if (single) {
+                ParallelFor.brief(shape.keyHeads(), head -> (head == 0 ? group : new Group()).attend(row, head));
+            } else {
+                for (int head = 0; head < shape.keyHeads(); head++) { group.attend(row, head); }
+            }
         }
-        tiles.write(row, result);
+        group.tiles.write(row, result);
     }
 
     private long start(int row, int head) { return ((long) row * shape.keyHeads() + head) * shape.size() * room; }
@@ -98,29 +101,36 @@ final class VectorStepAttention {
         }
     }
 
-    private void attend(int row, int head) {
-        int size = shape.size();
-        int length = kept.lengths()[row];
-        int begin = kept.begin(row);
-        int first = begin / TILE * TILE;
-        int last = Math.ceilDiv(length, TILE) * TILE;
-        long start = start(row, head);
-        float scale = (float) shape.scale();
-        for (int i = 0; i < queries.length; i++) { queries[i] = turned[head * queries.length + i] * scale; }
-        for (int at = first; at < last; at += TILE) { tiles.score(start + (long) at * size, queries, scores, at); }
-        for (int query = 0; query < shape.group(); query++) {
-            hide(query * room, first, begin);
-            hide(query * room, length, last);
-            VectorSoftmax.softmax(scores, query * room + first, query * room + last);
-        }
-        for (int at = first; at < last; at += TILE) {
-            int from = Math.max(at, begin);
-            tiles.mix(start + (long) from * size, from, Math.min(at + TILE, length), scores, result,
-                    head * queries.length);
-        }
-    }
+    /** Computes the queries of one key head. It has the working memory of one thread. */
+    private final class Group {
+        private final StepTiles tiles = StepTiles.of(kept, shape, out);
+        private final float[] queries = new float[shape.group() * shape.size()];
+        private final float[] scores = new float[shape.group() * room];
 
-    private void hide(int line, int from, int end) {
-        for (int token = from; token < end; token++) { scores[line + tiles.place(token)] = Float.NEGATIVE_INFINITY; }
+        void attend(int row, int head) {
+            int size = shape.size();
+            int length = kept.lengths()[row];
+            int begin = kept.begin(row);
+            int first = begin / TILE * TILE;
+            int last = Math.ceilDiv(length, TILE) * TILE;
+            long start = start(row, head);
+            float scale = (float) shape.scale();
+            for (int i = 0; i < queries.length; i++) { queries[i] = turned[head * queries.length + i] * scale; }
+            for (int at = first; at < last; at += TILE) { tiles.score(start + (long) at * size, queries, scores, at); }
+            for (int query = 0; query < shape.group(); query++) {
+                hide(query * room, first, begin);
+                hide(query * room, length, last);
+                VectorSoftmax.softmax(scores, query * room + first, query * room + last);
+            }
+            for (int at = first; at < last; at += TILE) {
+                int from = Math.max(at, begin);
+                tiles.mix(start + (long) from * size, from, Math.min(at + TILE, length), scores, result,
+                        head * queries.length);
+            }
+        }
+
+        private void hide(int line, int from, int end) {
+            for (int token = from; token < end; token++) { scores[line + tiles.place(token)] = Float.NEGATIVE_INFINITY; }
+        }
     }
 }

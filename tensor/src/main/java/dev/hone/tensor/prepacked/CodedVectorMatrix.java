@@ -4,6 +4,8 @@ import static dev.hone.tensor.kernel.Vectors.FLOATS;
 import static dev.hone.tensor.kernel.Vectors.INTS;
 import static dev.hone.tensor.kernel.Vectors.LANES;
 import static dev.hone.tensor.kernel.Vectors.ORDER;
+import static dev.hone.tensor.prepacked.LaneProducts.ADDRESS;
+import static dev.hone.tensor.prepacked.LaneProducts.MEMORY;
 import static jdk.incubator.vector.VectorOperators.I2F;
 import static jdk.incubator.vector.VectorOperators.LSHL;
 
@@ -148,11 +150,11 @@ record CodedVectorMatrix(Numbers codes, Numbers scales, Optional<Numbers> leasts
     }
 
     /** @param sums of the inputs of each group, [rows, groups]; empty for matrices without offsets */
-    private record Product(CodedVectorMatrix matrix, float[] given, float[] sums, MemorySegment codes,
-            MemorySegment scales, MemorySegment leasts) implements Tiles {
+    private record Product(CodedVectorMatrix matrix, float[] given, float[] sums, Numbers codes, Numbers scales,
+            Numbers leasts) implements Tiles {
         Product(CodedVectorMatrix matrix, float[] given) {
             this(matrix, given, matrix.leasts.isPresent() ? sums(given, matrix.group) : new float[0],
-                    matrix.codes.memory(), matrix.scales.memory(), matrix.leasts.orElse(matrix.scales).memory());
+                    matrix.codes, matrix.scales, matrix.leasts.orElse(matrix.scales));
         }
 
         private static float[] sums(float[] given, int group) {
@@ -186,13 +188,13 @@ record CodedVectorMatrix(Numbers codes, Numbers scales, Optional<Numbers> leasts
          */
         private int fetch(int tile) {
             int quarter = matrix.inputs * TILE / 4;
-            long start = 4L * tile * quarter;
+            long start = codes.address(4L * tile * quarter, 4L * quarter);
             int any = 0;
             for (int at = 0; at < quarter; at += LINE) {
-                any += codes.get(ValueLayout.JAVA_INT, start + at)
-                        + codes.get(ValueLayout.JAVA_INT, start + quarter + at)
-                        + codes.get(ValueLayout.JAVA_INT, start + 2L * quarter + at)
-                        + codes.get(ValueLayout.JAVA_INT, start + 3L * quarter + at);
+                any += MEMORY.get(ValueLayout.JAVA_INT, start + at)
+                        + MEMORY.get(ValueLayout.JAVA_INT, start + quarter + at)
+                        + MEMORY.get(ValueLayout.JAVA_INT, start + 2L * quarter + at)
+                        + MEMORY.get(ValueLayout.JAVA_INT, start + 3L * quarter + at);
             }
             return any;
         }
@@ -205,14 +207,16 @@ record CodedVectorMatrix(Numbers codes, Numbers scales, Optional<Numbers> leasts
         private void widen(long line, int count, float[] wide, int lane) {
             int shift = Integer.numberOfTrailingZeros(matrix.group);
             boolean shifted = sums.length > 0;
-            long start = line / 4 * BYTES;
+            long start = codes.address(line / 4 * BYTES, count / 4 * BYTES);
+            long firstScale = scales.address((line >> shift) * BYTES, (count >> shift) * BYTES);
+            long firstLeast = leasts.address((line >> shift) * BYTES, (count >> shift) * BYTES);
             for (int i = 0; i < count; i += 4) {
-                long scale = (line + i >> shift) * BYTES;
-                FloatVector factor = FloatVector.fromMemorySegment(FLOATS, scales, scale, ORDER);
+                long group = (i >> shift) * BYTES;
+                FloatVector factor = FloatVector.fromMemorySegment(FLOATS, MEMORY, (firstScale + group) & ADDRESS, ORDER);
                 FloatVector least = shifted
-                        ? FloatVector.fromMemorySegment(FLOATS, leasts, scale, ORDER)
+                        ? FloatVector.fromMemorySegment(FLOATS, MEMORY, (firstLeast + group) & ADDRESS, ORDER)
                         : FloatVector.zero(FLOATS);
-                IntVector four = IntVector.fromMemorySegment(INTS, codes, start + i / 4 * BYTES, ORDER);
+                IntVector four = IntVector.fromMemorySegment(INTS, MEMORY, (start + (i >> 2) * BYTES) & ADDRESS, ORDER);
                 int to = i * TILE + lane;
                 ((FloatVector) four.lanewise(LSHL, 24).convertShape(I2F, FLOATS, 0)).fma(factor, least)
                         .intoArray(wide, to);
@@ -281,39 +285,40 @@ record CodedVectorMatrix(Numbers codes, Numbers scales, Optional<Numbers> leasts
             int first = row * inputs;
             long half = inputs / 4 * BYTES;
             long groups = (inputs >> shift) * BYTES;
-            long start = 2 * tile * half;
             long group = 2 * tile * groups;
+            long start = codes.address(2 * tile * half, 4 * half);
+            long firstScale = scales.address(group, 4 * groups);
             for (int i = 0; i < inputs; i += 4) {
                 FloatVector w = FloatVector.broadcast(FLOATS, given[first + i]);
                 FloatVector x = FloatVector.broadcast(FLOATS, given[first + i + 1]);
                 FloatVector y = FloatVector.broadcast(FLOATS, given[first + i + 2]);
                 FloatVector z = FloatVector.broadcast(FLOATS, given[first + i + 3]);
-                long place = start + i / 4 * BYTES;
-                long scale = group + (i >> shift) * BYTES;
-                four = IntVector.fromMemorySegment(INTS, codes, place, ORDER);
+                long place = start + (i >> 2) * BYTES;
+                long scale = firstScale + (i >> shift) * BYTES;
+                four = IntVector.fromMemorySegment(INTS, MEMORY, place & ADDRESS, ORDER);
                 sum = w.mul(four.lanewise(LSHL, 24).convertShape(I2F, FLOATS, 0));
                 sum = x.fma((FloatVector) four.lanewise(LSHL, 16).and(UPPER).convertShape(I2F, FLOATS, 0), sum);
                 sum = y.fma((FloatVector) four.lanewise(LSHL, 8).and(UPPER).convertShape(I2F, FLOATS, 0), sum);
                 sum = z.fma((FloatVector) four.and(UPPER).convertShape(I2F, FLOATS, 0), sum);
-                a = sum.fma(FloatVector.fromMemorySegment(FLOATS, scales, scale, ORDER), a);
-                four = IntVector.fromMemorySegment(INTS, codes, place + half, ORDER);
+                a = sum.fma(FloatVector.fromMemorySegment(FLOATS, MEMORY, scale & ADDRESS, ORDER), a);
+                four = IntVector.fromMemorySegment(INTS, MEMORY, (place + half) & ADDRESS, ORDER);
                 sum = w.mul(four.lanewise(LSHL, 24).convertShape(I2F, FLOATS, 0));
                 sum = x.fma((FloatVector) four.lanewise(LSHL, 16).and(UPPER).convertShape(I2F, FLOATS, 0), sum);
                 sum = y.fma((FloatVector) four.lanewise(LSHL, 8).and(UPPER).convertShape(I2F, FLOATS, 0), sum);
                 sum = z.fma((FloatVector) four.and(UPPER).convertShape(I2F, FLOATS, 0), sum);
-                b = sum.fma(FloatVector.fromMemorySegment(FLOATS, scales, scale + groups, ORDER), b);
-                four = IntVector.fromMemorySegment(INTS, codes, place + 2 * half, ORDER);
+                b = sum.fma(FloatVector.fromMemorySegment(FLOATS, MEMORY, (scale + groups) & ADDRESS, ORDER), b);
+                four = IntVector.fromMemorySegment(INTS, MEMORY, (place + 2 * half) & ADDRESS, ORDER);
                 sum = w.mul(four.lanewise(LSHL, 24).convertShape(I2F, FLOATS, 0));
                 sum = x.fma((FloatVector) four.lanewise(LSHL, 16).and(UPPER).convertShape(I2F, FLOATS, 0), sum);
                 sum = y.fma((FloatVector) four.lanewise(LSHL, 8).and(UPPER).convertShape(I2F, FLOATS, 0), sum);
                 sum = z.fma((FloatVector) four.and(UPPER).convertShape(I2F, FLOATS, 0), sum);
-                c = sum.fma(FloatVector.fromMemorySegment(FLOATS, scales, scale + 2 * groups, ORDER), c);
-                four = IntVector.fromMemorySegment(INTS, codes, place + 3 * half, ORDER);
+                c = sum.fma(FloatVector.fromMemorySegment(FLOATS, MEMORY, (scale + 2 * groups) & ADDRESS, ORDER), c);
+                four = IntVector.fromMemorySegment(INTS, MEMORY, (place + 3 * half) & ADDRESS, ORDER);
                 sum = w.mul(four.lanewise(LSHL, 24).convertShape(I2F, FLOATS, 0));
                 sum = x.fma((FloatVector) four.lanewise(LSHL, 16).and(UPPER).convertShape(I2F, FLOATS, 0), sum);
                 sum = y.fma((FloatVector) four.lanewise(LSHL, 8).and(UPPER).convertShape(I2F, FLOATS, 0), sum);
                 sum = z.fma((FloatVector) four.and(UPPER).convertShape(I2F, FLOATS, 0), sum);
-                d = sum.fma(FloatVector.fromMemorySegment(FLOATS, scales, scale + 3 * groups, ORDER), d);
+                d = sum.fma(FloatVector.fromMemorySegment(FLOATS, MEMORY, (scale + 3 * groups) & ADDRESS, ORDER), d);
             }
             a.intoArray(into, to);
             b.intoArray(into, to + LANES);
@@ -334,8 +339,8 @@ record CodedVectorMatrix(Numbers codes, Numbers scales, Optional<Numbers> leasts
             for (int i = 0; i < groups; i++) {
                 FloatVector sum = FloatVector.broadcast(FLOATS, sums[first + i]);
                 long at = place + i * BYTES;
-                a = sum.fma(FloatVector.fromMemorySegment(FLOATS, leasts, at, ORDER), a);
-                b = sum.fma(FloatVector.fromMemorySegment(FLOATS, leasts, at + groups * BYTES, ORDER), b);
+                a = sum.fma(FloatVector.fromMemorySegment(FLOATS, leasts.memory(), at, ORDER), a);
+                b = sum.fma(FloatVector.fromMemorySegment(FLOATS, leasts.memory(), at + groups * BYTES, ORDER), b);
             }
             a.intoArray(into, to);
             b.intoArray(into, to + LANES);

@@ -25,6 +25,15 @@ final class LaneProducts {
     /** Outputs whose sums are written together. */
     private static final int WIDTH = TILES * TILE;
 
+    /**
+     * All memory of the process, for inner loops that read at {@link Numbers#address}. The compiler knows the bounds and
+     * the lifetime of this constant. With the segment of a tensor it checks both at every read, which takes as long as
+     * the arithmetic.
+     */
+    static final MemorySegment MEMORY = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
+    /** Changes no address, but shows the compiler that it is within {@link #MEMORY}. */
+    static final long ADDRESS = (1L << 62) - 1;
+
     private static final ThreadLocal<float[]> SUMS = ThreadLocal.withInitial(() -> new float[0]);
 
     private LaneProducts() {}
@@ -34,6 +43,11 @@ final class LaneProducts {
         static Numbers empty(DType dtype, long... shape) {
             Tensor tensor = Scope.owned(() -> Tensors.empty(dtype, Device.CPU, shape));
             return new Numbers(tensor, tensor.memory());
+        }
+
+        /** The address of a range of bytes. This is the only check of bounds for a loop over the range. */
+        long address(long offset, long bytes) {
+            return memory.address() + Objects.checkFromIndexSize(offset, bytes, memory.byteSize());
         }
 
         @Override public void close() { tensor.close(); }
@@ -79,7 +93,7 @@ final class LaneProducts {
         Writer writer = Writer.of(y);
         int unit = many ? 1 : products.together();
         int[] starts = shares(Math.ceilDiv(outputs, unit * TILE), Engine.threads());
-        ParallelFor.brief(starts.length - 1, share -> {
+        IntConsumer work = share -> {
             float[] sums = sums(padded * WIDTH);
             int end = starts[share + 1] * unit;
             for (int tile = starts[share] * unit; tile < end; tile += TILES) {
@@ -99,7 +113,12 @@ final class LaneProducts {
                     writer.row((long) row * outputs + first, sums, row * WIDTH, columns);
                 }
             }
-        });
+        };
+        if (rows > 1) { // the other ops of such a step run on OpenMP's threads, which would compete with a second pool
+            ParallelFor.each(starts.length - 1, work);
+        } else {
+            ParallelFor.brief(starts.length - 1, work);
+        }
         bias.ifPresent(y::addInPlace);
         return y;
     }

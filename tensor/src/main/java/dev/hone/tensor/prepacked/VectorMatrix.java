@@ -4,6 +4,8 @@ import static dev.hone.tensor.kernel.Vectors.FLOATS;
 import static dev.hone.tensor.kernel.Vectors.INTS;
 import static dev.hone.tensor.kernel.Vectors.LANES;
 import static dev.hone.tensor.kernel.Vectors.ORDER;
+import static dev.hone.tensor.prepacked.LaneProducts.ADDRESS;
+import static dev.hone.tensor.prepacked.LaneProducts.MEMORY;
 import static dev.hone.tensor.prepacked.LaneProducts.store;
 import static jdk.incubator.vector.VectorOperators.LSHL;
 
@@ -91,8 +93,8 @@ record VectorMatrix(Numbers numbers, int outputs, int inputs, boolean narrow) im
 
     @Override public Tensor product(Tensor x, Optional<Tensor> bias) {
         return LaneProducts.product(x, bias, outputs, inputs, given -> narrow
-                ? new Product(numbers.memory(), given, inputs, 0, Short.SIZE, UPPER)
-                : new Product(numbers.memory(), given, inputs, inputs * BYTES, 0, -1));
+                ? new Product(numbers, given, inputs, 0, Short.SIZE, UPPER)
+                : new Product(numbers, given, inputs, inputs * BYTES, 0, -1));
     }
 
     /**
@@ -102,7 +104,7 @@ record VectorMatrix(Numbers numbers, int outputs, int inputs, boolean narrow) im
      *
      * @param half bytes from the first half of a tile to the second
      */
-    private record Product(MemorySegment memory, float[] given, int inputs, long half, int shift, int mask)
+    private record Product(Numbers numbers, float[] given, int inputs, long half, int shift, int mask)
             implements
                 LaneProducts.Tiles {
         /** Bytes of a tile. */
@@ -121,13 +123,13 @@ record VectorMatrix(Numbers numbers, int outputs, int inputs, boolean narrow) im
             FloatVector f = a;
             FloatVector g = a;
             FloatVector h = a;
-            long start = tile * size();
+            long start = numbers.address(tile * size(), size());
             long other = start + half;
             int first = row * inputs;
             for (int i = 0; i < inputs; i++) {
-                IntVector w = IntVector.fromMemorySegment(INTS, memory, start + i * BYTES, ORDER);
+                IntVector w = IntVector.fromMemorySegment(INTS, MEMORY, (start + i * BYTES) & ADDRESS, ORDER);
                 FloatVector left = w.lanewise(LSHL, shift).reinterpretAsFloats();
-                w = IntVector.fromMemorySegment(INTS, memory, other + i * BYTES, ORDER);
+                w = IntVector.fromMemorySegment(INTS, MEMORY, (other + i * BYTES) & ADDRESS, ORDER);
                 FloatVector right = w.and(mask).reinterpretAsFloats();
                 FloatVector x = FloatVector.broadcast(FLOATS, given[first + i]);
                 a = x.fma(left, a);
@@ -161,29 +163,29 @@ record VectorMatrix(Numbers numbers, int outputs, int inputs, boolean narrow) im
             FloatVector g = a;
             FloatVector h = a;
             long size = size();
-            long start = tile * size;
+            long start = numbers.address(tile * size, TILES * size);
             int from = row * inputs;
             for (int i = 0; i < inputs; i++) {
                 long at = start + i * BYTES;
                 FloatVector x = FloatVector.broadcast(FLOATS, given[from + i]);
-                IntVector w = IntVector.fromMemorySegment(INTS, memory, at, ORDER);
+                IntVector w = IntVector.fromMemorySegment(INTS, MEMORY, at & ADDRESS, ORDER);
                 a = x.fma(w.lanewise(LSHL, shift).reinterpretAsFloats(), a);
-                w = IntVector.fromMemorySegment(INTS, memory, at + half, ORDER);
+                w = IntVector.fromMemorySegment(INTS, MEMORY, (at + half) & ADDRESS, ORDER);
                 b = x.fma(w.and(mask).reinterpretAsFloats(), b);
                 at += size;
-                w = IntVector.fromMemorySegment(INTS, memory, at, ORDER);
+                w = IntVector.fromMemorySegment(INTS, MEMORY, at & ADDRESS, ORDER);
                 c = x.fma(w.lanewise(LSHL, shift).reinterpretAsFloats(), c);
-                w = IntVector.fromMemorySegment(INTS, memory, at + half, ORDER);
+                w = IntVector.fromMemorySegment(INTS, MEMORY, (at + half) & ADDRESS, ORDER);
                 d = x.fma(w.and(mask).reinterpretAsFloats(), d);
                 at += size;
-                w = IntVector.fromMemorySegment(INTS, memory, at, ORDER);
+                w = IntVector.fromMemorySegment(INTS, MEMORY, at & ADDRESS, ORDER);
                 e = x.fma(w.lanewise(LSHL, shift).reinterpretAsFloats(), e);
-                w = IntVector.fromMemorySegment(INTS, memory, at + half, ORDER);
+                w = IntVector.fromMemorySegment(INTS, MEMORY, (at + half) & ADDRESS, ORDER);
                 f = x.fma(w.and(mask).reinterpretAsFloats(), f);
                 at += size;
-                w = IntVector.fromMemorySegment(INTS, memory, at, ORDER);
+                w = IntVector.fromMemorySegment(INTS, MEMORY, at & ADDRESS, ORDER);
                 g = x.fma(w.lanewise(LSHL, shift).reinterpretAsFloats(), g);
-                w = IntVector.fromMemorySegment(INTS, memory, at + half, ORDER);
+                w = IntVector.fromMemorySegment(INTS, MEMORY, (at + half) & ADDRESS, ORDER);
                 h = x.fma(w.and(mask).reinterpretAsFloats(), h);
             }
             store(a, b, into, to);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import module java.base;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
+import dev.hone.tensor.Engine;
 import dev.hone.tensor.RandomKey;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
@@ -179,6 +180,23 @@ class AttentionTest {
             Tensor one = HERE.decodeAttention(alone, 0, 1, Optional.of(rotation.rows(0, 1)))
                     .attend(qkv.narrow(0, 0, 1), 0);
             assertThat(one.toFloats()).containsExactly(all.narrow(0, 0, 1).toFloats());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"FLOAT32", "BFLOAT16"})
+    void threadsShareASingleRowWithoutChangingIt(DType dtype) {
+        AttentionShape shape = new AttentionShape(12, 6, 32, List.of(0));
+        int threads = Engine.threads();
+        try (Scope scope = Scope.open(); KvCache cache = filled(HERE, shape, dtype, new int[]{150})) {
+            Tensor qkv = random(6, dtype, 1, shape.width());
+            DecodeAttention attention = HERE.decodeAttention(cache, 0, 1, Optional.of(rotation(1, shape, dtype)));
+            Engine.threads(1);
+            float[] expected = attention.attend(qkv, 0).toFloats();
+            Engine.threads(2);
+            for (int i = 0; i < 50; i++) { assertThat(attention.attend(qkv, 0).toFloats()).containsExactly(expected); }
+        } finally {
+            Engine.threads(threads);
         }
     }
 }

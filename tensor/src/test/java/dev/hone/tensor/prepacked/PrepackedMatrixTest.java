@@ -1,6 +1,7 @@
 package dev.hone.tensor.prepacked;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import module java.base;
@@ -149,6 +150,16 @@ class PrepackedMatrixTest {
             try (PrepackedMatrix matrix = present(weight, 1)) {
                 assertThat(matrix).isInstanceOf(VectorMatrix.class);
             }
+        }
+    }
+
+    /** Inner loops read memory without checks. */
+    @Test
+    void addressesOutsideOfAMatrixAreRefused() {
+        try (LaneProducts.Numbers numbers = LaneProducts.Numbers.empty(DType.INT32, 4, 8)) {
+            assertThat(numbers.address(96, 32)).isEqualTo(numbers.memory().address() + 96);
+            assertThatThrownBy(() -> numbers.address(96, 33)).isInstanceOf(IndexOutOfBoundsException.class);
+            assertThatThrownBy(() -> numbers.address(-4, 4)).isInstanceOf(IndexOutOfBoundsException.class);
         }
     }
 
