@@ -8,10 +8,10 @@ import dev.hone.train.run.RunSummary;
  * A model learns to write Java that compiles. It first sees 24 expressions and then writes its own: the reward is 1 if the
  * compiler accepts the answer as the result of a method with the type that the prompt names.
  *
- * <p>Leaves out: a model of use, and a purpose. The project's test model of 25,000 numbers learns a few short expressions,
- * because any one earns the reward; {@code passes_tests} in docs/rewards.md also checks what a program does.
+ * <p>Leaves out: a useful model and a task. The test model with 25,000 parameters learns a few short expressions, because
+ * any expression earns the reward. {@code passes_tests} in docs/rewards.md also checks the results of a program.
  *
- * <p>Run it (./hone doctor builds what is missing; Java is a JDK 25):
+ * <p>Run it (with JDK 25; ./hone doctor builds the classes):
  *
  * <pre>
  * ./hone doctor

@@ -7,15 +7,15 @@ import dev.hone.train.run.RunSummary;
 import dev.hone.train.run.TrainingJob;
 
 /**
- * Direct preference optimisation from code: settings by their keys, a job, a summary. The model learns to prefer the better
- * answer of each pair while it is held near to what it was. The keys are those of {@code hone dpo}; with another name in
- * place of dpo ({@code simpo}, {@code orpo}, {@code kto} …) it is that method, with its own keys.
+ * Direct preference optimisation from Java. The model learns to prefer the better answer of each pair and stays close
+ * to its reference model. The keys are the same as for {@code hone dpo}. Replace dpo by {@code simpo}, {@code orpo} or
+ * {@code kto} to use that method and its keys.
  *
- * <p>Leaves out: a model of use, pairs held out, and the fine-tuning that comes first by rights ({@code hone sft}). It teaches
- * the pairs in capital-pairs.jsonl to the project's test model, which knows nothing, so {@code rpo_alpha} has it learn the
- * better answers as well: the loss alone only drives the two answers of a pair apart.
+ * <p>Leaves out: a useful model, an evaluation, and the fine-tuning that usually comes first ({@code hone sft}). The
+ * test model is untrained, and the DPO loss only separates the two answers of a pair. {@code rpo_alpha} therefore also
+ * trains it on the better answers.
  *
- * <p>Run it (./hone doctor builds what is missing; Java is a JDK 25):
+ * <p>Run it (with JDK 25; ./hone doctor builds the classes):
  *
  * <pre>
  * ./hone doctor

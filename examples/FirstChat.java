@@ -14,13 +14,14 @@ import dev.hone.text.Message;
 import dev.hone.text.tokenizer.StreamDecoder;
 
 /**
- * One question to a model, its answer printed while it is written: tokenizer, chat template, weights and a generation in a
+ * Asks a model one question and streams the answer. It shows tokenizer, chat template, weights and generation in a
  * dozen lines.
  *
- * <p>Leaves out: further turns (keep the messages and render them again), stop strings (give the engine a way from tokens to
- * text), several prompts at once (give the engine a longer list). {@code hone chat} and {@code hone generate} have them.
+ * <p>Leaves out: further turns (keep the messages and render them again), stop strings (give the engine a function from
+ * tokens to text), and batches (give the engine a longer list). {@code hone chat} and {@code hone generate} have all
+ * three.
  *
- * <p>Run it with the model that Sft.java makes (./hone doctor builds what is missing; Java is a JDK 25):
+ * <p>Run it with the model that Sft.java makes (with JDK 25; ./hone doctor builds the classes):
  *
  * <pre>
  * ./hone doctor

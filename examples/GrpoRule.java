@@ -8,14 +8,15 @@ import dev.hone.train.run.RunSummary;
 import dev.hone.train.run.TrainingJob;
 
 /**
- * A reward that is a Java lambda, and a model that learns to earn it by comparing eight answers to each prompt (GRPO). The
- * keys are those of {@code hone grpo}; rewards of the program come beside those that settings name.
+ * GRPO with a Java lambda as the reward. The model samples eight answers to each prompt and learns from the better
+ * ones. The keys are the same as for {@code hone grpo}. Rewards from the program are added to the rewards in the
+ * settings.
  *
- * <p>Leaves out: a reward of use. This one is the share of vowels among the letters of an answer, which even the project's test
- * model of 25,000 numbers can earn; a real one compares the answer with a column of the row
- * ({@code input.facts().get("answer")}), runs tests, or asks a service.
+ * <p>Leaves out: a useful reward. This one is the share of vowels in an answer, which even the test model with 25,000
+ * parameters can raise. A real reward compares the answer with a column of the row
+ * ({@code input.facts().get("answer")}), runs tests, or calls a service.
  *
- * <p>Run it (./hone doctor builds what is missing; Java is a JDK 25):
+ * <p>Run it (with JDK 25; ./hone doctor builds the classes):
  *
  * <pre>
  * ./hone doctor

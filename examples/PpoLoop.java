@@ -26,13 +26,13 @@ import dev.hone.train.optim.GradientClip;
 import dev.hone.train.optim.Optimizer;
 
 /**
- * Proximal policy optimisation (arXiv 1707.06347) by hand: rollout, reward, generalised advantages, clipped surrogate,
- * backward, step. It is what {@code hone ppo} does, without trainer, jobs and settings.
+ * Proximal policy optimisation (arXiv 1707.06347), written out: rollout, reward, generalised advantages, clipped
+ * surrogate, backward pass, optimizer step. {@code hone ppo} does the same with a trainer, jobs and settings.
  *
- * <p>Leaves out: a reference that the policy is held near to (subtract kl_coef·(log π − log π_ref) from each token's reward),
- * mini-batches, checkpoints, metrics. The reward is the share of vowels, which even a model of 25,000 numbers can earn.
+ * <p>Leaves out: the KL penalty (subtract kl_coef·(log π − log π_ref) from the reward of each token), mini-batches,
+ * checkpoints and metrics. The reward is the share of vowels, which even a model with 25,000 parameters can raise.
  *
- * <p>Run it (./hone doctor builds what is missing; Java is a JDK 25):
+ * <p>Run it (with JDK 25; ./hone doctor builds the classes):
  *
  * <pre>
  * ./hone doctor
@@ -83,10 +83,10 @@ public final class PpoLoop {
         return (double) vowels / Math.max(1, text.chars().filter(Character::isLetter).count());
     }
 
-    /** What is known of all sampled tokens, end to end, before anything is learned from them. */
+    /** The sampled tokens of a step, packed, with their values from before the update. */
     private record Experience(float[] logProbs, float[] advantages, float[] returns) {}
 
-    /** The values of a critic become advantages (arXiv 1506.02438), from the last token of each answer to its first. */
+    /** Computes advantages from the critic's values (arXiv 1506.02438), from the last token of each answer to its first. */
     private static Experience judge(Decoder policy, Critic critic, List<Rollout> rollouts, double[] scores) {
         try (Scope scope = Scope.open()) {
             Statistics said = read(Tape.inference(), policy, critic, rollouts);

@@ -7,14 +7,14 @@ import dev.hone.train.run.RunSummary;
 import dev.hone.train.run.TrainingJob;
 
 /**
- * A reward model from code: settings by their keys, a job, and scores. It starts from a language model, gets a head with one
- * score, and learns from pairs of answers which is the better one. The keys are those of {@code hone reward}.
+ * Trains a reward model from Java and scores answers with it. A language model gets a score head and learns from pairs
+ * of a better and a worse answer. The keys are the same as for {@code hone reward}.
  *
- * <p>Leaves out: a model of use. It learns the pairs in capital-pairs.jsonl by heart, in which every answer is right once and
- * wrong once. With nothing held out its accuracy says only that it learned; {@code eval_split} holds pairs out, and
- * {@code hone score --reward} judges them beside simple rules, such as always the longer answer.
+ * <p>Leaves out: a useful model and an evaluation. The test model memorises capital-pairs.jsonl, in which every answer
+ * is right once and wrong once, so the accuracy only shows that it learned. {@code eval_split} holds out pairs, and
+ * {@code hone score --reward} compares a model with baselines such as "prefer the longer answer".
  *
- * <p>Run it (./hone doctor builds what is missing; Java is a JDK 25):
+ * <p>Run it (with JDK 25; ./hone doctor builds the classes):
  *
  * <pre>
  * ./hone doctor

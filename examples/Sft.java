@@ -7,13 +7,13 @@ import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.Methods;
 
 /**
- * Supervised fine-tuning from code: settings as records, a job, a summary. The records are those of {@code hone sft}, so
- * every key of docs/settings.md can be given here; what is left out has its default.
+ * Supervised fine-tuning from Java, with settings as records. {@code hone sft} uses the same records, so every key of
+ * docs/settings.md is available. Omitted keys have their defaults.
  *
- * <p>Leaves out: a model of use. It teaches the capitals in capitals.jsonl to the project's test model, which is so small
- * (25,000 numbers) that it can only learn them by heart. Nothing is held out either; {@code eval_split} would do it.
+ * <p>Leaves out: a useful model and an evaluation ({@code eval_split}). The test model has 25,000 parameters and can
+ * only memorise the capitals in capitals.jsonl.
  *
- * <p>Run it (./hone doctor builds what is missing; Java is a JDK 25):
+ * <p>Run it (with JDK 25; ./hone doctor builds the classes):
  *
  * <pre>
  * ./hone doctor

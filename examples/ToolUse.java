@@ -29,7 +29,7 @@ import dev.hone.train.run.Hone;
  *
  * <p>With a real model you need only the class {@code Village} and the last call of {@code Hone.train}.
  *
- * <p>Run it (./hone doctor builds what is missing; Java is a JDK 25):
+ * <p>Run it (with JDK 25; ./hone doctor builds the classes):
  *
  * <pre>
  * ./hone doctor

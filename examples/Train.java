@@ -4,14 +4,13 @@ import dev.hone.train.run.Hone;
 import dev.hone.train.run.RunSummary;
 
 /**
- * One call, whose method follows from what it is given, as {@code hone train} does on the command line. Here it is a reward,
- * a lambda that likes short answers, so the model learns by comparing answers of its own (GRPO). Without a reward the rows
- * decide: pairs are learned by DPO, judged answers by KTO, answers with scores by ILQL, demonstrations by fine-tuning.
+ * Trains with one call that chooses the method, like {@code hone train}. Here a lambda rewards short answers, so the
+ * method is GRPO. Without a reward the data decides: DPO for pairs, KTO for labelled answers, ILQL for answers with
+ * scores, and SFT for demonstrations.
  *
- * <p>Leaves out: a model of use, and the choice: with {@code Methods.settings("dpo", …)}, as in Dpo.java, the method has its
- * name.
+ * <p>Leaves out: a useful model. To choose the method yourself, use {@code Methods.settings("dpo", …)} as in Dpo.java.
  *
- * <p>Run it (./hone doctor builds what is missing; Java is a JDK 25):
+ * <p>Run it (with JDK 25; ./hone doctor builds the classes):
  *
  * <pre>
  * ./hone doctor

@@ -15,7 +15,7 @@ import java.util.Map;
  * the pairs in capital-pairs.jsonl to the project's test model, which knows nothing, so {@code rpo_alpha} has it learn the
  * better answers as well: the loss alone only drives the two answers of a pair apart.
  *
- * <p>Run it (./hone doctor builds what is missing; Java is a JDK 25):
+ * <p>Run it (with JDK 25; ./hone doctor builds the classes):
  *
  * <pre>
  * ./hone doctor

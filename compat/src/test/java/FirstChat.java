@@ -20,7 +20,7 @@ import java.util.List;
  * <p>Leaves out: further turns (keep the messages and render them again), stop strings (give the engine a way from tokens to
  * text), several prompts at once (give the engine a longer list). {@code hone chat} and {@code hone generate} have them.
  *
- * <p>Run it with the model that Sft.java makes (./hone doctor builds what is missing; Java is a JDK 25):
+ * <p>Run it with the model that Sft.java makes (with JDK 25; ./hone doctor builds the classes):
  *
  * <pre>
  * ./hone doctor

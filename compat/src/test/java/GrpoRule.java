@@ -16,7 +16,7 @@ import java.util.Map;
  * model of 25,000 numbers can earn; a real one compares the answer with a column of the row
  * ({@code input.facts().get("answer")}), runs tests, or asks a service.
  *
- * <p>Run it (./hone doctor builds what is missing; Java is a JDK 25):
+ * <p>Run it (with JDK 25; ./hone doctor builds the classes):
  *
  * <pre>
  * ./hone doctor

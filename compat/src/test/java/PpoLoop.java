@@ -34,7 +34,7 @@ import java.util.stream.IntStream;
  * <p>Leaves out: a reference that the policy is held near to (subtract kl_coef·(log π − log π_ref) from each token's reward),
  * mini-batches, checkpoints, metrics. The reward is the share of vowels, which even a model of 25,000 numbers can earn.
  *
- * <p>Run it (./hone doctor builds what is missing; Java is a JDK 25):
+ * <p>Run it (with JDK 25; ./hone doctor builds the classes):
  *
  * <pre>
  * ./hone doctor

@@ -14,7 +14,7 @@ import java.util.Map;
  * wrong once. With nothing held out its accuracy says only that it learned; {@code eval_split} holds pairs out, and
  * {@code hone score --reward} judges them beside rules that read nothing.
  *
- * <p>Run it (./hone doctor builds what is missing; Java is a JDK 25):
+ * <p>Run it (with JDK 25; ./hone doctor builds the classes):
  *
  * <pre>
  * ./hone doctor

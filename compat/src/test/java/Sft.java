@@ -19,7 +19,7 @@ import java.util.Map;
  * <p>Leaves out: a model of use. It teaches the capitals in capitals.jsonl to the project's test model, which is so small
  * (25,000 numbers) that it can only learn them by heart. Nothing is held out either; {@code eval_split} would do it.
  *
- * <p>Run it (./hone doctor builds what is missing; Java is a JDK 25):
+ * <p>Run it (with JDK 25; ./hone doctor builds the classes):
  *
  * <pre>
  * ./hone doctor

@@ -52,7 +52,8 @@ class FirstStepsTest {
     void aFolderIsReadWithoutItsTestFile() throws IOException {
         Files.writeString(data.resolve("test.jsonl"), "this is no row at all\n");
         assertThat(train("sft", data, "--max_steps", "1").err())
-                .contains(data + ": reading train.jsonl; not test.jsonl, by name for evaluation (eval_data)");
+                .contains(
+                        data + ": reading train.jsonl; not test.jsonl, which by name belong to evaluation (eval_data)");
     }
 
     /** As Anthropic publishes it, with the blemishes that it has. */

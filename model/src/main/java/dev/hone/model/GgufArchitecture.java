@@ -84,7 +84,7 @@ public enum GgufArchitecture {
     /** The architecture for a configuration's {@code model_type}. */
     public static GgufArchitecture of(HubConfig config) {
         return Stream.of(values()).filter(each -> each.families.contains(config.modelType())).findFirst()
-                .orElseThrow(() -> config.wrong("model_type", config.modelType(), "one that is written as GGUF: "
+                .orElseThrow(() -> config.wrong("model_type", config.modelType(), "a family that Hone exports as GGUF: "
                         + Stream.of(values()).flatMap(each -> each.families.stream())
                                 .collect(Collectors.joining(", "))));
     }
@@ -242,7 +242,7 @@ public enum GgufArchitecture {
         if (this == PHI3) {
             attention.windows().stream().filter(window -> window > 0 && window < spec.size().positions()).findFirst()
                     .ifPresent(window -> {
-                        throw new ModelException("the model looks back " + window + " tokens of "
+                        throw new ModelException("the model attends to the last " + window + " tokens of "
                                 + spec.size().positions() + " (sliding_window), but llama.cpp uses full attention for"
                                 + " this architecture, so longer texts would give different outputs. Export a model"
                                 + " without a window, or one whose max_position_embeddings is at most the window");

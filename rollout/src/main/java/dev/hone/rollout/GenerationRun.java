@@ -32,7 +32,7 @@ final class GenerationRun implements AutoCloseable {
     private final Optional<Collective> led;
     private Optional<PrepackedWeights> layout = Optional.empty();
     private int opened;
-    private long told = System.nanoTime();
+    private long lastCommand = System.nanoTime();
 
     /** @param led this rank and the ranks that follow its commands; the model is the part of this rank */
     GenerationRun(Decoder model, EngineLimits limits, RequestQueue queue, ParkedSequences parked,
@@ -54,9 +54,9 @@ final class GenerationRun implements AutoCloseable {
                     Collectors.toList())).forEach(this::assign);
             if (batches.isEmpty()) {
                 queue.awaitArrival();
-                if (led.isPresent() && System.nanoTime() - told > PATIENCE.toNanos()) {
+                if (led.isPresent() && System.nanoTime() - lastCommand > PATIENCE.toNanos()) {
                     new RankCommands(led.get(), 0).stay();
-                    told = System.nanoTime();
+                    lastCommand = System.nanoTime();
                 }
             } else {
                 step();

@@ -64,9 +64,9 @@ class ExportCommandTest {
 
     @Test
     void whatLlamaCppDoesNotComputeIsRefusedBeforeAnythingIsWritten() throws IOException {
-        refused("gpt2", "model_type is gpt2, expected one that is written as GGUF: llama, mistral");
-        refused("mistral_sliding", "no word for windows[0] 6 (in the file it is 0)");
-        refused("llama_rope_dynamic", "no word for ropes[0] RopeSpec[");
+        refused("gpt2", "model_type is gpt2, expected a family that Hone exports as GGUF: llama, mistral");
+        refused("mistral_sliding", "cannot express windows[0] 6 (in the file it is 0)");
+        refused("llama_rope_dynamic", "cannot express ropes[0] RopeSpec[");
     }
 
     /** llama.cpp lets Phi 3 look back to the start whatever the file says. */
@@ -78,7 +78,7 @@ class ExportCommandTest {
                 "max_position_embeddings=64,sliding_window=16");
         assertThat(made.code()).as(made.err()).isZero();
         Cli refused = Cli.run("export", "--model", model.toString(), "--out", folder.resolve("w.gguf").toString());
-        assertThat(refused.err()).contains("looks back 16 tokens of 64 (sliding_window)");
+        assertThat(refused.err()).contains("attends to the last 16 tokens of 64 (sliding_window)");
         assertThat(folder.resolve("w.gguf")).doesNotExist();
     }
 

@@ -176,8 +176,8 @@ record CacheReader(Decoder model) {
 
     private void requireSame(DecodeCache cache) {
         if (cache.before() != model.virtualTokens()) {
-            throw new IllegalStateException("a cache for " + cache.before() + " virtual tokens, and the adapter that is"
-                    + " on has " + model.virtualTokens() + ": make the cache while the adapter that reads it is on");
+            throw new IllegalStateException("a cache for " + cache.before() + " virtual tokens, but the active adapter"
+                    + " has " + model.virtualTokens() + ": create the cache while its adapter is active");
         }
     }
 

@@ -181,10 +181,10 @@ public final class Decoder extends Backbone implements Model {
         int rows = config.count("vocab_size");
         if (tokens.size() <= rows) { return Optional.empty(); }
         if (IntStream.range(rows, tokens.size()).allMatch(id -> tokens.token(id).isEmpty() || tokens.isSpecial(id))) {
-            return Optional.of("the tokenizer has special tokens for which the model's embedding of " + rows
-                    + " rows has none: " + IntStream.range(rows, tokens.size()).mapToObj(tokens::token)
+            return Optional.of("the tokenizer has special tokens beyond the model's embedding of " + rows
+                    + " rows: " + IntStream.range(rows, tokens.size()).mapToObj(tokens::token)
                             .flatMap(Optional::stream).collect(Collectors.joining(", "))
-                    + ". Texts that hold them are refused");
+                    + ". Texts that contain them are refused");
         }
         throw new ModelException("the tokenizer has " + tokens.size() + " tokens, the model's embedding " + rows
                 + " rows (vocab_size in config.json): expected at least a row for each token. Take the tokenizer that"
@@ -239,10 +239,10 @@ public final class Decoder extends Backbone implements Model {
     public Decoder branch(int layers) {
         boolean decodes = !(spec.architecture() instanceof ModelSpec.Architecture.EncoderDecoder);
         if (!decodes || layers < 1 || layers > stack().size()) {
-            throw new ModelException(layers + " layers of its own on the hidden states of a model "
+            throw new ModelException(layers + " separate top layers for a model "
                     + (decodes
                             ? "with " + stack().size() + ": expected 1 to " + stack().size()
-                            : "with an encoder: expected one that only decodes"));
+                            : "with an encoder: expected a decoder-only model"));
         }
         List<? extends Layer> top = stack().subList(stack().size() - layers, stack().size());
         Set<Object> copied = Stream.concat(norm.parameters(), top.stream()

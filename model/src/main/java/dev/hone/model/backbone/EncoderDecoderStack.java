@@ -175,15 +175,16 @@ final class EncoderDecoderStack implements LayerStack {
         int start = IntStream.range(from, learned).filter(row -> ids[row] == sides.start()).reduce((a, b) -> b)
                 .orElse(to);
         if (start == to && IntStream.range(from, to).anyMatch(row -> ids[row] == sides.start())) {
-            throw new ModelException("a loss on tokens that an encoder reads: expected one on the answer alone"
-                    + " (completion_only_loss: true)");
+            throw new ModelException(
+                    "the row has a loss on input tokens of the encoder: expected a loss only on the answer"
+                            + " (completion_only_loss: true)");
         }
         if (start == from || start == to) {
             throw new ModelException("a row " + (start == to ? "without an answer" : "without a prompt") + " ("
                     + (to - from)
-                    + " tokens): an encoder-decoder reads a prompt and writes an answer to it, behind token "
-                    + sides.start() + " (decoder_start_token_id), as the chat template t5 puts them. Give rows with a"
-                    + " prompt and a completion instead of plain texts, and do not cut rows in pieces (packing)");
+                    + " tokens): an encoder-decoder needs a prompt and an answer, separated by token "
+                    + sides.start() + " (decoder_start_token_id), as in the chat template t5. Give rows with a"
+                    + " prompt and a completion instead of plain texts, and turn off packing");
         }
         return start;
     }
@@ -215,7 +216,7 @@ final class EncoderDecoderStack implements LayerStack {
     @Override public boolean lengthens() { return false; }
 
     @Override public Pass longer(Tape tape, TokenBatch rows, DecodeCache cache, int slot, int past) {
-        throw new IllegalStateException("more tokens of a sequence that an encoder has read: read all of it again");
+        throw new IllegalStateException("an encoder's input cannot be extended: read the whole sequence again");
     }
 
     @Override public Step step(DecodeCache cache, Tensor positions) {
@@ -280,8 +281,9 @@ final class EncoderDecoderStack implements LayerStack {
 
     @Override public void virtual(Optional<TokenPrefix> tokens) {
         if (tokens.isPresent()) {
-            throw new ModelException("learned tokens before what an encoder-decoder reads: expected LoRA (train_mode:"
-                    + " lora) or a model without an encoder");
+            throw new ModelException(
+                    "an encoder-decoder supports neither prompt nor prefix tuning: expected LoRA (train_mode:"
+                            + " lora) or a model without an encoder");
         }
     }
 }

@@ -28,7 +28,7 @@ interface LayerStack extends AutoCloseable {
     /** Casts a cache to the type that these layers create. */
     static <C extends DecodeCache> C own(Class<C> kind, DecodeCache cache) {
         if (kind.isInstance(cache)) { return kind.cast(cache); }
-        throw new IllegalArgumentException("a cache of another kind of model: make it with the one that reads it");
+        throw new IllegalArgumentException("the cache belongs to another kind of model: create it with this model");
     }
 
     /** The layers, from lowest to highest. */

@@ -153,8 +153,8 @@ final class RecurrentStack implements LayerStack {
     @Override public void virtual(Optional<TokenPrefix> tokens) {
         if (tokens.filter(TokenPrefix.PerLayer.class::isInstance).isPresent()) {
             throw new ModelException(
-                    "learned keys and values (prefix tuning) before what a recurrent model reads, which"
-                            + " has no others: expected prompt_tuning or lora");
+                    "prefix tuning learns attention keys and values, which a recurrent model does not"
+                            + " have: expected prompt_tuning or lora");
         }
     }
 }

@@ -179,7 +179,7 @@ public final class GgufExport {
     private static void requireSame(ModelSpec spec, HubConfig read) {
         difference("model", spec, Families.decoder(read).spec().apply(read)).findFirst().ifPresent(difference -> {
             throw new ModelException(
-                    "llama.cpp would give different results, because GGUF has no word for " + difference + ": expected"
+                    "llama.cpp would give different results, because GGUF cannot express " + difference + ": expected"
                             + " the standard architecture of the model's family");
         });
     }

@@ -60,7 +60,7 @@ public record Dpo(
                 .require(!lossType.isEmpty(), "loss_type", lossType, "at least one form")
                 .require(lossWeights.isEmpty() || lossWeights.size() == lossType.size(), "loss_weights", lossWeights,
                         "one weight for each of the " + lossType.size() + " forms of loss_type",
-                        "Give as many numbers as loss_type has forms, or none.")
+                        "Give one weight for each entry of loss_type, or omit loss_weights.")
                 .require(lossWeights.isEmpty() || lossWeights.stream().anyMatch(weight -> weight > 0), "loss_weights",
                         lossWeights, "a weight greater than 0")
                 .require(!useWeighting || !ranks, "use_weighting", true, "false with aot and aot_unpaired",

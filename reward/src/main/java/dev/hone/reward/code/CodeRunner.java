@@ -100,7 +100,7 @@ public final class CodeRunner implements AutoCloseable {
         if (!result.succeeded()) {
             if (result.end() == ProgramResult.End.TIME) { samples.remove(use); } // a busy machine can recover
             throw new UnavailableException("this machine cannot run " + toolchain.labels().getFirst()
-                    + " programs: a correct one ended with " + describe(result));
+                    + " programs: a correct test program ended with " + describe(result));
         }
     }
 

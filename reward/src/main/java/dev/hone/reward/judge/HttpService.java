@@ -109,7 +109,7 @@ public final class HttpService implements AutoCloseable {
         for (int attempt = 0;; attempt++) {
             Attempt result = attempt(body);
             if (!result.passing() || attempt == limits.retries()) { return result.reply(); }
-            waiting.accept(String.format(Locale.ROOT, "%s; asked again in %.3g s, attempt %d of %d",
+            waiting.accept(String.format(Locale.ROOT, "%s; retrying in %.3g s, attempt %d of %d",
                     result.reply().failure(), wait, attempt + 2, limits.retries() + 1));
             Thread.sleep(seconds(wait));
             wait *= 2;

@@ -148,8 +148,9 @@ class CodeRunnerTest {
                 new CodeSettings("python", "", "", "sh -c \"echo no daemon >&2; exit 125\"", "",
                         ProgramLimits.DEFAULT))) {
             assertThatThrownBy(() -> broken.run("print(1)", "")).isInstanceOf(UnavailableException.class)
-                    .hasMessage("this machine cannot run python programs: a correct one ended with exit code 125:"
-                            + " no daemon");
+                    .hasMessage(
+                            "this machine cannot run python programs: a correct test program ended with exit code 125:"
+                                    + " no daemon");
         }
     }
 

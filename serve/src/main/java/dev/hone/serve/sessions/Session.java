@@ -238,8 +238,8 @@ final class Session {
         List<Rollout> rows = recording.rows(task.index(), sample, rules.words());
         if (rows.isEmpty()) {
             return Episode.unusable(task.index(), sample, limit == EpisodeEnd.TIME
-                    ? "the agent asked the model nothing before episode_timeout"
-                    : "the agent asked the model nothing");
+                    ? "the agent did not call the model before episode_timeout"
+                    : "the agent did not call the model");
         }
         if (limit != null) { rows = cut(rows); }
         return new Episode(task.index(), sample, rows, turns(), Optional.ofNullable(reward), metrics(rows.size()));

@@ -190,7 +190,7 @@ class RecordedAgentsTest {
         }, Optional.empty()));
         assertThat(reward(crashed)).isEqualTo(Score.unusable("the agent failed: IOException"));
         assertThat(reward(small.play(task -> Optional.of(Score.of(1)))))
-                .isEqualTo(Score.unusable("the agent asked the model nothing"));
+                .isEqualTo(Score.unusable("the agent did not call the model"));
     }
 
     @Test

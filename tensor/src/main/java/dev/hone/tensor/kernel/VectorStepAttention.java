@@ -130,7 +130,9 @@ final class VectorStepAttention {
         }
 
         private void hide(int line, int from, int end) {
-            for (int token = from; token < end; token++) { scores[line + tiles.place(token)] = Float.NEGATIVE_INFINITY; }
+            for (int token = from; token < end; token++) {
+                scores[line + tiles.place(token)] = Float.NEGATIVE_INFINITY;
+            }
         }
     }
 }

@@ -212,7 +212,8 @@ record CodedVectorMatrix(Numbers codes, Numbers scales, Optional<Numbers> leasts
             long firstLeast = leasts.address((line >> shift) * BYTES, (count >> shift) * BYTES);
             for (int i = 0; i < count; i += 4) {
                 long group = (i >> shift) * BYTES;
-                FloatVector factor = FloatVector.fromMemorySegment(FLOATS, MEMORY, (firstScale + group) & ADDRESS, ORDER);
+                FloatVector factor = FloatVector.fromMemorySegment(FLOATS, MEMORY, (firstScale + group) & ADDRESS,
+                        ORDER);
                 FloatVector least = shifted
                         ? FloatVector.fromMemorySegment(FLOATS, MEMORY, (firstLeast + group) & ADDRESS, ORDER)
                         : FloatVector.zero(FLOATS);

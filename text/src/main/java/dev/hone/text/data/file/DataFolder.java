@@ -66,7 +66,9 @@ public final class DataFolder {
 
     private String note() {
         return folder + ": reading " + names(training)
-                + (evaluation.isEmpty() ? "" : "; not " + names(evaluation) + ", by name for evaluation (eval_data)");
+                + (evaluation.isEmpty()
+                        ? ""
+                        : "; not " + names(evaluation) + ", which by name belong to evaluation (eval_data)");
     }
 
     private String names(List<Path> files) {
