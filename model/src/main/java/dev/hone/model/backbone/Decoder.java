@@ -239,7 +239,7 @@ public final class Decoder extends Backbone implements Model {
     public Decoder branch(int layers) {
         boolean decodes = !(spec.architecture() instanceof ModelSpec.Architecture.EncoderDecoder);
         if (!decodes || layers < 1 || layers > stack().size()) {
-            throw new ModelException(layers + " separate top layers for a model "
+            throw new ModelException("a branch of " + layers + " layers for a model "
                     + (decodes
                             ? "with " + stack().size() + ": expected 1 to " + stack().size()
                             : "with an encoder: expected a decoder-only model"));
