@@ -58,8 +58,8 @@ public final class ModelReward implements BatchReward, AutoCloseable {
         this.encoder = encoder;
         this.settings = settings;
         this.output = settings.output(model);
-        this.label = output.ofLabel ? label(model, settings) : 0;
-        if (!settings.normalise() || output != Settings.Output.SCORE) {
+        this.label = output.ofLabel && settings.labelFact().isEmpty() ? label(model, settings) : 0;
+        if (!settings.normalise() || output != Settings.Output.SCORE || !settings.labelFact().isEmpty()) {
             model.normaliser(ScoreNormaliser.empty(model.labels()));
         }
     }
@@ -139,8 +139,25 @@ public final class ModelReward implements BatchReward, AutoCloseable {
         List<double[]> raw = output == Settings.Output.STEPS
                 ? scorer.steps(rows)
                 : scorer.score(rows.stream().map(row -> row.sequence(0)).toList());
-        for (int i = 0; i < raw.size(); i++) { scores.set(places.get(i), Score.of(output(raw.get(i)))); }
+        for (int i = 0; i < raw.size(); i++) {
+            scores.set(places.get(i), settings.labelFact().isEmpty()
+                    ? Score.of(output(raw.get(i)))
+                    : matches(raw.get(i), inputs.get(places.get(i)).orElseThrow()));
+        }
         return scores;
+    }
+
+    /** Whether the label that the row expects has the highest score. */
+    private Score matches(double[] scores, RewardInput input) {
+        Optional<String> expected = input.fact(settings.labelFact()).map(String::strip);
+        if (expected.isEmpty()) { return References.missing(settings.labelFact()); }
+        List<String> names = model.labelNames();
+        int index = names.indexOf(expected.get());
+        if (index < 0 && expected.get().matches("\\d{1,9}")) { index = Integer.parseInt(expected.get()); }
+        return index < 0 || index >= scores.length
+                ? Score.unusable("the column " + settings.labelFact() + " has none of the classifier's labels: "
+                        + String.join(", ", names))
+                : Score.of(scores[index] == Arrays.stream(scores).max().orElseThrow());
     }
 
     private static Sample sample(RewardInput input) {
@@ -203,6 +220,8 @@ public final class ModelReward implements BatchReward, AutoCloseable {
                     + " the model.") Optional<Output> output,
             @Setting(doc = "Label whose score is used. Can be empty if the model has only one label, or to use"
                     + " all of them.") String label,
+            @Setting(doc = "Column with the expected label of each row, by name or number. The reward is then 1 if this"
+                    + " label has the highest score, otherwise 0.") String labelFact,
             @Setting(value = "min", doc = "How the probabilities of correct steps are combined: min, last, mean"
                     + " or product.") Steps steps,
             @Setting(value = "true", doc = "Normalise scores with the mean and standard deviation in the model,"
@@ -230,7 +249,10 @@ public final class ModelReward implements BatchReward, AutoCloseable {
 
         public Settings {
             if (!device.equals("auto")) { Device.parse(device); }
-            new Checks().require(maxLength != 1, "max_length", maxLength, "0, or at least 2").done();
+            new Checks().require(maxLength != 1, "max_length", maxLength, "0, or at least 2")
+                    .require(labelFact.isEmpty() || label.isEmpty() && output.isEmpty(), "label_fact", labelFact,
+                            "no value together with label or output", "label_fact compares all labels.")
+                    .done();
         }
 
         /** @throws dev.hone.config.ConfigException if the folder, device or label does not exist */
@@ -273,12 +295,14 @@ public final class ModelReward implements BatchReward, AutoCloseable {
                 case STEPS -> Output.STEPS;
                 case LABELS -> Output.SCORE;
             };
-            Output chosen = output.orElse(label.isEmpty() ? usual : Output.SCORE);
+            Output chosen = output.orElse(label.isEmpty() && labelFact.isEmpty() ? usual : Output.SCORE);
             new Checks().require(chosen != Output.STEPS || usual == Output.STEPS, "output", "steps",
                     "another for " + path, "Only hone prm trains models that judge steps.")
                     .require(chosen != Output.EXPECTED || model.labels() > 1, "output", "expected",
                             "another for " + path,
                             "The model has one label; hone reward-bins trains models with several.")
+                    .require(labelFact.isEmpty() || model.labels() > 1 && usual != Output.STEPS, "label_fact",
+                            labelFact, "no value for " + path, "label_fact needs a classifier with several labels.")
                     .require(chosen.ofLabel || label.isEmpty(), "label", label, "no label with output " + chosen,
                             "This output uses all labels.")
                     .require(chosen == Output.STEPS || steps == Steps.MIN, "steps", steps, "nothing for " + path,

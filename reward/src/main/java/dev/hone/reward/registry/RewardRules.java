@@ -18,6 +18,7 @@ import dev.hone.reward.judge.ModelReward;
 import dev.hone.reward.judge.PersonReward;
 import dev.hone.reward.judge.chat.JudgeReward;
 import dev.hone.reward.metric.BertScore;
+import dev.hone.reward.metric.Bleurt;
 import dev.hone.reward.metric.Cider;
 import dev.hone.reward.metric.SummaC;
 import dev.hone.reward.metric.TableRow;
@@ -45,7 +46,7 @@ public final class RewardRules {
             FormRules.ReadingEase.class, FormRules.IncreasingNumbers.class, FormRules.SentencesWithDates.class,
             CodeRewards.Compiles.class, CodeRewards.Runs.class,
             CodeRewards.PassesTests.class, TextMetric.class, BertScore.Settings.class, Cider.Settings.class,
-            TableRow.Reward.class, SummaC.Settings.class,
+            TableRow.Reward.class, SummaC.Settings.class, Bleurt.Settings.class,
             ModelReward.Settings.class, ImplicitReward.Settings.class, HttpReward.Settings.class,
             JudgeReward.Settings.class, PersonReward.Settings.class);
 

@@ -167,6 +167,18 @@ class ModelRewardTest {
             sum += probability;
         }
         assertThat(sum).isCloseTo(1, within(1e-6));
+        List<String> labels = List.of("bad", "fair", "good");
+        String best = labels.stream().max(Comparator.comparingDouble(
+                label -> score(", label=" + label, RewardInput.text("One?", "Two.", Map.of())).getFirst().total()))
+                .orElseThrow();
+        assertThat(score(", label_fact=intent", Stream.of("bad", "fair", "good", "" + labels.indexOf(best), "3")
+                .map(label -> RewardInput.text("One?", "Two.", Map.of("intent", label))).toArray(RewardInput[]::new)))
+                .containsExactly(Score.of(best.equals("bad")), Score.of(best.equals("fair")),
+                        Score.of(best.equals("good")), Score.of(true),
+                        Score.unusable("the column intent has none of the classifier's labels: bad, fair, good"));
+        assertThat(score(", label_fact=intent", chat("One?", "Two.")).getFirst().usable()).isFalse();
+        assertThatThrownBy(() -> score(", label_fact=intent, label=bad", chat("a", "b")))
+                .hasMessageContaining("label_fact");
         assertThatThrownBy(() -> score(", label=god", chat("a", "b"))).isInstanceOf(ConfigException.class)
                 .hasMessageContaining("bad, fair, good").hasMessageContaining("Did you mean good?");
         assertThatThrownBy(() -> score("", chat("a", "b"))).isInstanceOf(ConfigException.class)
