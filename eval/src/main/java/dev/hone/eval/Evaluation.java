@@ -39,6 +39,7 @@ public final class Evaluation {
     private final JudgeSettings judge;
     private final List<RewardRules.Chosen> chosen;
     private final List<NamedReward> given;
+    private final Map<String, Decoding> decodings;
 
     /**
      * @param given checks in Java
@@ -54,6 +55,7 @@ public final class Evaluation {
         this.judge = judge;
         this.chosen = rewards.chosen();
         this.given = List.copyOf(given);
+        this.decodings = Decoding.parse(settings.decodings());
         boolean judged = judge.judge().isPresent() || !judge.judgeUrl().isEmpty();
         if (settings.metrics().isEmpty() && !judged) { rewards.require(given); }
         Set<String> names = new TreeSet<>(Set.of(TOTAL));
@@ -90,10 +92,11 @@ public final class Evaluation {
      * @param after metrics of the model's answers, under the names of training
      * @param before metrics of the other model; empty without one
      * @param wins win rate of the model against the other one
+     * @param decodings answers of each further decoding, by its name
      */
     public record Result(List<Answer> answers, List<List<String>> expected, List<Optional<Answer>> others,
             List<ScoreSummary> scores, List<Finding> findings, Map<String, Double> after, Map<String, Double> before,
-            Optional<Wins> wins) {
+            Optional<Wins> wins, Map<String, List<Answer>> decodings) {
         /** Returns the main metrics by name. */
         public Map<String, Double> numbers() {
             Map<String, Double> numbers = new LinkedHashMap<>();
@@ -111,7 +114,12 @@ public final class Evaluation {
 
         private Result with(List<Answer> judged, Stream<ScoreSummary> more) {
             return new Result(judged, expected, others, Stream.concat(scores.stream(), more).toList(), findings, after,
-                    before, wins);
+                    before, wins, decodings);
+        }
+
+        /** The sum of all checks, or the first score if there are fewer than two checks. */
+        ScoreSummary total() {
+            return scores.stream().filter(score -> score.name().equals(TOTAL)).findFirst().orElse(scores.getFirst());
         }
 
         /** Returns the score of a check or text metric. */
@@ -149,9 +157,10 @@ public final class Evaluation {
             checks.addAll(given);
             Responder responder = new Responder(model, data, comparison, settings.answerField(),
                     checks.isEmpty() ? Optional.empty() : Optional.of(rewards.rewards(checks)));
-            Optional<Responder.Answered> before = comparison.before().map(each -> responder.answered(each, notes));
-            Responder.Answered now = responder.answered(model.model(), notes);
-            Result result = grouped(judged(result(now, before, earlier)), now.questions());
+            Optional<Responder.Answered> before = comparison.before()
+                    .map(each -> responder.answered(each, Map.of(), notes).main());
+            Responder.Decoded now = responder.answered(model.model(), decodings, notes);
+            Result result = grouped(judged(result(now, before, earlier)), now.main().questions());
             result.findings().forEach(finding -> notes.accept("warning: " + finding));
             Optional<String> other = comparison.before().or(settings::earlier).map(Path::toString);
             EvaluationFiles.write(comparison.out(), result, model.model().toString(), other);
@@ -258,8 +267,9 @@ public final class Evaluation {
         }
     }
 
-    private Result result(Responder.Answered now, Optional<Responder.Answered> before,
+    private Result result(Responder.Decoded decoded, Optional<Responder.Answered> before,
             Optional<Map<String, Deque<Answer>>> earlier) {
+        Responder.Answered now = decoded.main();
         List<Question> questions = now.questions();
         List<Optional<Answer>> others = IntStream.range(0, questions.size()).mapToObj(i -> before
                 .map(each -> each.answers().get(i))
@@ -275,10 +285,19 @@ public final class Evaluation {
             findings.addAll(Finding.of("questions that the earlier evaluation does not have",
                     places(questions, i -> others.get(i).isEmpty())).toList());
         }
+        List<ScoreSummary> scores = new ArrayList<>(scores(now, others, compares));
+        Map<String, Double> metrics = metrics(now);
+        Map<String, List<Answer>> further = new LinkedHashMap<>();
+        decoded.further().forEach((decoding, answered) -> {
+            scores(answered, Collections.nCopies(questions.size(), Optional.empty()), false)
+                    .forEach(score -> scores.add(score.named(score.name() + "@" + decoding)));
+            metrics(answered).forEach((name, value) -> metrics.put(name + "@" + decoding, value));
+            further.put(decoding, answered.answers());
+        });
         return new Result(now.answers(), questions.stream().map(Question::expected).toList(), others,
-                scores(now, others, compares), List.copyOf(findings), metrics(now),
+                List.copyOf(scores), List.copyOf(findings), metrics,
                 before.map(this::metrics).orElse(Map.of()),
-                compares ? wins(now.answers(), others) : Optional.empty());
+                compares ? wins(now.answers(), others) : Optional.empty(), further);
     }
 
     private List<ScoreSummary> scores(Responder.Answered now, List<Optional<Answer>> others, boolean compares) {
@@ -358,9 +377,7 @@ public final class Evaluation {
     public void require(Result result) {
         List<String> faults = new ArrayList<>();
         settings.limits().forEach((name, limit) -> {
-            ScoreSummary score = name.equals(TOTAL) && result.scores().size() == 1
-                    ? result.scores().getFirst()
-                    : result.score(name);
+            ScoreSummary score = name.equals(TOTAL) ? result.total() : result.score(name);
             boolean metric = !score.settings().isEmpty() && !name.equals(JUDGE);
             double reached = metric ? score.value() : score.atLeast();
             boolean lower = settings.metrics().stream()

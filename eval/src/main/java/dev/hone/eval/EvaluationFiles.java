@@ -75,6 +75,9 @@ final class EvaluationFiles {
             }
             result.others().get(i).ifPresent(answer -> write(row.putObject("before"), answer));
             write(row.putObject("after"), result.answers().get(i));
+            for (Map.Entry<String, List<Answer>> decoding : result.decodings().entrySet()) {
+                write(row.withObjectProperty("decodings").putObject(decoding.getKey()), decoding.getValue().get(i));
+            }
             lines.append(row).append('\n');
         }
         RunFiles.replace(out.resolve("answers.jsonl"), lines.toString().getBytes(StandardCharsets.UTF_8));

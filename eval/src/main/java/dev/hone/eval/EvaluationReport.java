@@ -24,8 +24,8 @@ final class EvaluationReport {
             }
         }
         if (!result.findings().isEmpty()) {
-            page.table("Questions to look at", result.findings().stream().map(finding -> row("questions",
-                    Integer.toString(finding.count()), "what", finding.what(), "where",
+            page.table("Questions to check", result.findings().stream().map(finding -> row("questions",
+                    Integer.toString(finding.count()), "problem", finding.what(), "where",
                     String.join(", ", finding.places()) + (finding.count() > finding.places().size() ? ", …" : "")))
                     .toList());
         }
@@ -42,9 +42,7 @@ final class EvaluationReport {
 
     private static String headline(Evaluation.Result result) {
         if (result.scores().isEmpty()) { return "No scores"; }
-        ScoreSummary score = result.scores().getLast().name().equals("reward")
-                ? result.scores().getLast()
-                : result.scores().getFirst();
+        ScoreSummary score = result.total();
         String value = score.name() + " " + number(score.value());
         return score.other().map(other -> switch (other.verdict()) {
             case BETTER -> "The model became better: " + value + ", before " + number(other.value());
@@ -86,6 +84,8 @@ final class EvaluationReport {
             if (!expected.isEmpty()) { given.put("Expected", String.join("\n", expected)); }
             result.others().get(i).ifPresent(before -> given.put("Before" + scored(before), before.text()));
             given.put("Now" + scored(result.answers().get(i)), result.answers().get(i).text());
+            result.decodings()
+                    .forEach((name, all) -> given.put("With " + name + scored(all.get(i)), all.get(i).text()));
             return new ReportPage.Answers(result.answers().get(i).question(), given);
         }).toList();
     }

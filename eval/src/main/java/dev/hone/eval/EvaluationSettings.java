@@ -12,6 +12,8 @@ public record EvaluationSettings(
         @Setting(value = "false", doc = "Report how varied the answers are: distinct-n, entropy and other figures.") boolean diversity,
         @Setting(value = "answer", doc = "Column with the expected answer; several as a JSON list.") String answerField,
         @Setting(doc = "Column to group the scores by, such as category; empty = none.") String groupBy,
+        @Setting(doc = "Further ways to sample the answers, each with its own scores: temperature=0.7, or a name with"
+                + " options, such as warm(temperature=0.7,top_p=0.9).") List<String> decodings,
         @Setting(doc = "Folder of an earlier evaluation, whose answers to the same questions are compared with the new ones.") Optional<Path> earlier,
         @Setting(names = Setting.Names.DATASET, doc = "Training data: questions that occur in it are reported.") List<String> trainData,
         @Setting(doc = "Minimum scores for the command to succeed, such as exact_match=0.8,reward=0.5. A question"
@@ -20,6 +22,7 @@ public record EvaluationSettings(
                 + " earlier evaluation.") boolean failIfWorse) {
     public EvaluationSettings {
         metrics = List.copyOf(metrics);
+        decodings = List.copyOf(decodings);
         trainData = List.copyOf(trainData);
         minScore = Collections.unmodifiableMap(new LinkedHashMap<>(minScore));
         Checks checks = new Checks();

@@ -16,6 +16,7 @@ import dev.hone.rollout.Rollout;
 import dev.hone.rollout.RolloutEngine;
 import dev.hone.rollout.StopReason;
 import dev.hone.rollout.StoppingCriteria;
+import dev.hone.rollout.sampling.Sampling;
 import dev.hone.text.data.file.DataFolder;
 import dev.hone.train.data.PromptText;
 import dev.hone.train.settings.ComparisonSettings;
@@ -51,27 +52,39 @@ record Responder(ModelSettings model, DataSettings data, ComparisonSettings sett
                 .at(EndTokens.of(GenerationDefaults.read(folder), text.tokenizer(), text.template())));
     }
 
+    /** The answers of a model with the evaluation's own sampling, and with each further decoding by name. */
+    record Decoded(Answered main, Map<String, Answered> further) {}
+
     /** Opens a model and generates its answers. */
-    Answered answered(Path folder, Consumer<String> notes) {
+    Decoded answered(Path folder, Map<String, Decoding> decodings, Consumer<String> notes) {
         Asked asked = asked(folder, notes);
         notes.accept(folder + " answers " + asked.questions().size() + " prompts");
         try (Decoder policy = Models.decoder(folder, model.computed(), model.place())) {
-            return answered(policy, asked);
+            Answered main = answered(policy, asked);
+            Map<String, Answered> further = new LinkedHashMap<>();
+            decodings.forEach((name, decoding) -> {
+                notes.accept("decoding " + name);
+                further.put(name, answered(policy, asked, decoding.sampling(settings.seed())));
+            });
+            return new Decoded(main, further);
         }
     }
 
     /** Generates answers with a model in memory. */
     Answered answered(Decoder policy, Asked asked) {
-        PromptText text = asked.text();
-        List<Question> questions = asked.questions();
         boolean greedy = settings.temperature() == 0;
         RolloutSettings drawing = ConfigReader.record(RolloutSettings.class, Map.of("max_completion_length",
                 settings.maxCompletionLength(), "temperature", greedy ? 1 : settings.temperature(), "top_k",
                 greedy ? 1 : 0));
+        return answered(policy, asked, drawing.sampling(settings.seed()));
+    }
+
+    private Answered answered(Decoder policy, Asked asked, Sampling sampling) {
+        PromptText text = asked.text();
+        List<Question> questions = asked.questions();
         List<Rollout> rollouts = new RolloutEngine(policy, text.words()).generate(
                 questions.stream().map(each -> new PromptTokens(each.prompt().index(), each.prompt().ids())).toList(),
-                new GenerationConfig(settings.maxCompletionLength(), 1, drawing.sampling(settings.seed()),
-                        asked.stop()));
+                new GenerationConfig(settings.maxCompletionLength(), 1, sampling, asked.stop()));
         List<RewardInput> inputs = IntStream.range(0, questions.size()).mapToObj(i -> {
             Question question = questions.get(i);
             return RewardInput.of(question.prompt().prompt().messages(), rollouts.get(i), question.facts())

@@ -42,6 +42,10 @@ public record ScoreSummary(String name, double value, Optional<Interval> interva
         }
     }
 
+    ScoreSummary named(String changed) {
+        return new ScoreSummary(changed, value, interval, questions, missing, other, settings);
+    }
+
     /** @param before the other model's scores of the same questions; empty without a comparison */
     public static ScoreSummary of(String name, List<Score> now, List<Optional<Score>> before) {
         double[] values = now.stream().filter(Score::usable).mapToDouble(Score::total).toArray();

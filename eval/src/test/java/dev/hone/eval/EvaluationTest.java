@@ -68,6 +68,30 @@ class EvaluationTest {
     }
 
     @Test
+    void eachDecodingHasItsScoresAndAnswers() {
+        Evaluation.Result found = evaluation("out").check("length", input -> Score.of(input.completion().length()))
+                .with("decodings", List.of("top_k=1", "hot(temperature=2,top_p=0.99)")).with("metrics", "chrf")
+                .with("min_score", Map.of("reward", "0")).run();
+        assertThat(found.scores()).extracting(ScoreSummary::name).containsExactly("length", "chrf", "length@top_k=1",
+                "chrf@top_k=1", "length@hot", "chrf@hot");
+        assertThat(found.decodings().get("top_k=1")).isEqualTo(found.answers());
+        List<Answer> hot = found.decodings().get("hot");
+        assertThat(hot).hasSize(5).isNotEqualTo(found.answers());
+        assertThat(found.score("length@hot").value())
+                .isEqualTo(hot.stream().mapToInt(answer -> answer.text().length()).average().orElseThrow());
+        assertThat(found.after()).containsKey("completions/mean_length@hot");
+        assertThat(folder.resolve("out/answers.jsonl")).content().contains("\"decodings\":{\"top_k=1\":{");
+        assertThat(folder.resolve("out/report.html")).content().contains("With hot (", "length@hot");
+    }
+
+    @Test
+    void mistakesInDecodingsAreReportedTogether() {
+        assertThatThrownBy(evaluation("out").with("metrics", "chrf")
+                .with("decodings", List.of("hot", "temprature=1", "a(top_p=2)", "b(top_k=1)", "b(top_k=2)"))::run)
+                .hasMessageContainingAll("found hot", "Did you mean temperature", "(decoding a)", "b twice");
+    }
+
+    @Test
     void questionsOfTheTrainingDataAreFound() throws IOException {
         Path training = folder.resolve("training.json");
         Files.writeString(training,
