@@ -5,7 +5,8 @@ HONE="./hone" python harness.py MODEL GSM8K_TEST REVIEWS WORK_DIR [ROUNDS]
 MODEL is a folder or hub name. GSM8K_TEST is the test file of GSM8K. REVIEWS is the folder of the sentence polarity
 data (rt-polarity.pos, rt-polarity.neg), from which the script makes multiple-choice questions in the form of ARC. Both
 sides compute in float32. The time of Hone is that of the whole command; the time of the harness begins after its
-imports. Needs lm-evaluation-harness with its part for transformers (pip install "lm_eval[hf]").
+imports. With BENCH_URL, the address of `hone serve --model MODEL --dtype fp32`, the harness also computes its scores
+through that server. Needs lm-evaluation-harness (pip install "lm_eval[api,hf]").
 """
 import itertools
 import json
@@ -43,9 +44,9 @@ for name, original in (("gsm8k", "gsm8k"), ("reviews", "arc_easy")):
     (work / f"same_{name}.yaml").write_text(f"include: {yaml}\ntask: same_{name}\ntag: null\n{file}dataset_kwargs:\n  data_files: {work}/{name}.jsonl\n")
 
 
-def harness(name):
+def harness(name, kind="hf", arguments=f"pretrained={model},dtype=float32,device=cpu"):
     begun = time.perf_counter()
-    found = simple_evaluate(model="hf", model_args=f"pretrained={model},dtype=float32,device=cpu", tasks=[f"same_{name}"], batch_size=8,
+    found = simple_evaluate(model=kind, model_args=arguments, tasks=[f"same_{name}"], batch_size=8,
                             bootstrap_iters=0, task_manager=TaskManager(include_path=str(work), include_defaults=False))
     return time.perf_counter() - begun, {key: float(value) for key, value in found["results"][f"same_{name}"].items()
                                          if isinstance(value, float) and "stderr" not in key}
@@ -68,3 +69,6 @@ for name in [each for each, size in sizes.items() if size]:
             print(name, side.__name__, f"{seconds:.1f} s", scores, flush=True)
     a, b = (statistics.median(each) for each in times.values())
     print(f"{name}: harness {a:.1f} s, hone {b:.1f} s, {a / b:.2f} times as fast", flush=True)
+    if url := os.environ.get("BENCH_URL"):
+        served = f"model={model},base_url={url}/v1/completions,tokenizer={model},num_concurrent=2,max_length=2048,timeout=3600"
+        print(name, "harness through hone serve", harness(name, "local-completions", served)[1], flush=True)

@@ -233,6 +233,7 @@ final class ObjectivePage {
         Optional<String> page = Objectives.all().stream()
                 .filter(other -> other.type() != entry.type() && other.type().getSimpleName().equals(name))
                 .map(other -> "[" + name + "](" + other.name() + ".md)").findFirst();
+        if (name.isEmpty()) { return "`" + signature.substring(1) + "`"; } // a member of the same class
         return page.or(() -> source(name, name)).orElse("`" + signature.replace('#', '.') + "`");
     }
 

@@ -81,6 +81,37 @@ class InstalledTest {
                 "org.codehaus.mojo:exec-maven-plugin:3.6.1:java", "-Dexec.mainClass=Train")));
     }
 
+    /**
+     * The example project, with the test model in place of the one from the hub. This model is too small to generalise,
+     * so it trains on the questions themselves.
+     */
+    @Test
+    void aModelThatMavenBuilds() throws Exception {
+        copy(CLONE.resolve("examples/support-bot"), project);
+        Files.writeString(project.resolve("src/main/model/support-bot.yaml"), """
+                model: '%s'
+                data: tickets.jsonl
+                chat_template: chatml
+                learning_rate: 1e-2
+                num_train_epochs: 80
+                per_device_train_batch_size: 16
+                """.formatted(project.resolve("model")));
+        Path tickets = project.resolve("src/main/model/tickets.jsonl");
+        Files.writeString(tickets, Files.readString(project.resolve("src/test/model/questions.jsonl")));
+        List<String> verify = command(MAVEN, "-Dhone.version=" + VERSION, "verify");
+        String unchanged = "model support-bot: nothing has changed";
+        assertThat(run(project, verify)).contains("Tests run: 1, Failures: 0, Errors: 0").doesNotContain(unchanged);
+        try (ZipFile jar = new ZipFile(project.resolve("target/support-bot-1.0-SNAPSHOT.jar").toFile())) {
+            assertThat(jar.getEntry("META-INF/hone/support-bot/model.safetensors")).isNotNull();
+        }
+        assertThat(run(project, verify)).contains(unchanged);
+
+        Files.writeString(tickets,
+                Files.readString(tickets).replaceAll("\"answer\": \"\\w+\"", "\"answer\": \"billing\""));
+        assertThat(run(project, 1, verify)).contains("exact_match is 0.", "expected at least 0.7")
+                .doesNotContain(unchanged);
+    }
+
     /** Gradle is the one on the PATH; 9.1 is the first that runs on Java 25. */
     @Test
     void gradleProject() throws Exception {
@@ -118,7 +149,9 @@ class InstalledTest {
     }
 
     /** The output of a command, which must succeed. */
-    private static String run(Path folder, List<String> command) throws Exception { return run(folder, 0, command); }
+    private static String run(Path folder, List<String> command) throws Exception {
+        return run(folder, 0, command);
+    }
 
     private static String run(Path folder, int status, List<String> command) throws Exception {
         ProcessBuilder builder = new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true);
