@@ -137,7 +137,7 @@ class MixtureTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {"(share=0) | share = \"0\" for | a number above 0",
             "(weight=-1) | weight = \"-1\" for | a number above 0", "(shared=1) | shared = an unknown key | share?",
-            "(size=many) | size = \"many\" | a whole number", "(weight=2) | a weight for 1 of 2 sets | or none",
+            "(size=many) | size = \"many\" | a whole number", "(weight=2) | a weight for 1 of 2 data sets | or none",
             "(priority_scale=2) | priority_scale = 2 | priority=COLUMN"})
     void mistakesNameTheSet(String said, String found, String advice) {
         assertThatThrownBy(() -> settings("large.jsonl" + said, "small.jsonl")).isInstanceOf(ConfigException.class)

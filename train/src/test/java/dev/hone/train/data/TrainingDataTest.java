@@ -110,7 +110,7 @@ class TrainingDataTest {
         assertThat(pairs(file("a.jsonl", rows), "--eval_split", "0.2").evaluation().orElseThrow().size()).isEqualTo(2);
         Path one = file("b.jsonl", Arrays.copyOfRange(rows, 2, 5));
         assertThatThrownBy(() -> pairs(one, "--eval_split", "0.4")).isInstanceOf(DataException.class)
-                .hasMessageContainingAll("3 rows", "one prompt", "eval_data");
+                .hasMessageContainingAll("3 rows", "the same prompt", "eval_data");
     }
 
     @Test

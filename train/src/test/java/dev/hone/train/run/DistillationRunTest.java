@@ -144,7 +144,7 @@ class DistillationRunTest {
         double[] whole = losses("whole", TEACHER, settings);
         assertThat(losses("all", TEACHER, with("--teacher_top_k 100000" + kept, settings))).containsExactly(whole,
                 within(2e-5));
-        assertThat(runs.told().toString()).contains("best 512 of 512 tokens hold 100.00 %");
+        assertThat(runs.told().toString()).contains("top 512 of 512 tokens hold 100.00 %");
         double[] few = losses("few", TEACHER, with("--teacher_top_k 20" + kept, settings));
         for (int i = 0; i < few.length; i++) { assertThat(few[i]).isPositive().isLessThan(whole[i]); }
         List<Path> files = files(cache);
