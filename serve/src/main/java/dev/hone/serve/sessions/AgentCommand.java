@@ -44,8 +44,9 @@ record AgentCommand(String command) implements Agent {
             }
             return Optional.empty();
         } finally {
-            process.descendants().forEach(ProcessHandle::destroyForcibly);
-            process.destroyForcibly();
+            List<ProcessHandle> started = process.descendants().toList();
+            process.destroyForcibly(); // first, because a shell would start its next command when a child ends
+            started.forEach(ProcessHandle::destroyForcibly);
         }
     }
 

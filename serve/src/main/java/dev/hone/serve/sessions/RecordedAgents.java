@@ -78,22 +78,8 @@ public final class RecordedAgents implements EpisodeSource {
         } finally {
             episodes.forEach(Session::end);
             sessions.close(episodes);
-            stop(threads);
-        }
-    }
-
-    /** Interrupts the agents and waits for them, so that none works on during the next step or after the run. */
-    private static void stop(ExecutorService threads) {
-        threads.shutdownNow();
-        boolean interrupted = Thread.interrupted(); // an interrupted run also waits until its agents have ended
-        try {
-            if (!threads.awaitTermination(GRACE.toMillis(), TimeUnit.MILLISECONDS)) {
-                LOG.log(System.Logger.Level.WARNING, "an agent is still running " + GRACE.toSeconds()
-                        + " s after its episode ended: expected it to return when its thread is interrupted");
-            }
-        } catch (InterruptedException again) {
-            interrupted = true;
-        } finally {
+            boolean interrupted = Thread.interrupted(); // an interrupted run also waits until its agents have ended
+            threads.close();
             if (interrupted) { Thread.currentThread().interrupt(); }
         }
     }
@@ -115,7 +101,7 @@ public final class RecordedAgents implements EpisodeSource {
                 try {
                     free.acquire();
                     try {
-                        work(chosen, episode, threads);
+                        if (!episode.isOver()) { work(chosen, episode); }
                     } finally {
                         free.release();
                     }
@@ -126,11 +112,11 @@ public final class RecordedAgents implements EpisodeSource {
         }
     }
 
-    /** Lets the agent work until it returns or the episode is over. */
-    private void work(Agent chosen, Session episode, ExecutorService threads) throws InterruptedException {
+    /** Lets the agent work until the episode is over. Then interrupts it once, and waits until it has cleaned up. */
+    private void work(Agent chosen, Session episode) throws InterruptedException {
         episode.begin();
         AgentTask task = episode.forAgent(server.url());
-        Future<?> working = threads.submit(() -> {
+        Thread working = Thread.startVirtualThread(() -> {
             try {
                 Optional<Score> reward = chosen.work(task);
                 if (reward.isPresent() && !episode.isOver()) { episode.reward(reward.get(), Map.of()); }
@@ -146,7 +132,12 @@ public final class RecordedAgents implements EpisodeSource {
         try {
             episode.await();
         } finally {
-            working.cancel(true);
+            working.interrupt();
+            if (!working.join(GRACE)) {
+                LOG.log(System.Logger.Level.WARNING, "the agent of row " + task.row() + " is still running "
+                        + GRACE.toSeconds()
+                        + " s after its episode ended: expected it to return when it is interrupted");
+            }
         }
     }
 
