@@ -3,8 +3,9 @@
 HONE="./hone" python harness.py MODEL GSM8K_TEST REVIEWS WORK_DIR [ROUNDS]
 
 MODEL is a folder or hub name. GSM8K_TEST is the test file of GSM8K. REVIEWS is the folder of the sentence polarity
-data (rt-polarity.pos, rt-polarity.neg), from which the script makes multiple-choice questions in the form of ARC. Both
-sides compute in float32. The time of Hone is that of the whole command; the time of the harness begins after its
+data (rt-polarity.pos, rt-polarity.neg), from which the script makes multiple-choice questions in the form of ARC, with
+BENCH_CHOICES (2 to 4) choices. BENCH_REVIEWS and BENCH_PROBLEMS set the numbers of questions. Both sides
+compute in float32. The time of Hone is that of the whole command; the time of the harness begins after its
 imports. With BENCH_URL, the address of `hone serve --model MODEL --dtype fp32`, the harness also computes its scores
 through that server. Needs lm-evaluation-harness (pip install "lm_eval[api,hf]").
 """
@@ -24,6 +25,7 @@ from lm_eval.tasks import TaskManager
 model, gsm8k, reviews, work = sys.argv[1:5]
 rounds = int(sys.argv[5]) if len(sys.argv) > 5 else 2
 sizes = {"gsm8k": int(os.environ.get("BENCH_PROBLEMS", 16)), "reviews": int(os.environ.get("BENCH_REVIEWS", 200))}
+choices = [f"The review is {word}." for word in ("negative", "positive", "neutral", "not about a film")[:int(os.environ.get("BENCH_CHOICES", 4))]]
 hone = shlex.split(os.environ.get("HONE", "./hone"))
 work = pathlib.Path(work).absolute()
 work.mkdir(parents=True, exist_ok=True)
@@ -35,7 +37,7 @@ with open(work / "reviews.jsonl", "w") as out:
     for number in range(sizes["reviews"]):
         label = number % 2
         out.write(json.dumps({"id": str(number), "question": f"Is this film review negative or positive? {sentences[label][number // 2].strip()}",
-                              "choices": {"text": ["The review is negative.", "The review is positive."], "label": ["A", "B"]},
+                              "choices": {"text": choices, "label": list("ABCD"[:len(choices)])},
                               "answerKey": "AB"[label]}) + "\n")
 
 file = "dataset_path: json\ndataset_name: null\ntraining_split: null\nvalidation_split: null\nfewshot_split: null\ntest_split: train\nnum_fewshot: 0\n"
