@@ -27,8 +27,7 @@ final class LaneProducts {
 
     /**
      * All memory of the process, for inner loops that read at {@link Numbers#address}. The compiler knows the bounds and
-     * the lifetime of this constant. With the segment of a tensor it checks both at every read, which takes as long as
-     * the arithmetic.
+     * the lifetime of this constant. With the segment of a tensor it checks both at every read.
      */
     static final MemorySegment MEMORY = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
     /** Changes no address, but shows the compiler that it is within {@link #MEMORY}. */
