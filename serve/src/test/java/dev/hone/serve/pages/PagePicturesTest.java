@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Makes the pictures of the manual: {@code -Dhone.quickstart=FOLDER} names the folder of a finished quickstart, which
- * the board shows.
+ * the board shows, and {@code -Dhone.server=URL} a server with a fine-tuning job.
  */
 class PagePicturesTest {
     private static final Path PICTURES = Path.of("docs/pictures").toAbsolutePath();
@@ -37,6 +37,21 @@ class PagePicturesTest {
     /** The module's folder is the working directory of Maven, the root that of other tools. */
     private static Path folder() {
         return Files.isDirectory(PICTURES) ? PICTURES : Path.of("../docs/pictures").toAbsolutePath().normalize();
+    }
+
+    @Test
+    void jobs() {
+        String server = System.getProperty("hone.server", "");
+        assumeTrue(!server.isEmpty(), "-Dhone.server is not set");
+        try (TestBrowser browser = TestBrowser.open()) {
+            Page page = browser.page(1200, ColorScheme.LIGHT);
+            page.setDefaultTimeout(Duration.ofMinutes(10).toMillis());
+            page.navigate(server);
+            page.getByRole(AriaRole.TAB, new Page.GetByRoleOptions().setName("Jobs")).click();
+            page.locator(".state:has-text('succeeded')").first().waitFor();
+            assertThat(page.locator(".legend").first()).containsText("train");
+            shoot(page, "jobs");
+        }
     }
 
     @Test
