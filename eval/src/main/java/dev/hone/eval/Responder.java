@@ -1,7 +1,6 @@
 package dev.hone.eval;
 
 import module java.base;
-import dev.hone.config.ConfigReader;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.hub.Models;
 import dev.hone.reward.RewardInput;
@@ -22,7 +21,6 @@ import dev.hone.train.data.PromptText;
 import dev.hone.train.settings.ComparisonSettings;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.ModelSettings;
-import dev.hone.train.settings.RolloutSettings;
 
 /**
  * Generates a model's answers and scores them.
@@ -72,11 +70,9 @@ record Responder(ModelSettings model, DataSettings data, ComparisonSettings sett
 
     /** Generates answers with a model in memory. */
     Answered answered(Decoder policy, Asked asked) {
-        boolean greedy = settings.temperature() == 0;
-        RolloutSettings drawing = ConfigReader.record(RolloutSettings.class, Map.of("max_completion_length",
-                settings.maxCompletionLength(), "temperature", greedy ? 1 : settings.temperature(), "top_k",
-                greedy ? 1 : 0));
-        return answered(policy, asked, drawing.sampling(settings.seed()));
+        return answered(policy, asked, settings.temperature() == 0
+                ? Sampling.GREEDY
+                : new Sampling(settings.temperature(), 0, 1, 0, 1, settings.seed()));
     }
 
     private Answered answered(Decoder policy, Asked asked, Sampling sampling) {

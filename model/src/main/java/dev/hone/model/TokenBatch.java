@@ -59,7 +59,7 @@ public record TokenBatch(Tensor ids, Tensor positions, Packed packed, Tensor tar
         int[] ids = packed.ids();
         int[] before = packed.predecessors();
         int[] positions = positions(before);
-        requireKnown(ids, positions, vocabulary);
+        for (int i = 0; i < ids.length; i++) { requireKnown(ids[i], positions[i], vocabulary); }
         int[] learned = IntStream.range(0, ids.length).filter(i -> before[i] >= 0 && packed.weight()[i] != 0).toArray();
         int[] predicting = IntStream.of(learned).map(i -> before[i]).toArray();
         int[] fillers = idle(predicting, ids.length, roundUp(learned.length, multiple) - learned.length);
@@ -107,14 +107,14 @@ public record TokenBatch(Tensor ids, Tensor positions, Packed packed, Tensor tar
         return IntStream.range(0, tokens).filter(row -> !busy[row]).limit(wanted).toArray();
     }
 
-    private static void requireKnown(int[] ids, int[] positions, int vocabulary) {
-        for (int i = 0; i < ids.length; i++) {
-            if (ids[i] < 0 || ids[i] >= vocabulary) {
-                throw new ModelException("token id " + ids[i] + " at position " + positions[i] + " of a sequence:"
-                        + " expected 0 to " + (vocabulary - 1) + ", the model's vocabulary. The tokenizer does not"
-                        + " belong to this model, or its embedding must be enlarged");
-            }
+    /** Returns a token id, or throws a {@link ModelException} if it is outside the vocabulary. */
+    public static int requireKnown(int id, int position, int vocabulary) {
+        if (id < 0 || id >= vocabulary) {
+            throw new ModelException("token id " + id + " at position " + position + " of a sequence:"
+                    + " expected 0 to " + (vocabulary - 1) + ", the model's vocabulary. The tokenizer does not"
+                    + " belong to this model, or its embedding must be enlarged");
         }
+        return id;
     }
 
     /** Copies row numbers or token ids to a device. */

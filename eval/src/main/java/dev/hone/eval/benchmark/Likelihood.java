@@ -1,7 +1,6 @@
 package dev.hone.eval.benchmark;
 
 import module java.base;
-import dev.hone.model.ModelException;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.tensor.DType;
@@ -175,12 +174,9 @@ public final class Likelihood {
     }
 
     private static int id(List<Tokens> requests, Target target, int vocabulary) {
-        int id = requests.get(target.request()).ids()[target.index()];
-        if (id >= vocabulary) {
-            throw new ModelException("token id " + id + " in a continuation: expected 0 to " + (vocabulary - 1)
-                    + ", the model's vocabulary. The tokenizer does not belong to this model");
-        }
-        return id;
+        Tokens request = requests.get(target.request());
+        return TokenBatch.requireKnown(request.ids()[target.index()], request.context().length + target.index(),
+                vocabulary);
     }
 
     /** Collects the sequences of a batch, and their targets by row. */

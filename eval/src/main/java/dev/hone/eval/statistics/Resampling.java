@@ -2,17 +2,18 @@ package dev.hone.eval.statistics;
 
 import module java.base;
 import dev.hone.reward.metric.CountScore;
+import dev.hone.reward.metric.SetMetric;
 import dev.hone.train.offline.RewardQuality.Interval;
 
 /**
  * Bootstrap and randomisation tests for metrics such as BLEU, whose value for a set is not the mean of its rows. The
  * score is recomputed for many random selections of rows, with the same rows for both models.
  *
- * @param metric computes a score from the sums of its counts
+ * @param scoring computes a score from the sums of its counts
  * @param now counts of each row of the new model
  * @param before counts of each row of the other model
  */
-public record Resampling(CountScore metric, List<double[]> now, List<double[]> before) {
+public record Resampling(CountScore scoring, List<double[]> now, List<double[]> before) {
     private static final int DRAWS = 1000;
 
     public Resampling {
@@ -21,6 +22,14 @@ public record Resampling(CountScore metric, List<double[]> now, List<double[]> b
                     + " rows: expected the same rows, at least one");
         }
     }
+
+    /**
+     * The metric, if this was created with a {@link SetMetric}.
+     *
+     * @deprecated Use {@link #scoring}.
+     */
+    @Deprecated
+    public SetMetric metric() { return (SetMetric) scoring; }
 
     /** The 95 % interval of the difference, from 1,000 selections. */
     public Interval interval(long seed) { return widened(differences(draws(seed))); }
@@ -58,7 +67,7 @@ public record Resampling(CountScore metric, List<double[]> now, List<double[]> b
     private double score(List<double[]> counts, int[] rows) {
         double[] sums = new double[counts.getFirst().length];
         for (int row : rows) { add(sums, counts.get(row)); }
-        return metric.score(sums);
+        return scoring.score(sums);
     }
 
     private static void add(double[] sums, double[] counts) {
@@ -84,7 +93,7 @@ public record Resampling(CountScore metric, List<double[]> now, List<double[]> b
                 add(swapped[row] ? other : one, now.get(row));
                 add(swapped[row] ? one : other, before.get(row));
             }
-            counted[0] += Math.abs(metric.score(one) - metric.score(other)) > real ? 1 : 0;
+            counted[0] += Math.abs(scoring.score(one) - scoring.score(other)) > real ? 1 : 0;
             counted[1]++;
         });
         return (counted[0] + 1.0) / (counted[1] + 1);

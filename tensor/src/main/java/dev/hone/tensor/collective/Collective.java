@@ -119,6 +119,14 @@ public interface Collective extends AutoCloseable {
     /** The latest message under a key, if a rank has published one. */
     default Optional<byte[]> published(String key) { return Optional.empty(); }
 
+    /** @deprecated Use {@link #publish}. */
+    @Deprecated
+    default void tell(String key, byte[] message) { publish(key, message); }
+
+    /** @deprecated Use {@link #published}. */
+    @Deprecated
+    default Optional<byte[]> heard(String key) { return published(key); }
+
     /** Leaves the group. The other ranks continue, but fail if they still wait for this one. */
     @Override default void close() {}
 

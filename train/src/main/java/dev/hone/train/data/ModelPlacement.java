@@ -28,6 +28,11 @@ public record ModelPlacement(List<Set<ModelRole>> models, Collective neighbours,
         return new ModelPlacement(List.of(), Collective.ALONE, ranks);
     }
 
+    /** For models on the CPU. */
+    public static ModelPlacement of(List<Set<ModelRole>> models, Collective ranks) {
+        return of(models, ranks, Device.CPU);
+    }
+
     /** All ranks must call this together. Their number must be 1 or a multiple of the number of neighbours. */
     public static ModelPlacement of(List<Set<ModelRole>> models, Collective ranks, Device device) {
         int size = models.size();
@@ -75,5 +80,11 @@ public record ModelPlacement(List<Set<ModelRole>> models, Collective neighbours,
             Tensor gathered = neighbours.gather(has(role) ? own.get(i).detach() : Tensors.zeros(dtype, device, none));
             return has(role) ? own.get(i) : gathered;
         }).toList();
+    }
+
+    /** @deprecated Use {@link #broadcast}. */
+    @Deprecated
+    public List<Tensor> tell(ModelRole role, List<Tensor> own, int count, DType dtype, long... rest) {
+        return broadcast(role, own, count, dtype, rest);
     }
 }

@@ -43,6 +43,10 @@ public record TrainingData(DataKind kind, Tokenizer tokenizer, Optional<ChatTemp
 
     public TrainingData { reportSamples = List.copyOf(reportSamples); }
 
+    /** @deprecated Use {@link #reportSamples}. */
+    @Deprecated
+    public List<Sample> shown() { return reportSamples; }
+
     /** Reads and encodes all data in the settings. */
     public static TrainingData load(DataKind kind, Path model, DataSettings data, LabelledSettings labelled) {
         return load(kind, model, data, labelled, SampleOrder.Reads.ALL);

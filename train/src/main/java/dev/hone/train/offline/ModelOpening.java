@@ -81,11 +81,18 @@ public record ModelOpening(ModelSettings model, AdapterSettings adapter, long se
      * @param other separate reference model; empty for the initial policy
      */
     public String referenceForm(DType dtype, Optional<Path> other, FolderDigests digests) {
-        Optional<Path> saved = other.isPresent() ? other.filter(AdapterFolder::isAdapter) : former();
-        Path base = other.map(AdapterFolder::weights).orElseGet(this::weights);
-        return dtype + (adapter.trainMode() == TrainMode.QLORA ? " " + adapter.codes() : "") + " "
-                + Stream.concat(Stream.of(base), saved.stream()).map(digests::of).toList();
+        return dtype + form() + " " + sources(other).stream().map(digests::of).toList();
     }
+
+    /** The folders whose files determine the output of a reference; {@code other} as for {@link #referenceForm}. */
+    public List<Path> sources(Optional<Path> other) {
+        Optional<Path> saved = other.isPresent() ? other.filter(AdapterFolder::isAdapter) : former();
+        return Stream.concat(Stream.of(other.map(AdapterFolder::weights).orElseGet(this::weights)), saved.stream())
+                .toList();
+    }
+
+    /** The quantisation of QLoRA, which changes the output of a frozen model; empty for other modes. */
+    public String form() { return adapter.trainMode() == TrainMode.QLORA ? " " + adapter.codes() : ""; }
 
     /**
      * Digests of the base weights and the adapter, which must be unchanged on resume. Empty if all weights are trained.

@@ -89,6 +89,9 @@ public final class SampleTexts {
         return new Training.Samples(List.copyOf(texts), () -> answers(policy, constraint));
     }
 
+    /** Without a constraint. */
+    public Training.Samples by(Decoder policy) { return by(policy, LogitsProcessor.NONE); }
+
     /** Greedy completions in the order of the prompts. The constraint can change the logits. */
     private List<String> answers(Decoder model, LogitsProcessor constraint) {
         if (prompts.isEmpty()) { return List.of(); }

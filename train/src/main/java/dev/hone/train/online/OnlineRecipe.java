@@ -12,7 +12,6 @@ import dev.hone.reward.NamedReward;
 import dev.hone.rollout.EndTokens;
 import dev.hone.rollout.GenerationDefaults;
 import dev.hone.rollout.StoppingCriteria;
-import dev.hone.rollout.sampling.LogitsProcessor;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.text.DataException;
@@ -55,7 +54,10 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
      * @param episodes plays episodes instead of the environment in the settings
      */
     public record Given(List<NamedReward> rewards, List<NamedReward> costs, Optional<EpisodeSource> episodes) {
-        public static final Given NOTHING = new Given(List.of(), List.of(), Optional.empty());
+        public static final Given NOTHING = new Given(List.of(), List.of());
+
+        /** Without a source of episodes. */
+        public Given(List<NamedReward> rewards, List<NamedReward> costs) { this(rewards, costs, Optional.empty()); }
 
         private boolean plays(JobSettings settings) {
             return episodes.isPresent() || settings.find(RolloutSettings.Environment.class)
@@ -235,6 +237,6 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
         return new SampleTexts(text.tokenizer(), text.template())
                 .fromPrompts(text.evaluation().isEmpty() ? text.training() : text.evaluation(),
                         settings.run().samples())
-                .by(policy, LogitsProcessor.NONE);
+                .by(policy);
     }
 }
