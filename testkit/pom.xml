@@ -10,7 +10,7 @@
   </parent>
   <artifactId>hone-testkit</artifactId>
   <name>hone-testkit</name>
-  <description>Where the golden fixtures are, for every module's tests.</description>
+  <description>Golden fixtures and helpers for the tests of all modules.</description>
 
   <properties>
     <maven.javadoc.skip>true</maven.javadoc.skip>

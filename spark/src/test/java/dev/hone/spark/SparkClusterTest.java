@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.within;
 import module java.base;
 import dev.hone.cli.main.Main;
 import dev.hone.config.ConfigException;
+import dev.hone.testkit.ChildJvm;
 import dev.hone.testkit.Golden;
 import dev.hone.train.report.RunHistory;
 import org.apache.spark.sql.Dataset;
@@ -19,8 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster on this machine: two executors, each a process with one core. */
 class SparkClusterTest {
-    private static final String SHORT_LIVED = "-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData"
-            + " -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote";
+    private static final String SHORT_LIVED = String.join(" ", ChildJvm.SHORT_LIVED);
     private static final String MODEL = Golden.path("runs", "init").toString();
 
     @TempDir

@@ -3,6 +3,7 @@ package dev.hone.tensor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+import dev.hone.testkit.ChildJvm;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 
@@ -11,11 +12,8 @@ class CLibraryTest {
     @Test
     void freedMemoryGoesBackToTheSystem() throws Exception {
         Assumptions.assumeTrue(Machine.resident() > 0, "a system that does not report its memory");
-        Process process = new ProcessBuilder(System.getProperty("java.home") + "/bin/java",
-                "--enable-native-access=ALL-UNNAMED", "-XX:TieredStopAtLevel=1", "-cp",
-                System.getProperty("java.class.path"), Program.class.getName()).redirectErrorStream(true).start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(output).isZero();
+        ChildJvm.Result result = ChildJvm.run(Program.class);
+        assertThat(result.exitCode()).as(result.output()).isZero();
     }
 
     static final class Program {

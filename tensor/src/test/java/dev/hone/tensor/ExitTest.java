@@ -3,6 +3,7 @@ package dev.hone.tensor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+import dev.hone.testkit.ChildJvm;
 import org.junit.jupiter.api.Test;
 
 /** A program that used Hone ends, even if a thread that computed has ended before. */
@@ -11,17 +12,9 @@ class ExitTest {
 
     @Test
     void aProcessEndsAfterAThreadThatComputed() throws Exception {
-        Process process = new ProcessBuilder(System.getProperty("java.home") + "/bin/java",
-                "--enable-native-access=ALL-UNNAMED", "-XX:TieredStopAtLevel=1", "-cp",
-                System.getProperty("java.class.path"), Program.class.getName())
-                .redirectError(ProcessBuilder.Redirect.DISCARD).start();
-        try (BufferedReader output = process.inputReader()) {
-            assertThat(output.readLine()).isEqualTo("2 threads computed");
-            assertThat(process.waitFor(1, TimeUnit.MINUTES)).as("the process ends").isTrue();
-            assertThat(process.exitValue()).isEqualTo(STATUS);
-        } finally {
-            process.destroyForcibly();
-        }
+        ChildJvm.Result result = ChildJvm.run(Program.class);
+        assertThat(result.output()).contains("2 threads computed");
+        assertThat(result.exitCode()).isEqualTo(STATUS);
     }
 
     /** Runs Java code on the threads of libtorch, and a product on those of MKL. */

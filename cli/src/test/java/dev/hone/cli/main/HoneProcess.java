@@ -3,6 +3,8 @@ package dev.hone.cli.main;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+import dev.hone.tensor.WithReferenceKernels;
+import dev.hone.testkit.ChildJvm;
 
 /** {@code hone} as a process of its own, so that it can be signalled and limited as a user's is; killed when closed. */
 public final class HoneProcess implements AutoCloseable {
@@ -31,12 +33,10 @@ public final class HoneProcess implements AutoCloseable {
     public static HoneProcess start(List<String> before, Class<?> program, Path log, List<String> args)
             throws IOException {
         List<String> command = new ArrayList<>(before);
-        command.addAll(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1", "-XX:MetaspaceSize=128m", "-XX:+UnlockDiagnosticVMOptions",
-                "-XX:-BytecodeVerificationRemote", "-Dhone.kernels=" + System.getProperty("hone.kernels", ""),
-                "-XX:-UsePerfData", "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow",
-                "--add-modules=jdk.incubator.vector", "-Djava.awt.headless=true", "-Dhone.threads=1", "-cp",
-                System.getProperty("java.class.path"), program.getName()));
+        String kernels = WithReferenceKernels.PROPERTY;
+        command.addAll(ChildJvm.command(program, "-D" + kernels + "=" + System.getProperty(kernels, ""),
+                "--sun-misc-unsafe-memory-access=allow", "--add-modules=jdk.incubator.vector",
+                "-Djava.awt.headless=true", "-Dhone.threads=1"));
         command.addAll(args);
         return new HoneProcess(new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile())
                 .start(), log);

@@ -7,6 +7,7 @@ import dev.hone.serve.RawClient;
 import dev.hone.serve.ServerSettings;
 import dev.hone.serve.WebServer;
 import dev.hone.serve.pages.Pages;
+import dev.hone.testkit.ChildJvm;
 import tools.jackson.databind.JsonNode;
 
 /** An annotation server for tests. As a program, it prints its address and runs until it is killed. */
@@ -36,10 +37,9 @@ public record AnnotationServer(Annotation annotation, WebServer web) implements 
 
     /** Starts the program. */
     public static Process process(String... arguments) throws IOException {
-        return new ProcessBuilder(Stream.concat(Stream.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1", "-cp",
-                System.getProperty("java.class.path"), AnnotationServer.class.getName()), Arrays.stream(arguments))
-                .toList()).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+        List<String> command = ChildJvm.command(AnnotationServer.class);
+        command.addAll(List.of(arguments));
+        return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
     }
 
     static JsonNode post(URI server, String path, Object body) throws IOException {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
+import dev.hone.testkit.ChildJvm;
 import dev.hone.testkit.Golden;
 import dev.hone.text.DataException;
 import dev.hone.text.Span;
@@ -129,14 +130,8 @@ public class HubTokenizerTest {
     /** In a fresh JVM without any property: touching the class alone must switch telemetry and downloads off. */
     @Test
     void telemetryAndDownloadsAreOffBeforeTheBindingLoads() throws Exception {
-        List<String> command = new ArrayList<>(
-                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "--enable-native-access=ALL-UNNAMED", "-cp", System.getProperty("java.class.path"),
-                        TelemetryProbe.class.getName()));
-        Process probe = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String output = new String(probe.getInputStream().readAllBytes());
-        assertThat(probe.waitFor(60, TimeUnit.SECONDS)).isTrue();
-        assertThat(output).contains("before null null").contains("after true true");
+        assertThat(ChildJvm.run(TelemetryProbe.class).output()).contains("before null null")
+                .contains("after true true");
     }
 
     /** Run by the test above. */

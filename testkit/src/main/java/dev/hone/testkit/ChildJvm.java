@@ -1,0 +1,47 @@
+package dev.hone.testkit;
+
+import module java.base;
+
+/** Starts a program in a new JVM with the class path of the tests. */
+public final class ChildJvm {
+    /** The optimising compiler and the verification of classes cost a short process more time than they save. */
+    public static final List<String> SHORT_LIVED = List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
+            "-XX:MetaspaceSize=256m", "-XX:-UsePerfData", "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:-BytecodeVerificationRemote");
+
+    private static final long LIMIT_MINUTES = 4;
+
+    private ChildJvm() {}
+
+    /** The exit code of a program, and its standard output and standard error together. */
+    public record Result(int exitCode, String output) {}
+
+    /** The command line, to which the program's arguments can be added. */
+    public static List<String> command(Class<?> program, String... jvmOptions) {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(SHORT_LIVED);
+        command.add("--enable-native-access=ALL-UNNAMED");
+        command.addAll(List.of(jvmOptions));
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), program.getName()));
+        return command;
+    }
+
+    /** Runs a program to its end. Fails the test if it hangs. */
+    public static Result run(Class<?> program) throws IOException, InterruptedException {
+        Path log = Files.createTempFile("hone-child", ".log");
+        Process process = new ProcessBuilder(command(program)).redirectErrorStream(true).redirectOutput(log.toFile())
+                .start();
+        try {
+            if (!process.waitFor(LIMIT_MINUTES, TimeUnit.MINUTES)) {
+                throw new AssertionError(
+                        program.getName() + " did not end in " + LIMIT_MINUTES + " minutes. It printed: "
+                                + Files.readString(log));
+            }
+            return new Result(process.exitValue(), Files.readString(log));
+        } finally {
+            process.destroyForcibly();
+            Files.deleteIfExists(log);
+        }
+    }
+}
