@@ -197,16 +197,6 @@
     </pluginManagement>
     <plugins>
       <plugin>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>${toolchains-plugin.version}</version>
-        <executions>
-          <execution>
-            <goals><goal>select-jdk-toolchain</goal></goals>
-            <configuration><version>[25,)</version></configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
         <version>${enforcer.version}</version>
         <executions>
@@ -225,12 +215,11 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <version>${compiler-plugin.version}</version>
         <configuration>
-          <fork>true</fork>
           <showWarnings>true</showWarnings>
           <parameters>true</parameters>
           <compilerArgs>
             <arg>-Xlint:all,-processing,-serial,-restricted,-options,-classfile,-this-escape</arg>
-            <!-- The compiler lives for seconds: its own code is not worth the optimising compiler. -->
+            <!-- A javac in its own process lives for seconds, too short for the optimising compiler. -->
             <arg>-J-XX:TieredStopAtLevel=1</arg>
             <arg>-J-XX:+UseSerialGC</arg>
           </compilerArgs>
@@ -293,6 +282,26 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- Maven on an older JDK starts the javac of JDK 25 for each module. On JDK 25 it compiles in its own, warm JVM,
+           with the options of .mvn/jvm.config for Error Prone. That takes about half the processor time. -->
+      <id>toolchain</id>
+      <activation><jdk>(,25)</jdk></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-toolchains-plugin</artifactId>
+            <version>${toolchains-plugin.version}</version>
+            <executions>
+              <execution>
+                <goals><goal>select-jdk-toolchain</goal></goals>
+                <configuration><version>[25,)</version></configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- Every build but that of ./hone, whose user wants to start: it compiles twice as fast without, and fetches less. -->
       <id>checks</id>

@@ -35,7 +35,10 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-plugin-plugin</artifactId>
         <version>${plugin-tools.version}</version>
-        <configuration><goalPrefix>hone</goalPrefix></configuration>
+        <configuration>
+          <goalPrefix>hone</goalPrefix>
+          <mojoDependencies/> <!-- No dependency has goals, so their sources need not be fetched and read. -->
+        </configuration>
         <!-- Reads the classes of the dependencies, which are of Java 25. -->
         <dependencies><dependency><groupId>org.ow2.asm</groupId><artifactId>asm</artifactId><version>9.10.1</version></dependency></dependencies>
       </plugin>

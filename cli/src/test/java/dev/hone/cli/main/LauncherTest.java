@@ -202,13 +202,12 @@ class LauncherTest {
         assertThat(hone("version").err()).contains("building again");
     }
 
+    /** The script builds again while an entry is missing, and Maven makes no folder for a module without code. */
     @Test
-    void theMissingFolderOfAModuleWithoutCodeStartsNoBuild() throws Exception {
-        environment.put("JAVA_HOME", jdk("good", "25").toString());
-        Files.writeString(root.resolve("cli/target/classpath"),
-                root.resolve("natives/target/classes") + ":" + root.resolve("library.jar"));
-        maven("echo \"$PWD/library.jar\" > cli/target/classpath");
-        assertThat(hone("version").err()).doesNotContain("building");
+    void theRealClassPathHasTheNativeLibrariesButNotTheirEmptyModule() throws IOException {
+        assertThat(Files.readString(Path.of("../cli/target/classpath")).split(File.pathSeparator))
+                .anyMatch(entry -> entry.matches(".*pytorch-.*-(x86_64|arm64)\\.jar"))
+                .noneMatch(entry -> Path.of(entry).getParent().endsWith("natives/target"));
     }
 
     @ParameterizedTest
