@@ -15,6 +15,8 @@
   <dependencies>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-cli</artifactId></dependency>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-testkit</artifactId><scope>test</scope></dependency>
+    <!-- It is built first, because japicmp reads its jar. -->
+    <dependency><groupId>dev.hone</groupId><artifactId>hone-junit</artifactId><version>${project.version}</version><scope>test</scope></dependency>
   </dependencies>
 
   <build>
@@ -44,6 +46,11 @@
             <configurationFile><path>${project.basedir}/../rollout/target/hone-rollout-${project.version}.jar</path></configurationFile>
             <configurationFile><path>${project.basedir}/../reward/target/hone-reward-${project.version}.jar</path></configurationFile>
             <configurationFile><path>${project.basedir}/../train/target/hone-train-${project.version}.jar</path></configurationFile>
+            <configurationFile><path>${project.basedir}/../environment/target/hone-environment-${project.version}.jar</path></configurationFile>
+            <configurationFile><path>${project.basedir}/../eval/target/hone-eval-${project.version}.jar</path></configurationFile>
+            <configurationFile><path>${project.basedir}/../tracker/target/hone-tracker-${project.version}.jar</path></configurationFile>
+            <configurationFile><path>${project.basedir}/../serve/target/hone-serve-${project.version}.jar</path></configurationFile>
+            <configurationFile><path>${project.basedir}/../junit/target/hone-junit-${project.version}.jar</path></configurationFile>
             <configurationFile><path>${project.basedir}/../cli/target/hone-cli-${project.version}.jar</path></configurationFile>
             <configurationFile><path>${project.build.directory}/hone-compat-${project.version}.jar</path></configurationFile>
           </newVersions>
