@@ -85,8 +85,11 @@ final class Baseline {
         ClassTransform api = (type, element) -> {
             switch (element) {
                 case MethodModel method -> {
-                    boolean ofSettings = settings && method.methodName().equalsString("<init>");
-                    if (isVisible(method.flags().flags()) && !ofSettings) { type.transformMethod(method, signature); }
+                    boolean constructor = method.methodName().equalsString("<init>");
+                    // japicmp takes a class without constructors for one that programs can extend
+                    boolean needed = isVisible(method.flags().flags())
+                            || constructor && !model.flags().has(AccessFlag.FINAL);
+                    if (needed && !(settings && constructor)) { type.transformMethod(method, signature); }
                 }
                 case FieldModel field -> {
                     if (isVisible(field.flags().flags())) { type.with(field); }

@@ -10,13 +10,13 @@ final class SupportExample {
     private SupportExample() {}
 
     static void run(SparkSession spark, String shared) {
-        // what people were told when it helped
+        // the answers that solved a ticket
         Dataset<Row> solved = spark.sql("select question as prompt, answer as completion from tickets where solved");
         SparkTrainer trainer = new SparkTrainer("sft", Map.of("model", shared + "/base", "out", shared + "/support",
                 "max_steps", 20, "save_steps", 5), 2);
         SparkModel model = trainer.fit(solved);
 
-        // a draft for every question that is open
+        // a draft for every open question
         Dataset<Row> open = spark.sql("select id, question as prompt from tickets where not solved");
         model.generate(open, Map.of("max_new_tokens", 20)).write().json(shared + "/drafts");
     }
