@@ -193,6 +193,11 @@
         <plugin><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
         <plugin><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>
         <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.8.1</version></plugin>
+        <plugin>
+          <artifactId>maven-javadoc-plugin</artifactId>
+          <version>${javadoc-plugin.version}</version>
+          <configuration><doclint>all,-missing</doclint><quiet>true</quiet></configuration>
+        </plugin>
       </plugins>
     </pluginManagement>
     <plugins>
@@ -421,9 +426,7 @@
           </plugin>
           <plugin>
             <artifactId>maven-javadoc-plugin</artifactId>
-            <version>${javadoc-plugin.version}</version>
             <executions><execution><goals><goal>jar</goal></goals></execution></executions>
-            <configuration><doclint>all,-missing</doclint><quiet>true</quiet></configuration>
           </plugin>
           <plugin>
             <groupId>org.cyclonedx</groupId>
