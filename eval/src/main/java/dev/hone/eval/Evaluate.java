@@ -23,8 +23,8 @@ import dev.hone.train.settings.RewardSettings;
  * assert result.score("short").value() > 0.9;
  * }</pre>
  *
- * @param settings of {@code hone evaluate} by their keys
- * @param checks in Java, in addition to the settings' rewards
+ * @param settings the settings of {@code hone evaluate}, by key
+ * @param checks Java functions that score answers, in addition to the rewards in the settings
  */
 public record Evaluate(Map<String, Object> settings, List<NamedReward> checks) {
     private static final List<Class<? extends Record>> SETTINGS = List.of(ModelSettings.class, DataSettings.class,

@@ -108,7 +108,7 @@ public record RolloutInputs(CompletionInputs completions, Tensor behaviour, Tens
     /** The reward critic. */
     public Critic presentCritic() { return Need.VALUES.in(critics.stream().findFirst()); }
 
-    /** [P] from [n]: repeats the value of a completion for each of its tokens */
+    /** Repeats the value of each completion for all its tokens: [n] becomes [P]. */
     public Tensor spread(Tensor perRow) { return perRow.indexSelect(0, completions.rows()); }
 
     /** [n] weighted sums over the tokens of each completion */

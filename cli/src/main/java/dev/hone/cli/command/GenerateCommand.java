@@ -42,7 +42,7 @@ public final class GenerateCommand extends Command {
     record Settings(
             @Setting(doc = "Prompt: a user message if the model has a chat template, otherwise a text to"
                     + " continue.") Optional<String> prompt,
-            @Setting(names = Setting.Names.DATASET, doc = "Files with prompts, instead of prompt: .txt (one per"
+            @Setting(names = Setting.Names.DATASET, doc = "Files with prompts, instead of --prompt: .txt (one per"
                     + " line), .jsonl, .json, .csv, .parquet, also compressed as .gz or .zst. Final replies in the rows are"
                     + " removed.") List<String> data,
             @Setting(doc = "Column with the prompts; empty = detected.") String promptField,

@@ -33,8 +33,8 @@ public final class NewCommand extends Command {
             @Setting(value = DefaultConfigs.USUAL, doc = "Model family: the model_type in Hugging Face's"
                     + " config.json.") String family,
             @Setting(names = Setting.Names.MODEL, doc = "Model whose configuration and tokenizer are copied,"
-                    + " instead of family.") Optional<Path> like,
-            @Setting(value = "false", doc = "Copy the weights of like as well. The result is the same model"
+                    + " instead of --family.") Optional<Path> like,
+            @Setting(value = "false", doc = "Copy the weights of --like as well. The result is the same model"
                     + " with additional tokens.") boolean keepWeights,
             @Setting(value = "42", doc = "Seed of the random weights.") long seed,
             @Setting(value = "fp32", doc = "Number type of the saved model.") SavedDType saveDtype) {
@@ -44,7 +44,7 @@ public final class NewCommand extends Command {
         }
     }
 
-    @SettingGroup("Sizes (default: those of family or like)")
+    @SettingGroup("Sizes (default: from --family or from --like)")
     record Sizes(@Setting(min = 1, doc = "Size of the hidden states.") Optional<Integer> hiddenSize,
             @Setting(min = 1, doc = "Number of layers.") Optional<Integer> numHiddenLayers,
             @Setting(min = 1, doc = "Number of attention heads.") Optional<Integer> numAttentionHeads,

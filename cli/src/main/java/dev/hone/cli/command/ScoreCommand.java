@@ -22,7 +22,7 @@ public final class ScoreCommand extends Command {
     record Settings(
             @Setting(names = Setting.Names.MODEL, aliases = "model_name_or_path", doc = "Folder of a language model, for"
                     + " log-probs.") Optional<Path> model,
-            @Setting(names = Setting.Names.MODEL, doc = "Folder of a reward model, for scores; instead of model.") Optional<Path> reward,
+            @Setting(names = Setting.Names.MODEL, doc = "Folder of a reward model, for scores; instead of --model.") Optional<Path> reward,
             @Setting(value = "auto", doc = "Number type of the computation; auto = the fastest one for the"
                     + " device.") ComputeDType dtype,
             @Setting(value = "auto", doc = "Device: auto, cpu, cuda or cuda:N.") String device,

@@ -11,7 +11,7 @@ import dev.hone.reward.judge.HttpService;
 @SettingGroup("Judge")
 public record JudgeSettings(
         @Setting(names = Setting.Names.MODEL, doc = "Folder of a chat model that compares each answer with that of the other model.") Optional<Path> judge,
-        @Setting(doc = "Address of an OpenAI-compatible API to use instead of judge, such as"
+        @Setting(doc = "Address of an OpenAI-compatible API to use instead of --judge, such as"
                 + " http://localhost:8080/v1.") String judgeUrl,
         @Setting(doc = "Name of the model at judge_url.") String judgeName,
         @Setting(doc = "Environment variable with the token for judge_url; empty = none.") String judgeTokenEnv,

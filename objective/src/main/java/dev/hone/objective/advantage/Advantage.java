@@ -202,7 +202,7 @@ public sealed interface Advantage {
                     + " mean reward.") double beta1,
             @Setting(value = "true", doc = "Replace prompts whose reference completions all have reward 0.") boolean filterAllIncorrect,
             @Setting(doc = "Folder that caches the reference completions for runs with the same model, prompts and"
-                    + " settings. Default: reference in out.") Optional<Path> valueCache)
+                    + " settings. Default: reference/ in --out.") Optional<Path> valueCache)
             implements
                 Advantage {
         public OptimalValue {

@@ -123,6 +123,6 @@ public record Schema(Shape shape, Map<String, String> fields, List<String> unuse
                 : shape.demonstrates()
                         ? "Name the columns with prompt_field and completion_field; prompt_field: context+question"
                                 + " joins two"
-                        : "Name the column with columns, such as prompt=context+question"));
+                        : "Name the column with --columns, such as prompt=context+question"));
     }
 }

@@ -132,7 +132,7 @@ public final class SchemaDetector {
         boolean argilla = sampled.named("fields").isPresent() && sampled.named("responses").isPresent();
         return labelStudio
                 ? Optional.of("this is Label Studio's JSON export, which has no column with the chosen answer;"
-                        + " export it as JSON-MIN or CSV, and name the columns with columns")
+                        + " export it as JSON-MIN or CSV, and name the columns with --columns")
                 : argilla
                         ? Optional
                                 .of("these are Argilla's records, whose columns are below fields and responses; export"

@@ -308,7 +308,7 @@ final class ShapeReader {
                 .filter(name -> !NEUTRAL.matcher(Part.normal(name)).find()).ifPresent(name -> {
                     throw new DataException(where + ": the column " + answers + " has several answers and " + name
                             + " has a number for each, which can be a score or a rank: rename it to scores (higher"
-                            + " is better) or ranks (1 is the best), name it with columns (scores=" + name
+                            + " is better) or ranks (1 is the best), name it with --columns (scores=" + name
                             + "), or remove it if " + answers + " has the best answer first");
                 });
     }

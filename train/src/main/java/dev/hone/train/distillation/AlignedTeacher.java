@@ -270,7 +270,7 @@ record AlignedTeacher(ReferenceModel model, CommonTokens common, Function<int[],
      * Projects probabilities of the student's vocabulary to the teacher's.
      *
      * @param teachers [U] ids of the teacher's mapped tokens, ascending
-     * @param from [E] student token of each map entry
+     * @param from [E] the student's token id in each entry of the token map
      * @param to [E] index in {@code teachers} of each map entry
      * @param weight [E] weight of each map entry
      */

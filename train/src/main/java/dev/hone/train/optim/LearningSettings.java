@@ -12,7 +12,7 @@ public record LearningSettings(
         @Setting(value = "adamw", doc = "Optimizer: adamw (also adamw_torch, adamw_torch_fused), adamw_8bit"
                 + " (also adamw_bnb_8bit, paged_adamw_8bit), schedule_free_adamw, muon, adam, sgd, adafactor, lion,"
                 + " rmsprop or adagrad.") String optim,
-        @Setting(value = "false", doc = "Keep the optimizer state in a memory-mapped file in out, which can exceed RAM"
+        @Setting(value = "false", doc = "Keep the optimizer state in a memory-mapped file in --out, which can exceed RAM"
                 + " (CPU), or in page-locked host memory, where the CPU updates it (CUDA). Slower, same result.") boolean optimOffload,
         @Setting(value = "0", min = 0, doc = "Weight decay of matrices and embeddings, not of biases and norms.") double weightDecay,
         @Setting(value = "0.9", min = 0, below = 1, doc = "Decay rate of the first moment (adamw, adam, lion).") double adamBeta1,

@@ -131,7 +131,7 @@ public record LabelledSettings(
                         "Name the columns of this data with the setting columns.")
                 .require(data.promptField().isEmpty()
                         || !columns.containsKey("prompt") && !columns.containsKey("completion"), "prompt_field",
-                        data.promptField(), "no value if columns names prompt or completion",
+                        data.promptField(), "no value if --columns names prompt or completion",
                         "Name each column in only one setting.");
     }
 }

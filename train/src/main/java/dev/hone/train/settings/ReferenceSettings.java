@@ -9,4 +9,4 @@ import dev.hone.config.SettingGroup;
 public record ReferenceSettings(
         @Setting(names = Setting.Names.MODEL, doc = "Reference model. Default: the model before the first step.") Optional<Path> refModel,
         @Setting(doc = "Folder that caches reference log-probs for runs with the same reference model and rows."
-                + " Default: reference in out.") Optional<Path> referenceCache) {}
+                + " Default: reference/ in --out.") Optional<Path> referenceCache) {}

@@ -11,10 +11,10 @@ public record RunSettings(
         @Setting(required = true, aliases = "output_dir", doc = "Folder of the run: model, checkpoints, metrics"
                 + " and report.") Path out,
         @Setting(value = "false", aliases = "resume_from_checkpoint", doc = "Continue from the latest valid"
-                + " checkpoint in out.") boolean resume,
+                + " checkpoint in --out.") boolean resume,
         @Setting(value = "false", doc = "Resume even if settings or data have changed since the checkpoint, which"
                 + " changes the result.") boolean resumeAnyway,
-        @Setting(value = "false", aliases = "overwrite_output_dir", doc = "Delete an earlier run's files in out and"
+        @Setting(value = "false", aliases = "overwrite_output_dir", doc = "Delete an earlier run's files in --out and"
                 + " start again. Other files stay.") boolean overwrite,
         @Setting(value = "0", min = 0, doc = "Stop with a checkpoint after this step; below 1, a share of the run; 0 ="
                 + " never. The learning rate schedule is unchanged; continue with --resume and another stop_at.") double stopAt,
@@ -48,7 +48,7 @@ public record RunSettings(
         @Setting(doc = "Experiment trackers: mlflow, wandb, trackio; all = every configured one; none = no TensorBoard"
                 + " files either.") List<String> reportTo,
         @Setting(doc = "Project or experiment in the trackers. Default: hone, or the tracker's environment variable.") Optional<String> project,
-        @Setting(doc = "Run name in the trackers. Default: the name of out.") Optional<String> runName) {
+        @Setting(doc = "Run name in the trackers. Default: the name of --out.") Optional<String> runName) {
     public RunSettings {
         reportTo = List.copyOf(reportTo);
         new Checks().require(!(resume && overwrite), "overwrite", "true together with resume",
