@@ -16,6 +16,7 @@ final class ParkedSequences {
     private static final int LEAST = 256;
 
     private final long mostBytes;
+    private final boolean shared;
     /** The most recently used entry is the last one. */
     private final List<Entry> entries = new ArrayList<>();
 
@@ -42,7 +43,18 @@ final class ParkedSequences {
         void close() { parts.forEach(Parked::close); }
     }
 
-    ParkedSequences(long mostBytes) { this.mostBytes = mostBytes; }
+    /**
+     * @param shared whether a request may continue the sequences of others. This is faster, but its rounding then
+     *         depends on the order of the requests.
+     */
+    ParkedSequences(long mostBytes, boolean shared) {
+        this.mostBytes = mostBytes;
+        this.shared = shared;
+    }
+
+    private Stream<Entry> usableBy(Object owner) {
+        return entries.stream().filter(entry -> shared || entry.owner == owner);
+    }
 
     /**
      * The number of cached tokens at the start of a request; 0 if it is better to read all tokens.
@@ -50,7 +62,7 @@ final class ParkedSequences {
      * @param owner the conversation or the request
      */
     synchronized int known(BatchKey batch, Object owner, int[] sequence, boolean shortens) {
-        return entries.stream().mapToInt(entry -> {
+        return usableBy(owner).mapToInt(entry -> {
             int common = entry.common(batch, sequence, shortens);
             return entry.owner == owner || common >= Math.min(LEAST, sequence.length / 2) ? common : 0;
         }).max().orElse(0);
@@ -61,8 +73,8 @@ final class ParkedSequences {
      *
      * @return false if the tokens are no longer cached, because another thread has closed their conversation
      */
-    synchronized boolean resume(BatchKey batch, int[] sequence, int known, SlotModels models) {
-        Optional<Entry> found = entries.stream()
+    synchronized boolean resume(BatchKey batch, Object owner, int[] sequence, int known, SlotModels models) {
+        Optional<Entry> found = usableBy(owner)
                 .filter(each -> each.common(batch, sequence, models.shortens()) >= known).findFirst();
         found.ifPresent(entry -> {
             models.resume(entry.parts, known);

@@ -86,7 +86,7 @@ public final class RolloutEngine {
         this.limits = limits;
         this.text = text;
         this.onDevice = onDevice;
-        this.parked = new ParkedSequences(limits.cacheBytes() / 2);
+        this.parked = new ParkedSequences(limits.cacheBytes() / 2, !limits.readsAlone());
     }
 
     /** Accepts a wrapper of a configuration. */
@@ -335,8 +335,8 @@ public final class RolloutEngine {
      * @param reserved minimum number of slots in a new batch, even if there are fewer requests
      * @param joinsAtOnce whether a request gets the first free slot. Otherwise new requests wait until a quarter of the
      *         slots is free, so that prompts are read together, which takes less time in total.
-     * @param readsAlone whether each prompt is read in a separate pass, so that its results do not depend on other
-     *         requests
+     * @param readsAlone whether each prompt is read in a separate pass and without the cached tokens of other
+     *         conversations, so that its results do not depend on other requests
      */
     public record EngineLimits(int slots, long cacheBytes, long layoutBytes, int waiting, int readTokens, int reserved,
             boolean joinsAtOnce, boolean readsAlone) {

@@ -245,7 +245,7 @@ final class RunningBatch implements AutoCloseable {
         int slot = rows.size();
         int[] sequence = row.sequence();
         try {
-            if (known > 0 && parked.resume(key(row), sequence, known, models)) {
+            if (known > 0 && parked.resume(key(row), row.owner(), sequence, known, models)) {
                 models.extend(Arrays.copyOfRange(sequence, known, end));
             } else {
                 models.read(List.of(Arrays.copyOf(sequence, end)), new int[]{end});
@@ -282,7 +282,7 @@ final class RunningBatch implements AutoCloseable {
         List<Scores> resumed = new ArrayList<>();
         next.resumers.forEach((row, known) -> {
             int[] sequence = row.sequence();
-            resumed.add(parked.resume(key(row), sequence, known, models)
+            resumed.add(parked.resume(key(row), row.owner(), sequence, known, models)
                     ? models.extend(Arrays.copyOfRange(sequence, known, sequence.length))
                     : models.read(List.of(sequence), new int[]{row.prompt().length}));
             rows.add(row);

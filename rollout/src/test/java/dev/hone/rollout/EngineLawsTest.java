@@ -85,6 +85,7 @@ class EngineLawsTest {
             List<Rollout> expected = IntStream.range(0, REQUESTS).mapToObj(i -> alone(model, request(model, i)))
                     .toList();
             amongOthers(model, expected, false);
+            afterAConversationWithTheSamePrompt(model);
             // where angles depend on the length, tokens that are read again get others than they had
             if (model.sharesPrefixes(false) || !model.extendsSequences()) {
                 amongOthers(model, expected, true);
@@ -125,6 +126,20 @@ class EngineLawsTest {
         engine.drive(allDone);
         for (int i = 0; i < REQUESTS; i++) { same(answers.get(i).join(), expected.get(i), "request " + i); }
         others.forEach(other -> other.cancel(true));
+    }
+
+    /** Episodes start in any order. Their results must be equal to the last bit, or a resumed run would differ. */
+    private static void afterAConversationWithTheSamePrompt(Decoder model) {
+        Request request = request(model, 2);
+        EngineLimits limits = new EngineLimits(2, Long.MAX_VALUE, Long.MAX_VALUE).readingAlone();
+        RolloutEngine engine = new RolloutEngine(model, limits, Optional.empty());
+        try (Conversation early = engine.converse(request.ids(), request.key());
+                Conversation late = engine.converse(request.ids(), request.key())) {
+            for (Conversation conversation : List.of(early, late)) {
+                engine.drive(conversation.reply(request.generation(), TokenListener.NONE)::isDone);
+            }
+            assertThat(late.rollout().logProbs()).containsExactly(early.rollout().logProbs());
+        }
     }
 
     /** What the caches kept of earlier turns gives what reading everything again gives. */
