@@ -13,7 +13,7 @@ class CLibraryTest {
     void freedMemoryGoesBackToTheSystem() throws Exception {
         Assumptions.assumeTrue(Machine.resident() > 0, "a system that does not report its memory");
         ChildJvm.Result result = ChildJvm.run(Program.class);
-        assertThat(result.exitCode()).as(result.output()).isZero();
+        assertThat(result.exitCode()).as(result.errors()).isZero();
     }
 
     static final class Program {

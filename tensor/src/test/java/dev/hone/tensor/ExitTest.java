@@ -13,7 +13,7 @@ class ExitTest {
     @Test
     void aProcessEndsAfterAThreadThatComputed() throws Exception {
         ChildJvm.Result result = ChildJvm.run(Program.class);
-        assertThat(result.output()).contains("2 threads computed");
+        assertThat(result.output().lines()).first().isEqualTo("2 threads computed");
         assertThat(result.exitCode()).isEqualTo(STATUS);
     }
 

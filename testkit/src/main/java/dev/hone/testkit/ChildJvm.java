@@ -9,12 +9,10 @@ public final class ChildJvm {
             "-XX:MetaspaceSize=256m", "-XX:-UsePerfData", "-XX:+UnlockDiagnosticVMOptions",
             "-XX:-BytecodeVerificationRemote");
 
-    private static final long LIMIT_MINUTES = 4;
-
     private ChildJvm() {}
 
-    /** The exit code of a program, and its standard output and standard error together. */
-    public record Result(int exitCode, String output) {}
+    /** The exit code of a program, its standard output and its standard error. */
+    public record Result(int exitCode, String output, String errors) {}
 
     /** The command line, to which the program's arguments can be added. */
     public static List<String> command(Class<?> program, String... jvmOptions) {
@@ -27,21 +25,22 @@ public final class ChildJvm {
         return command;
     }
 
-    /** Runs a program to its end. Fails the test if it hangs. */
+    /** Runs a program to its end. Fails the test if this takes more than a minute. */
     public static Result run(Class<?> program) throws IOException, InterruptedException {
-        Path log = Files.createTempFile("hone-child", ".log");
-        Process process = new ProcessBuilder(command(program)).redirectErrorStream(true).redirectOutput(log.toFile())
-                .start();
+        Path output = Files.createTempFile("hone-child", ".out");
+        Path errors = Files.createTempFile("hone-child", ".err");
+        Process process = new ProcessBuilder(command(program)).redirectOutput(output.toFile())
+                .redirectError(errors.toFile()).start();
         try {
-            if (!process.waitFor(LIMIT_MINUTES, TimeUnit.MINUTES)) {
-                throw new AssertionError(
-                        program.getName() + " did not end in " + LIMIT_MINUTES + " minutes. It printed: "
-                                + Files.readString(log));
+            if (!process.waitFor(1, TimeUnit.MINUTES)) {
+                throw new AssertionError(program.getName() + " did not end in a minute. It printed: "
+                        + Files.readString(output) + Files.readString(errors));
             }
-            return new Result(process.exitValue(), Files.readString(log));
+            return new Result(process.exitValue(), Files.readString(output), Files.readString(errors));
         } finally {
             process.destroyForcibly();
-            Files.deleteIfExists(log);
+            Files.deleteIfExists(output);
+            Files.deleteIfExists(errors);
         }
     }
 }
