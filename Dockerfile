@@ -8,9 +8,9 @@ ARG OPTIONS=""
 COPY . /hone
 WORKDIR /hone
 # hadolint ignore=SC2086
-RUN ./mvnw -B -ntp -Pdist -Dhone.start -DskipTests -pl dist -am ${OPTIONS} package \
+RUN ./mvnw -B -ntp -Pdist -Dhone.start -DskipTests -pl :hone-dist -am ${OPTIONS} package \
     && mkdir /archive \
-    && tar -xzf dist/target/hone-*.tar.gz -C /archive --strip-components=1
+    && tar -xzf packaging/dist/target/hone-*.tar.gz -C /archive --strip-components=1
 
 FROM debian:12-slim
 RUN useradd --create-home --uid 1000 hone \

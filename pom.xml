@@ -20,32 +20,32 @@
   <scm><url>${hone.repository}</url></scm>
 
   <modules>
-    <module>bom</module>
-    <module>natives</module>
+    <module>packaging/bom</module>
+    <module>packaging/natives</module>
     <module>testkit</module>
-    <module>config</module>
-    <module>hub</module>
-    <module>text</module>
-    <module>tensor</module>
-    <module>objective</module>
-    <module>model</module>
-    <module>rollout</module>
-    <module>reward</module>
-    <module>environment</module>
-    <module>train</module>
-    <module>eval</module>
-    <module>tracker</module>
+    <module>core/config</module>
+    <module>core/hub</module>
+    <module>core/text</module>
+    <module>core/tensor</module>
+    <module>training/objective</module>
+    <module>core/model</module>
+    <module>core/rollout</module>
+    <module>training/reward</module>
+    <module>training/environment</module>
+    <module>training/train</module>
+    <module>training/eval</module>
+    <module>training/tracker</module>
     <module>serve</module>
-    <module>junit</module>
+    <module>integrations/junit</module>
     <module>cli</module>
-    <module>maven-plugin</module>
-    <module>langchain4j</module>
-    <module>compat</module>
-    <module>library</module>
-    <module>spark</module>
+    <module>integrations/maven-plugin</module>
+    <module>integrations/langchain4j</module>
+    <module>packaging/compat</module>
+    <module>packaging/hone</module>
+    <module>integrations/spark</module>
     <module>examples</module>
     <module>bench</module>
-    <module>architecture</module>
+    <module>testing/architecture</module>
   </modules>
 
   <properties>
@@ -359,11 +359,11 @@
       <!-- A build of the whole project runs most tests in the module suite. With -pl or -Dtest each module runs its tests. -->
       <id>suite</id>
       <activation>
-        <file><exists>${user.dir}/suite/pom.xml</exists></file>
+        <file><exists>${user.dir}/testing/suite/pom.xml</exists></file>
         <property><name>!test</name></property>
       </activation>
       <properties><hone.inSuite>${session.request.selectedProjects.empty}</hone.inSuite></properties>
-      <modules><module>suite</module></modules>
+      <modules><module>testing/suite</module></modules>
     </profile>
     <profile>
       <!-- ./mvnw -Pcoverage,-suite verify: which lines the tests run, in target/site/jacoco. -->
@@ -390,14 +390,14 @@
       </build>
     </profile>
     <profile>
-      <!-- ./mvnw -Pdist -DskipTests -pl dist -am package: the command with its own Java runtime, in dist/target. -->
+      <!-- ./mvnw -Pdist -DskipTests -pl :hone-dist -am package: the command with its own Java runtime, in packaging/dist/target. -->
       <id>dist</id>
-      <modules><module>dist</module></modules>
+      <modules><module>packaging/dist</module></modules>
     </profile>
     <profile>
-      <!-- ./mvnw -Pinstalled -pl installed test: every way to install Hone, tried as a user would. -->
+      <!-- ./mvnw -Pinstalled -pl :hone-installed -am test: every way to install Hone, tried as a user would. -->
       <id>installed</id>
-      <modules><module>installed</module></modules>
+      <modules><module>testing/installed</module></modules>
     </profile>
     <profile>
       <!-- What Maven Central asks for (CONTRIBUTING.md, "Release"). -->
@@ -487,7 +487,7 @@
     <profile>
       <!-- ./mvnw -Pcuda …: the GPU natives and the CUDA libraries in addition (several GB). A release needs -Prelease,cuda. -->
       <id>cuda</id>
-      <modules><module>natives-cuda</module></modules>
+      <modules><module>packaging/natives-cuda</module></modules>
     </profile>
   </profiles>
 </project>

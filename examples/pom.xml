@@ -21,6 +21,7 @@
 
   <dependencies>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-train</artifactId></dependency>
+    <dependency><groupId>dev.hone</groupId><artifactId>hone-testkit</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>

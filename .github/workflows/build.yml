@@ -38,7 +38,7 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
-      - run: ./mvnw -B -ntp -Pinstalled -pl installed test
+      - run: ./mvnw -B -ntp -Pinstalled -pl :hone-installed -am test
 
   dockerfile:
     runs-on: ubuntu-24.04
@@ -63,7 +63,7 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
-      - run: ./mvnw -B -ntp -Pdist -DskipTests -pl dist -am package
+      - run: ./mvnw -B -ntp -Pdist -DskipTests -pl :hone-dist -am package
         shell: bash
       - name: Attach the archive to the release
         shell: bash
@@ -72,4 +72,4 @@ jobs:
           TAG: ${{ github.ref_name }}
         run: |
           gh release view "$TAG" >/dev/null 2>&1 || gh release create "$TAG" --draft --verify-tag --generate-notes || true
-          gh release upload "$TAG" dist/target/hone-* --clobber
+          gh release upload "$TAG" packaging/dist/target/hone-* --clobber

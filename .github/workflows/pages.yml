@@ -22,9 +22,9 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
-      - run: site/build.sh
+      - run: packaging/site/build.sh
       - uses: actions/upload-pages-artifact@v3
         with:
-          path: site/target/site
+          path: packaging/site/target/site
       - id: deployment
         uses: actions/deploy-pages@v4

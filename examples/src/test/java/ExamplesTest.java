@@ -1,6 +1,7 @@
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+import dev.hone.testkit.Clone;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -8,7 +9,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The examples as a reader would run them, one after the other. */
 class ExamplesTest {
-    private static final Path MODEL = Path.of("../testkit/src/main/resources/golden/runs/init");
+    private static final Path MODEL = Clone.path("testkit/src/main/resources/golden/runs/init");
 
     @TempDir
     Path folder;
@@ -119,7 +120,7 @@ class ExamplesTest {
         assertThat(String.join("\n", lines)).contains("Leaves out", "Run it", "examples/" + file, "Last lines");
     }
 
-    private static String file(String name) { return Path.of("../examples", name).toString(); }
+    private static String file(String name) { return Clone.path("examples/" + name).toString(); }
 
     private static String printed(Runnable example) {
         PrintStream before = System.out;

@@ -16,7 +16,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Writes models of all decoder families, both loaded and newly initialised ones, with the logits of one row.
- * {@code bench/interop/families.py} opens them with transformers and compares the logits.
+ * {@code testing/checks/families.py} opens them with transformers and compares the logits.
  */
 public final class FamilyStudy {
     /** Token 0 is the decoder's start token in encoder-decoder models. */

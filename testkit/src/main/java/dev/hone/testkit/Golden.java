@@ -17,11 +17,7 @@ public final class Golden {
     public static Path root() {
         String chosen = System.getenv("HONE_GOLDEN");
         if (chosen != null && !chosen.isBlank()) { return Path.of(chosen); }
-        for (Path folder = Path.of("").toAbsolutePath(); folder != null; folder = folder.getParent()) {
-            Path candidate = folder.resolve("testkit/src/main/resources/golden");
-            if (Files.isDirectory(candidate)) { return candidate; }
-        }
-        throw new IllegalStateException("no golden folder: run the tests inside the project or set HONE_GOLDEN");
+        return Clone.path("testkit/src/main/resources/golden");
     }
 
     /** A file or folder below the root, for example {@code path("models", "llama")}. */

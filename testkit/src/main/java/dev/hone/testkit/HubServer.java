@@ -12,7 +12,7 @@ import tools.jackson.databind.node.ObjectNode;
 /**
  * A hub on this machine that answers as huggingface.co does, for models and data sets: listings, files by revision, large
  * files on a host of their own, tokens with different rights, rate limits, uploads in one or several parts, commits. It
- * can fail on purpose. {@code bench/hub} compares it with the hub's own Python client.
+ * can fail on purpose. {@code testing/checks/hub} compares it with the hub's own Python client.
  */
 public final class HubServer implements AutoCloseable {
     /** A token that reads and writes everything. */

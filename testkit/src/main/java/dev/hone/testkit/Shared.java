@@ -14,12 +14,7 @@ public final class Shared {
     public static Optional<Path> path(String name) {
         String chosen = System.getenv("HONE_SHARED");
         if (chosen != null && !chosen.isBlank()) { return existing(Path.of(chosen).resolve(name)); }
-        for (Path folder = Path.of("").toAbsolutePath(); folder != null; folder = folder.getParent()) {
-            if (Files.exists(folder.resolve("mvnw"))) {
-                return existing(folder.resolveSibling("shared").resolve(name));
-            }
-        }
-        return Optional.empty();
+        return existing(Clone.root().resolveSibling("shared").resolve(name));
     }
 
     private static Optional<Path> existing(Path path) { return Optional.of(path).filter(Files::exists); }

@@ -7,6 +7,7 @@ import dev.hone.cli.Command;
 import dev.hone.cli.StageCommand;
 import dev.hone.config.ConfigReader;
 import dev.hone.tensor.WithReferenceKernels;
+import dev.hone.testkit.Clone;
 import dev.hone.testkit.Golden;
 import dev.hone.testkit.HubServer;
 import dev.hone.text.template.ChatTemplate;
@@ -102,15 +103,10 @@ class DocCommandsTest {
     /** @param run false where a sentence only names the command */
     private record Line(String text, boolean run) {}
 
-    private static Path root() {
-        return Stream.iterate(Path.of("").toAbsolutePath(), Path::getParent)
-                .filter(each -> Files.exists(each.resolve("mvnw"))).findFirst().orElseThrow();
-    }
-
     static List<String> pages() throws IOException {
-        try (Stream<Path> docs = Files.walk(root().resolve("docs"))) {
+        try (Stream<Path> docs = Files.walk(Clone.root().resolve("docs"))) {
             return Stream.concat(Stream.of("README.md", "README.zh-CN.md", "CONTRIBUTING.md"),
-                    docs.map(file -> root().relativize(file).toString()).filter(name -> name.endsWith(".md")).sorted())
+                    docs.map(file -> Clone.root().relativize(file).toString()).filter(name -> name.endsWith(".md")).sorted())
                     .filter(name -> !name.startsWith("docs/objectives/")) // examples of hone help: see MainTest
                     .filter(name -> Pattern.compile(System.getProperty("hone.page", "")).matcher(name).find())
                     .filter(name -> !lines(name).isEmpty())
@@ -132,7 +128,7 @@ class DocCommandsTest {
 
     private static String text(String page) {
         try {
-            return Files.readString(root().resolve(page)).replaceAll("\\\\\\n\\s*", "");
+            return Files.readString(Clone.root().resolve(page)).replaceAll("\\\\\\n\\s*", "");
         } catch (IOException e) {
             throw new java.io.UncheckedIOException(e);
         }
@@ -245,7 +241,7 @@ class DocCommandsTest {
         if (NAME.matcher(word).matches() || !FILE.matcher(word).matches() && !Files.exists(folder.resolve(word))) {
             return word;
         }
-        Path own = root().resolve(word);
+        Path own = Clone.root().resolve(word);
         return (Files.exists(own) ? own : folder.resolve(word)).toString();
     }
 

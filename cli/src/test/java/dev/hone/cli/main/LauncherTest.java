@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import module java.base;
 import dev.hone.cli.CuttingServer;
+import dev.hone.testkit.Clone;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,21 +43,14 @@ class LauncherTest {
                     .filter(Files::isExecutable).findFirst().orElseThrow();
             Files.createSymbolicLink(tools.resolve(tool), there);
         }
-        Files.copy(script(), root.resolve("hone"));
+        Files.copy(Clone.path("hone"), root.resolve("hone"));
         executable(root.resolve("hone"));
         Files.writeString(root.resolve("pom.xml"), "<project/>");
-        source("config");
+        source("core/config");
         Files.createDirectories(root.resolve("cli/target/classes"));
         writeClasspath(Instant.now());
         environment.putAll(Map.of("PATH", tools.toString(), "HOME", temporary.resolve("home").toString(),
                 "HONE_JDK_FOLDERS", "", "LC_ALL", "C.UTF-8"));
-    }
-
-    private static Path script() {
-        for (Path folder = Path.of("").toAbsolutePath(); folder != null; folder = folder.getParent()) {
-            if (Files.isRegularFile(folder.resolve("hone"))) { return folder.resolve("hone"); }
-        }
-        throw new IllegalStateException("no launcher above the working directory");
     }
 
     private Path source(String module) throws IOException {
@@ -197,7 +191,7 @@ class LauncherTest {
     void aCopiedCloneIsBuiltAgain() throws Exception {
         environment.put("JAVA_HOME", jdk("good", "25").toString());
         Path jar = root.resolve("library.jar");
-        Files.writeString(root.resolve("cli/target/classpath"), "/elsewhere/config/target/classes:" + jar);
+        Files.writeString(root.resolve("cli/target/classpath"), "/elsewhere/core/config/target/classes:" + jar);
         maven("echo \"$PWD/library.jar\" > cli/target/classpath");
         assertThat(hone("version").err()).contains("building again");
     }
@@ -205,7 +199,7 @@ class LauncherTest {
     /** The script builds again while an entry is missing, and Maven makes no folder for a module without code. */
     @Test
     void theRealClassPathHasTheNativeLibrariesButNotTheirEmptyModule() throws IOException {
-        assertThat(Files.readString(Path.of("../cli/target/classpath")).split(File.pathSeparator))
+        assertThat(Files.readString(Clone.path("cli/target/classpath")).split(File.pathSeparator))
                 .anyMatch(entry -> entry.matches(".*pytorch-.*-(x86_64|arm64)\\.jar"))
                 .noneMatch(entry -> Path.of(entry).getParent().endsWith("natives/target"));
     }
@@ -228,7 +222,7 @@ class LauncherTest {
                 echo "$PWD/library.jar" > cli/target/classpath
                 """);
         assertThat(hone("version").err()).isEqualTo("a warning of the JVM\n");
-        Files.setLastModifiedTime(source("config"), FileTime.from(Instant.now().plusSeconds(5)));
+        Files.setLastModifiedTime(source("core/config"), FileTime.from(Instant.now().plusSeconds(5)));
         Ran again = hone("version");
         assertThat(again.code()).isZero();
         assertThat(again.err()).contains("building again", "hone: building hone-text [3/9]");
@@ -236,7 +230,7 @@ class LauncherTest {
         assertThat(Files.readString(root.resolve("mvn.txt"))).contains(
                 "-Dmaven.test.skip=true -Dhone.start ", " -pl cli -am process-test-classes",
                 "with " + temporary.resolve("good"));
-        source("config");
+        source("core/config");
         environment.put("HONE_BUILD_OPTS", "-Pcuda -Dx=y");
         assertThat(hone("version").err()).contains("building again");
         environment.remove("HONE_BUILD_OPTS");

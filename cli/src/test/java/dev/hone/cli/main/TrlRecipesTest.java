@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import module java.base;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
+import dev.hone.testkit.Clone;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,9 +41,7 @@ class TrlRecipesTest {
     /** The rows {@code | `what TRL says` | `what Hone says` |} of the page. */
     @Test
     void thePageSaysWhatIsRead() throws IOException {
-        Path root = Path.of("").toAbsolutePath();
-        while (!Files.exists(root.resolve("mvnw"))) { root = Objects.requireNonNull(root.getParent()); }
-        List<MatchResult> rows = ROW.matcher(Files.readString(root.resolve("docs/from-trl.md"))).results().toList();
+        List<MatchResult> rows = ROW.matcher(Files.readString(Clone.path("docs/from-trl.md"))).results().toList();
         assertThat(rows).hasSizeGreaterThan(20);
         for (MatchResult row : rows) {
             boolean online = row.group(2).matches("(reward|num_mini_batches|max_completion|tensor_parallel).*");

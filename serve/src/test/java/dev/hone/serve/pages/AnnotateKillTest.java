@@ -14,7 +14,7 @@ import tools.jackson.databind.JsonNode;
 
 /**
  * Four pages compare answers by keys at once while the server is killed and started again. A script plays the annotators:
- * it prefers "good". {@code bench/annotate/browsers.sh} runs it with 1,000 records and four browsers; by default two
+ * it prefers "good". {@code testing/checks/annotate/browsers.sh} runs it with 1,000 records and four browsers; by default two
  * browsers have two windows each, which share their storage.
  */
 class AnnotateKillTest {

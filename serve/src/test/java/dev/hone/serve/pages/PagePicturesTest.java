@@ -11,6 +11,7 @@ import dev.hone.serve.ServerSettings;
 import dev.hone.serve.WebServer;
 import dev.hone.serve.annotate.AnnotationServer;
 import dev.hone.serve.board.Board;
+import dev.hone.testkit.Clone;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the board shows, and {@code -Dhone.server=URL} a server with a fine-tuning job.
  */
 class PagePicturesTest {
-    private static final Path PICTURES = Path.of("docs/pictures").toAbsolutePath();
+    private static final Path PICTURES = Clone.path("docs/pictures");
     private static final List<String> RECORDS = List.of(
             """
                     {"prompt": "How do I keep basil fresh after I have bought it?", "responses": [\
@@ -31,12 +32,7 @@ class PagePicturesTest {
 
     private static void shoot(Page page, String name) {
         page.waitForTimeout(500); // animations
-        page.screenshot(new Page.ScreenshotOptions().setPath(folder().resolve(name + ".png")));
-    }
-
-    /** The module's folder is the working directory of Maven, the root that of other tools. */
-    private static Path folder() {
-        return Files.isDirectory(PICTURES) ? PICTURES : Path.of("../docs/pictures").toAbsolutePath().normalize();
+        page.screenshot(new Page.ScreenshotOptions().setPath(PICTURES.resolve(name + ".png")));
     }
 
     @Test

@@ -1,0 +1,26 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>dev.hone</groupId>
+    <artifactId>hone-parent</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>hone-hub</artifactId>
+  <name>hone-hub</name>
+  <description>Models and data sets by their name on the Hugging Face hub, in the cache that its Python client shares.</description>
+
+  <properties>
+    <skipTests>${hone.inSuite}</skipTests>
+    <hone.tier>1</hone.tier>
+  </properties>
+
+  <dependencies>
+    <dependency><groupId>dev.hone</groupId><artifactId>hone-config</artifactId></dependency>
+    <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
+    <dependency><groupId>dev.hone</groupId><artifactId>hone-testkit</artifactId><scope>test</scope></dependency>
+  </dependencies>
+</project>

@@ -1,0 +1,72 @@
+site_name: Hone
+site_description: Fine-tuning of language models on the JVM
+docs_dir: ../../docs
+site_dir: target/site
+hooks: [pages.py]
+use_directory_urls: false
+theme:
+  name: material
+  font: false
+  features: [navigation.sections, navigation.top, search.highlight, content.code.copy]
+  palette:
+    - {media: "(prefers-color-scheme: light)", scheme: default, primary: indigo}
+    - {media: "(prefers-color-scheme: dark)", scheme: slate, primary: indigo}
+markdown_extensions: [tables, fenced_code, toc: {permalink: true}, pymdownx.highlight, pymdownx.superfences]
+plugins: [search]
+validation:
+  nav: {omitted_files: warn, not_found: warn}
+  links: {not_found: warn, anchors: warn, unrecognized_links: warn}
+nav:
+  - Home: index.md
+  - Start:
+      - Install: install.md
+      - Common questions: questions.md
+      - Choose a method: choosing.md
+      - Data: data.md
+      - Data files: data-files.md
+      - Chat templates: chat-templates.md
+  - Train:
+      - A run: training.md
+      - Preferences and reward models: preferences.md
+      - Reinforcement learning: reinforcement-learning.md
+      - Rewards: rewards.md
+      - Tools and environments: agents.md
+      - Distillation: distillation.md
+      - Adapters: adapters.md
+      - Memory: memory.md
+      - Optimizers and schedules: optimizers.md
+      - Checkpoints: checkpoints.md
+      - Pipelines: pipeline.md
+      - Compare settings: sweep.md
+      - Several devices: cluster.md
+      - GPUs: gpu.md
+      - Spark: spark.md
+  - Use:
+      - Models: models.md
+      - Hub: hub.md
+      - GGUF, llama.cpp, Ollama: gguf.md
+      - HTTP server: serve.md
+      - Runs in the browser: board.md
+      - Annotating answers: annotate.md
+      - Evaluation: evaluation.md
+  - From other tools:
+      - OpenAI's fine-tuning service: from-openai.md
+      - TRL: from-trl.md
+      - LLaMA-Factory: from-llama-factory.md
+      - axolotl: from-axolotl.md
+      - OpenRLHF: from-openrlhf.md
+  - 中文:
+      - 快速上手: zh-CN/first-steps.md
+  - Reference:
+      - Settings: settings.md
+      - Objectives: objectives/README.md
+      - Troubleshooting: troubleshooting.md
+      - Results: results.md
+      - Performance: performance.md
+      - Architecture: architecture.md
+      - Contributing: contributing.md
+      - Java API: api/index.html
+not_in_nav: |
+  /objectives/*.md
+  /source/**
+  trl.md

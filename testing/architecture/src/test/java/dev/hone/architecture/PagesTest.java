@@ -1,0 +1,119 @@
+package dev.hone.architecture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import module java.base;
+import dev.hone.cli.main.Main;
+import dev.hone.config.ConfigReader;
+import dev.hone.model.DefaultConfigs;
+import dev.hone.model.family.Families;
+import dev.hone.reward.registry.RewardRules;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** What the pages point at is there. */
+class PagesTest {
+    private static final Pattern LINK = Pattern.compile("\\]\\((?!https?:)([^)#\\s]*)(?:#([^)\\s]+))?\\)");
+    private static final Pattern SOURCE = Pattern.compile("`((?:[a-z]+/)+[A-Za-z0-9_.-]*)`");
+    private static final Set<String> FOLDERS = Set.of("cli", "serve", "training", "core", "integrations", "packaging",
+            "testing", "testkit", "docs", "examples");
+    private static final Pattern COMMAND = Pattern.compile("(?:\\./|`)hone ([a-z][a-z0-9-]*)");
+    private static final Pattern SETTING = Pattern.compile("(?<![\\w-])--([a-z][a-z0-9_]+)(?![\\w-])");
+    /** Settings of all commands, flags that are no settings, and flags of spark-submit and docker. */
+    private static final Set<String> SETTINGS = Stream
+            .concat(Stream.of("version", "help", "private", "jars", "class", "rm", "network", "memory"),
+                    Main.COMMANDS.all().stream()
+                            .flatMap(command -> ConfigReader.of(command.settings()).keys().stream()))
+            .collect(Collectors.toSet());
+
+    static Stream<Path> pages() {
+        Path root = Project.root();
+        return Stream.concat(Stream.of("README.md", "README.zh-CN.md", "CONTRIBUTING.md").map(root::resolve),
+                Project.files(root.resolve("docs"), ".md").stream());
+    }
+
+    @ParameterizedTest
+    @MethodSource("pages")
+    void linksLeadSomewhere(Path page) {
+        List<String> broken = new ArrayList<>();
+        Matcher links = LINK.matcher(Project.read(page));
+        while (links.find()) {
+            Path target = links.group(1).isEmpty() ? page : page.resolveSibling(links.group(1));
+            if (!Files.exists(target) || links.group(2) != null && !anchors(target).contains(links.group(2))) {
+                broken.add(links.group());
+            }
+        }
+        assertThat(broken).isEmpty();
+    }
+
+    /** The names that a reader gives headings: lower case, blanks as hyphens, other signs left out. */
+    private static List<String> anchors(Path page) {
+        return Project.read(page).lines().filter(line -> line.startsWith("#"))
+                .map(line -> line.replaceFirst("#+ ", "").toLowerCase(Locale.ROOT).replaceAll("[^\\p{L}\\p{N} _-]", "")
+                        .replace(' ', '-'))
+                .toList();
+    }
+
+    @ParameterizedTest
+    @MethodSource("pages")
+    void foldersOfModulesExist(Path page) {
+        List<String> missing = SOURCE.matcher(Project.read(page)).results().map(match -> match.group(1))
+                .filter(path -> FOLDERS.contains(path.substring(0, path.indexOf('/'))))
+                .filter(path -> !path.contains("/target/"))
+                .map(path -> path.replaceFirst("NAME$", ""))
+                .filter(path -> !Files.exists(Project.root().resolve(path))).toList();
+        assertThat(missing).isEmpty();
+    }
+
+    /** Pages about other tools name the settings of those tools, too. */
+    @ParameterizedTest
+    @MethodSource("pages")
+    void settingsExist(Path page) {
+        if (page.getFileName().toString().startsWith("from-")) { return; }
+        List<String> unknown = SETTING.matcher(Project.read(page)).results().map(match -> match.group(1)).distinct()
+                .filter(name -> !SETTINGS.contains(name)).toList();
+        assertThat(unknown).isEmpty();
+    }
+
+    @ParameterizedTest
+    @MethodSource("pages")
+    void commandsExist(Path page) {
+        List<String> unknown = COMMAND.matcher(Project.read(page)).results().map(match -> match.group(1)).distinct()
+                .filter(name -> !name.equals("help") && Main.run(List.of("help", name), InputStream.nullInputStream(),
+                        silent(), silent()) != 0)
+                .toList();
+        assertThat(unknown).isEmpty();
+    }
+
+    private static PrintStream silent() { return new PrintStream(OutputStream.nullOutputStream()); }
+
+    @Test
+    void theReadmeIsReadInOneSitting() {
+        assertThat(Project.read(Project.root().resolve("README.md")).lines()).hasSizeLessThanOrEqualTo(120);
+    }
+
+    /** Judges have a section each, which tells their settings. */
+    @Test
+    void everyRewardHasItsRowWithItsSettings() {
+        String page = Project.read(Project.root().resolve("docs/rewards.md"));
+        RewardRules.KINDS.forEach((name, type) -> {
+            String row = page.lines().filter(line -> line.startsWith("|") && line.contains("`" + name + "`"))
+                    .findFirst()
+                    .orElse("");
+            assertThat(row).as("the row of %s", name).isNotEmpty();
+            if (!type.getPackageName().contains(".judge")) {
+                assertThat(Arrays.stream(type.getRecordComponents()).map(RecordComponent::getName)
+                        .map(key -> "`" + key.replaceAll("([A-Z])", "_$1").toLowerCase(Locale.ROOT) + "`"))
+                        .allMatch(row::contains);
+            }
+        });
+    }
+
+    @Test
+    void everyFamilyHasItsRow() {
+        String page = Project.read(Project.root().resolve("docs/models.md"));
+        assertThat(Families.decoders()).allMatch(family -> page.contains("`" + family + "`"));
+        assertThat(Families.decoders()).allSatisfy(family -> assertThat(DefaultConfigs.of(family)).isNotEmpty());
+    }
+}

@@ -1,0 +1,59 @@
+package dev.hone.architecture;
+
+import module java.base;
+import dev.hone.testkit.Clone;
+
+/** The files of the project, as they lie in the clone. */
+final class Project {
+    /** The modules whose code is the product, each a folder and a package of the same name. */
+    static final List<String> MODULES = List.of("config", "hub", "text", "tensor", "objective", "model", "rollout",
+            "reward", "environment", "train", "eval", "tracker", "serve", "cli");
+
+    private Project() {}
+
+    static Path root() { return Clone.root(); }
+
+    /** The folder of a module of the product: in {@code core}, in {@code training} or at the root. */
+    static Path folder(String module) {
+        return Stream.of("core/", "training/", "").map(group -> Clone.path(group + module))
+                .filter(folder -> Files.exists(folder.resolve("pom.xml"))).findFirst().orElseThrow();
+    }
+
+    /** Every main source of a module, sorted. */
+    static List<Path> sources(String module) {
+        return files(folder(module).resolve("src/main/java"), ".java");
+    }
+
+    private static final Map<String, Optional<Path>> FOUND = new ConcurrentHashMap<>();
+
+    /** The main source of a type, in whichever package of the module. */
+    static Optional<Path> source(String module, String type) {
+        return FOUND.computeIfAbsent(module + " " + type, _ -> find(module, type));
+    }
+
+    private static Optional<Path> find(String module, String type) {
+        Pattern declared = Pattern.compile("\\b(?:record|class|enum|interface) " + type + "[ (<]");
+        return sources(module).stream().filter(file -> file.endsWith(type + ".java")).findFirst()
+                .or(() -> sources(module).stream().filter(file -> declared.matcher(read(file)).find()).findFirst());
+    }
+
+    /** Every file below a folder with this ending, sorted. */
+    static List<Path> files(Path folder, String ending) {
+        try (Stream<Path> files = Files.walk(folder)) {
+            return files.filter(file -> file.toString().endsWith(ending)).sorted().toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    static String read(Path file) {
+        try {
+            return Files.readString(file);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** A path from the root on, with slashes. */
+    static String name(Path file) { return root().relativize(file).toString().replace('\\', '/'); }
+}

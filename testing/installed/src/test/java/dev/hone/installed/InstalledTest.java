@@ -1,0 +1,185 @@
+package dev.hone.installed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import module java.base;
+import dev.hone.testkit.Clone;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+
+/**
+ * Every way to install Hone that {@code docs/install.md} names, tried as a user would: a clone from a git URL, its
+ * archive, and projects of Maven, Gradle and JBang that see only the artifacts. All folders have blanks and umlauts.
+ *
+ * <p>The clone has the last commit. It is built and installed once per commit, into a local repository that is empty
+ * but for the libraries that the user's repository lends.
+ */
+class InstalledTest {
+    private static final Path ROOT = Clone.root();
+    private static final Path FOLDER = Path.of("target", "Größe und Maß").toAbsolutePath();
+    private static final Path CLONE = FOLDER.resolve("ein Klon");
+    private static final Path REPOSITORY = FOLDER.resolve("Ablage");
+    private static final String VERSION = System.getProperty("hone.version");
+    /** Maven's options: the own repository, behind it the user's with all other libraries. */
+    private static final List<String> MAVEN = List.of(CLONE.resolve("mvnw").toString(), "-B", "-ntp",
+            "-Dmaven.repo.local=" + REPOSITORY, "-Dmaven.repo.local.tail=" + System.getProperty("localRepository"));
+    private static final String[] DPO = {"dpo", "--model", "model", "--data", "pairs.jsonl",
+            "--chat_template", "chatml", "--max_steps", "2", "--out", "run"};
+
+    /** JBang's exit status for a command that is to be run. */
+    private static final int PRINTED = 255;
+
+    private Path project = FOLDER;
+
+    /** {@code ./hone} goes first: it must be able to build the clone by itself. */
+    @BeforeAll
+    static void install() throws Exception {
+        String commit = run(ROOT, List.of("git", "rev-parse", "HEAD"));
+        Path marker = FOLDER.resolve("commit");
+        if (Files.exists(marker) && Files.readString(marker).equals(commit)) { return; }
+        delete(FOLDER);
+        Files.createDirectories(FOLDER);
+        run(FOLDER, List.of("git", "clone", "--quiet", ROOT.toUri().toString(), CLONE.toString()));
+        assertThat(run(CLONE, List.of("./hone", "version"))).contains(commit.substring(0, 7));
+        run(CLONE, command(MAVEN, "-Pdist", "-Dhone.start", "-DskipTests", "-Dspotless.check.skip=true", "install"));
+        Files.writeString(marker, commit);
+    }
+
+    @BeforeEach
+    void projectWithModelAndData(TestInfo test) throws IOException {
+        project = FOLDER.resolve("für " + test.getTestMethod().orElseThrow().getName());
+        delete(project);
+        copy(CLONE.resolve("testkit/src/main/resources/golden/runs/init"), project.resolve("model"));
+        Files.copy(CLONE.resolve("examples/capital-pairs.jsonl"), project.resolve("pairs.jsonl"));
+    }
+
+    @Test
+    void cloneFromAGitUrl() throws Exception {
+        run(project, command(List.of(CLONE.resolve("hone").toString()), DPO));
+        assertThat(project.resolve("run/model/model.safetensors")).isNotEmptyFile();
+    }
+
+    @Test
+    void archiveWithItsOwnJava() throws Exception {
+        Path archive;
+        try (Stream<Path> files = Files.list(CLONE.resolve("packaging/dist/target"))) {
+            archive = files.filter(file -> file.toString().endsWith(".tar.gz")).findFirst().orElseThrow();
+        }
+        run(project, List.of("tar", "-xzf", archive.toString()));
+        Path unpacked = project.resolve(archive.getFileName().toString().replace(".tar.gz", ""));
+        run(project, command(List.of(unpacked.resolve("hone").toString()), DPO));
+        assertThat(project.resolve("run/model/model.safetensors")).isNotEmptyFile();
+    }
+
+    @Test
+    void mavenProject() throws Exception {
+        copy(ROOT.resolve("testing/installed/projects/maven"), project);
+        copy(ROOT.resolve("testing/installed/projects/Train.java"), project.resolve("src/main/java/Train.java"));
+        assertTrained(run(project, command(MAVEN, "-Dhone.version=" + VERSION, "compile",
+                "org.codehaus.mojo:exec-maven-plugin:3.6.1:java", "-Dexec.mainClass=Train")));
+    }
+
+    /**
+     * The example project, with the test model in place of the one from the hub. This model is too small to generalise,
+     * so it trains on the questions themselves.
+     */
+    @Test
+    void aModelThatMavenBuilds() throws Exception {
+        copy(CLONE.resolve("examples/support-bot"), project);
+        Files.writeString(project.resolve("src/main/model/support-bot.yaml"), """
+                model: '%s'
+                data: tickets.jsonl
+                chat_template: chatml
+                learning_rate: 1e-2
+                num_train_epochs: 80
+                per_device_train_batch_size: 16
+                """.formatted(project.resolve("model")));
+        Path tickets = project.resolve("src/main/model/tickets.jsonl");
+        Files.writeString(tickets, Files.readString(project.resolve("src/test/model/questions.jsonl")));
+        List<String> verify = command(MAVEN, "-Dhone.version=" + VERSION, "verify");
+        String unchanged = "model support-bot: nothing has changed";
+        assertThat(run(project, verify)).contains("Tests run: 1, Failures: 0, Errors: 0").doesNotContain(unchanged);
+        try (ZipFile jar = new ZipFile(project.resolve("target/support-bot-1.0-SNAPSHOT.jar").toFile())) {
+            assertThat(jar.getEntry("META-INF/hone/support-bot/model.safetensors")).isNotNull();
+        }
+        assertThat(run(project, verify)).contains(unchanged);
+
+        Files.writeString(tickets,
+                Files.readString(tickets).replaceAll("\"answer\": \"\\w+\"", "\"answer\": \"billing\""));
+        assertThat(run(project, 1, verify)).contains("exact_match is 0.", "expected at least 0.7")
+                .doesNotContain(unchanged);
+    }
+
+    /** Gradle is the one on the PATH; 9.1 is the first that runs on Java 25. */
+    @Test
+    void gradleProject() throws Exception {
+        boolean found = Stream.of(System.getenv("PATH").split(File.pathSeparator)).map(Path::of)
+                .anyMatch(folder -> Files.isExecutable(folder.resolve("gradle")));
+        assumeTrue(found, "there is no gradle on the PATH");
+        copy(ROOT.resolve("testing/installed/projects/gradle"), project);
+        copy(ROOT.resolve("testing/installed/projects/Train.java"), project.resolve("src/main/java/Train.java"));
+        assertTrained(run(project, List.of("gradle", "--no-daemon", "--console=plain", "-Dmaven.repo.local="
+                + REPOSITORY, "-PhoneVersion=" + VERSION, "run")));
+    }
+
+    /** JBang's own class prints the command that its script would start. */
+    @Test
+    void jbangScript() throws Exception {
+        copy(ROOT.resolve("testing/installed/projects/Train.java"), project.resolve("Train.java"));
+        Path jbang = Path.of(Class.forName("dev.jbang.Main").getProtectionDomain().getCodeSource().getLocation()
+                .toURI());
+        String output = run(project, PRINTED, List.of(System.getProperty("java.home") + "/bin/java",
+                "-Dmaven.repo.local=" + REPOSITORY, "-cp", jbang.toString(), "dev.jbang.Main", "run", "--repos",
+                "mavenlocal,central", "--deps", "dev.hone:hone:" + VERSION,
+                "--runtime-option=--add-modules=jdk.incubator.vector",
+                "--runtime-option=--enable-native-access=ALL-UNNAMED", "Train.java"));
+        assertTrained(run(project, List.of("sh", "-c", output.lines().toList().getLast())));
+    }
+
+    /** The model was trained by the artifacts, not by classes of a build folder. */
+    private void assertTrained(String output) {
+        assertThat(output).contains("steps 2", "Hone from " + REPOSITORY);
+        assertThat(project.resolve("run/model/model.safetensors")).isNotEmptyFile();
+    }
+
+    private static List<String> command(List<String> program, String... arguments) {
+        return Stream.concat(program.stream(), Stream.of(arguments)).toList();
+    }
+
+    /** The output of a command, which must succeed. */
+    private static String run(Path folder, List<String> command) throws Exception {
+        return run(folder, 0, command);
+    }
+
+    private static String run(Path folder, int status, List<String> command) throws Exception {
+        ProcessBuilder builder = new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true);
+        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        builder.environment().put("JBANG_DIR", FOLDER.resolve("jbang").toString());
+        Process process = builder.start();
+        process.getOutputStream().close();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as("%s in %s:%n%s", String.join(" ", command), folder, output)
+                .isEqualTo(status);
+        return output.strip();
+    }
+
+    private static void copy(Path from, Path to) throws IOException {
+        try (Stream<Path> files = Files.walk(from)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                Path target = to.resolve(from.relativize(file).toString());
+                Files.createDirectories(target.getParent());
+                Files.copy(file, target);
+            }
+        }
+    }
+
+    private static void delete(Path folder) throws IOException {
+        if (!Files.exists(folder)) { return; }
+        try (Stream<Path> files = Files.walk(folder)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) { Files.delete(file); }
+        }
+    }
+}

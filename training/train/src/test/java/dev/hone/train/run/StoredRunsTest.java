@@ -1,0 +1,87 @@
+package dev.hone.train.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import module java.base;
+import dev.hone.tensor.safetensors.SafetensorsFile;
+import dev.hone.testkit.Clone;
+import dev.hone.train.loop.RunLoop;
+import dev.hone.train.settings.Methods;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * Runs of released versions go on from their checkpoints and end with the weights of the unbroken run. Each folder of the
+ * resource {@code stored} is {@code COMMIT/METHOD}; those called {@code METHOD-generation} were stopped in the middle of a
+ * generation.
+ */
+class StoredRunsTest {
+    private static final JsonMapper JSON = new JsonMapper();
+    private static final Path STORED = Clone.path("training/train/src/test/resources/stored");
+
+    @TempDir
+    Path folder;
+
+    static Stream<String> runs() throws IOException {
+        try (Stream<Path> files = Files.walk(STORED, 3)) {
+            return files.filter(file -> file.endsWith("manifest.json"))
+                    .map(file -> STORED.relativize(file.getParent()).toString()).sorted().toList().stream();
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("runs")
+    void endsWithTheWeightsOfTheUnbrokenRun(String run) throws IOException {
+        Path stored = STORED.resolve(run);
+        Path out = folder.resolve("out");
+        copy(stored, out);
+        ByteArrayOutputStream told = new ByteArrayOutputStream();
+        List<String> words = words(stored.resolve("manifest.json"), out);
+        RunSummary summary = Recipes.job(Methods.settings(words.getFirst(), words.subList(1, words.size())),
+                new TrainingJob.RunContext(List.of(), new PrintStream(told, true), () -> false)).run();
+        assertThat(summary.end()).isEqualTo(RunLoop.End.FINISHED);
+        assertThat(told.toString()).contains("resuming after step");
+        try (Stream<Path> ends = Files.list(stored)) {
+            for (Path end : ends.filter(file -> file.getFileName().toString().startsWith("end-")).toList()) {
+                same(out.resolve("model").resolve(end.getFileName().toString().substring(4)), end);
+            }
+        }
+    }
+
+    /** The command of the run, with the places that files have now. */
+    private static List<String> words(Path manifest, Path out) {
+        List<String> words = new ArrayList<>();
+        for (JsonNode word : JSON.readTree(manifest.toFile()).get("command")) {
+            String text = word.asString();
+            String flag = words.isEmpty() ? "" : words.getLast();
+            Path file = STORED.resolve(String.valueOf(Path.of(text).getFileName()));
+            if (text.equals("--steps_per_generation")) { text = "--num_mini_batches"; }
+            words.add(flag.equals("--out") ? out.toString() : Files.exists(file) ? file.toString() : text);
+        }
+        words.addAll(List.of("--resume", "true"));
+        if (!words.contains("--samples")) { words.addAll(List.of("--samples", "0", "--tensorboard", "false")); }
+        return words;
+    }
+
+    private static void copy(Path from, Path to) throws IOException {
+        try (Stream<Path> files = Files.walk(from)) {
+            for (Path file : files.toList()) { Files.copy(file, to.resolve(from.relativize(file).toString())); }
+        }
+    }
+
+    private static void same(Path actual, Path expected) {
+        try (SafetensorsFile found = SafetensorsFile.open(actual);
+                SafetensorsFile wanted = SafetensorsFile.open(expected)) {
+            assertThat(found.names()).containsExactlyInAnyOrderElementsOf(wanted.names());
+            for (String name : wanted.names()) {
+                float[] own = found.data(name).toArray(ValueLayout.JAVA_FLOAT_UNALIGNED);
+                assertThat(own).as(name).containsExactly(wanted.data(name).toArray(ValueLayout.JAVA_FLOAT_UNALIGNED),
+                        within(1e-6f));
+            }
+        }
+    }
+}

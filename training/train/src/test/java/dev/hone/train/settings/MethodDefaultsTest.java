@@ -1,0 +1,63 @@
+package dev.hone.train.settings;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import module java.base;
+import dev.hone.config.ConfigReader;
+import dev.hone.objective.registry.Objectives;
+import dev.hone.testkit.Clone;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+class MethodDefaultsTest {
+    private static final Pattern ROW = Pattern.compile("^\\| ((?:`[a-z0-9+-]+` ?)+) \\| (\\de-\\d) \\|(.*)\\|$",
+            Pattern.MULTILINE);
+
+    @TempDir
+    Path out;
+
+    private static Map<String, Object> read(String method, Map<String, Object> more) {
+        ConfigReader reader = Methods.reader(Objectives.find(method).orElseThrow());
+        Map<String, Object> values = new HashMap<>(Map.of("model", "m", "data", "d", "out", "o"));
+        values.putAll(more);
+        return reader.bind(values, "").toMap();
+    }
+
+    static Stream<Map.Entry<String, List<String>>> rows() throws IOException {
+        return ROW.matcher(Files.readString(Clone.path("docs/choosing.md"))).results()
+                .flatMap(row -> Arrays.stream(row.group(1).replace("`", "").split(" "))
+                        .map(method -> Map.entry(method, List.of(row.group(2), row.group(3)))))
+                .toList().stream();
+    }
+
+    @ParameterizedTest
+    @MethodSource("rows")
+    void thePageNamesThem(Map.Entry<String, List<String>> row) {
+        Map<String, Object> read = read(row.getKey(), Map.of());
+        assertThat(read.get("learning_rate")).isEqualTo(Double.valueOf(row.getValue().getFirst()));
+        Object longest = read.getOrDefault("max_completion_length", read.get("max_new_tokens"));
+        if (longest != null) { assertThat(row.getValue().getLast()).contains(longest.toString()); }
+    }
+
+    @Test
+    void thePageNamesAllMethods() throws IOException {
+        assertThat(rows().map(Map.Entry::getKey)).containsExactlyInAnyOrderElementsOf(
+                Stream.concat(Objectives.all().stream(), Objectives.online().stream()).map(Objectives.Entry::name)
+                        .toList());
+    }
+
+    /** The run was made when the default was another; what its user chose has to be given again. */
+    @Test
+    void aRunThatGoesOnKeepsItsOwn() throws IOException {
+        Files.writeString(out.resolve("manifest.json"), """
+                {"configuration": {"learning_rate": 2e-5, "max_completion_length": 8},
+                 "origins": {"max_completion_length": "flag --max_completion_length"}}""");
+        Map<String, Object> here = Map.of("out", out.toString());
+        assertThat(read("grpo", here)).containsEntry("learning_rate", 2e-5).containsEntry("max_completion_length", 512);
+        assertThat(read("grpo", Map.of("out", out.toString(), "learning_rate", 3e-5)))
+                .containsEntry("learning_rate", 3e-5);
+        assertThat(read("grpo", Map.of("out", out.toString(), "overwrite", true))).containsEntry("learning_rate", 1e-6);
+    }
+}
