@@ -256,6 +256,12 @@
               <version>4.40</version>
               <file>${maven.multiModuleProjectDirectory}/.spotless/eclipse.xml</file>
             </eclipse>
+            <!-- The formatter breaks the line after every annotation of a parameter. Only settings need that. -->
+            <replaceRegex>
+              <name>an annotation other than @Setting stands before its parameter</name>
+              <searchRegex>(@(?!Setting)[\w.]+(?:\([^@\n]*\))?)\n *(?=(?:@Nullable\s+)?[\w.]+(?:&lt;[^()\n]*?>)?(?:\[\])* \w+[,)])(\S)</searchRegex>
+              <replacement>$1 $2</replacement>
+            </replaceRegex>
             <!-- The formatter measures a method together with its Javadoc, so it breaks documented one-liners. -->
             <replaceRegex>
               <name>a method of one statement stands on one line</name>

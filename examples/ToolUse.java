@@ -66,19 +66,13 @@ public final class ToolUse {
         public Village(Map<String, String> row) { this.row = row; }
 
         @Tool("The friend of a person")
-        public String friend(@Arg("of") String name) {
-            return name.equals(row.get("person")) ? row.get("friend") : other(PEOPLE, name);
-        }
+        public String friend(@Arg("of") String name) { return name.equals(row.get("person")) ? row.get("friend") : other(PEOPLE, name); }
 
         @Tool("The pet of a person")
-        public String pet(@Arg("of") String name) {
-            return name.equals(row.get("owner")) ? row.get("pet") : other(PETS, name);
-        }
+        public String pet(@Arg("of") String name) { return name.equals(row.get("owner")) ? row.get("pet") : other(PETS, name); }
 
         @Tool("The home of a person or a pet")
-        public String home(@Arg("of") String name) {
-            return name.equals(row.get("pet")) ? row.get("home") : other(HOMES, name);
-        }
+        public String home(@Arg("of") String name) { return name.equals(row.get("pet")) ? row.get("home") : other(HOMES, name); }
 
         private String other(List<String> all, String name) {
             List<String> wrong = all.stream().filter(each -> !row.containsValue(each)).toList();

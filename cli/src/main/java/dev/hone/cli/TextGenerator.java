@@ -29,24 +29,35 @@ public record TextGenerator(LoadedModel<Decoder> model, PromptEncoder prompts, G
     /** Sampling and stopping settings. */
     @SettingGroup("Generation (defaults: the model's generation_config.json, otherwise as named here)")
     public record Settings(
-            @Setting(min = 1, aliases = "max_completion_length", doc = "Maximum length of a completion in tokens; otherwise 256.") Optional<Integer> maxNewTokens,
+            @Setting(min = 1, aliases = "max_completion_length", doc = "Maximum length of a completion in tokens; otherwise 256.")
+            Optional<Integer> maxNewTokens,
             @Setting(value = "0", min = 0, doc = "Minimum length of a completion in tokens: end tokens are not"
-                    + " sampled before; 0 = off.") int minNewTokens,
+                    + " sampled before; 0 = off.")
+            int minNewTokens,
             @Setting(min = 0, doc = "Sampling temperature: higher values give more varied text, 0 always"
-                    + " selects the most probable token. Otherwise 0, or 1 if the model's configuration has do_sample.") Optional<Double> temperature,
-            @Setting(min = 0, doc = "Sample from the k most probable tokens; 0 = all. Otherwise 50.") Optional<Integer> topK,
+                    + " selects the most probable token. Otherwise 0, or 1 if the model's configuration has do_sample.")
+            Optional<Double> temperature,
+            @Setting(min = 0, doc = "Sample from the k most probable tokens; 0 = all. Otherwise 50.")
+            Optional<Integer> topK,
             @Setting(above = 0, max = 1, doc = "Sample from the smallest set of tokens with this total"
-                    + " probability. Otherwise 1 = all.") Optional<Double> topP,
+                    + " probability. Otherwise 1 = all.")
+            Optional<Double> topP,
             @Setting(min = 0, max = 1, doc = "Sample from tokens with at least this share of the highest token"
-                    + " probability. Otherwise 0 = all.") Optional<Double> minP,
-            @Setting(above = 0, doc = "Makes tokens less likely that are already in the text. Otherwise 1 = off.") Optional<Double> repetitionPenalty,
+                    + " probability. Otherwise 0 = all.")
+            Optional<Double> minP,
+            @Setting(above = 0, doc = "Makes tokens less likely that are already in the text. Otherwise 1 = off.")
+            Optional<Double> repetitionPenalty,
             @Setting(min = 0, doc = "For models from hone ilql: weight of the Q heads' advantage in the token"
-                    + " scores; 0 = off. Otherwise 1.") Optional<Double> ilqlBeta,
+                    + " scores; 0 = off. Otherwise 1.")
+            Optional<Double> ilqlBeta,
             @Setting(doc = "Texts that end a completion, in addition to the model's end tokens. They are"
-                    + " removed from it.") List<String> stop,
+                    + " removed from it.")
+            List<String> stop,
             @Setting(doc = "Requested properties of each reply, for models trained with properties:"
-                    + " quality=0.9,length=3.") Map<String, String> properties,
-            @Setting(value = "42", doc = "Seed of the sampling; the same seed gives the same text.") long seed) {
+                    + " quality=0.9,length=3.")
+            Map<String, String> properties,
+            @Setting(value = "42", doc = "Seed of the sampling; the same seed gives the same text.")
+            long seed) {
         private static final int MAX_NEW_TOKENS = 256;
 
         /** @param ends tokens that end a completion, in addition to the stop texts */

@@ -24,10 +24,11 @@ class RunKillTest {
     Path folder;
 
     private enum Kind {
-        SFT("sft"), DPO("dpo", "--learning_rate", "1e-3"), GRPO("grpo", "--num_generations", "4", "--reward",
-                "length(target=20)",
-                "--max_completion_length", "6"), PPO("ppo", "--reward", "length(target=20)", "--max_completion_length",
-                        "6"), LORA("sft", "--train_mode", "lora");
+        SFT("sft"),
+        DPO("dpo", "--learning_rate", "1e-3"),
+        GRPO("grpo", "--num_generations", "4", "--reward", "length(target=20)", "--max_completion_length", "6"),
+        PPO("ppo", "--reward", "length(target=20)", "--max_completion_length", "6"),
+        LORA("sft", "--train_mode", "lora");
 
         private final String command;
         private final List<String> settings;

@@ -11,8 +11,12 @@ final class Report {
 
     /** The measured values of an answer, with their titles in tables and charts. */
     private enum Measure {
-        REWARD("reward"), COST("cost"), JUDGE("independent classifier"), BAYES("naive Bayes"), KL(
-                "nats from the base"), TOKENS("tokens");
+        REWARD("reward"),
+        COST("cost"),
+        JUDGE("independent classifier"),
+        BAYES("naive Bayes"),
+        KL("nats from the base"),
+        TOKENS("tokens");
 
         private final String title;
 

@@ -24,10 +24,13 @@ public final class ChatCommand extends Command {
     record Settings(
             @Setting(doc = "Base URL of an OpenAI-compatible server, instead of a model folder: --url"
                     + " http://127.0.0.1:8000/v1. Works with system, model (its name there), max_new_tokens,"
-                    + " temperature, seed and api_key_env.") Optional<String> url,
-            @Setting(doc = "System message of the chat.") Optional<String> system,
+                    + " temperature, seed and api_key_env.")
+            Optional<String> url,
+            @Setting(doc = "System message of the chat.")
+            Optional<String> system,
             @Setting(files = true, doc = "Chat template: a built-in name, a .jinja file, or none for plain"
-                    + " text; empty = the model's template.") String chatTemplate) {}
+                    + " text; empty = the model's template.")
+            String chatTemplate) {}
 
     public ChatCommand() {
         super("chat", List.of(ModelSettings.class, WeightSettings.class, Settings.class,

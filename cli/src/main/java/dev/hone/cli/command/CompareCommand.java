@@ -11,8 +11,10 @@ import dev.hone.eval.ModelTable;
 public final class CompareCommand extends Command {
     @SettingGroup("Compare")
     record Settings(
-            @Setting(required = true, doc = "Folders of two or more evaluations of the same questions.") List<Path> runs,
-            @Setting(doc = "File for a page with the table and charts; none = only the table is printed.") Optional<Path> page) {}
+            @Setting(required = true, doc = "Folders of two or more evaluations of the same questions.")
+            List<Path> runs,
+            @Setting(doc = "File for a page with the table and charts; none = only the table is printed.")
+            Optional<Path> page) {}
 
     public CompareCommand() { super("compare", List.of(Settings.class)); }
 

@@ -46,7 +46,9 @@ public final class CompletionCommand extends Command {
             """;
 
     @SettingGroup("Completion")
-    record Settings(@Setting(required = true, doc = "Shell: bash, zsh or fish.") Shell shell) {
+    record Settings(
+            @Setting(required = true, doc = "Shell: bash, zsh or fish.")
+            Shell shell) {
         enum Shell {
             BASH, ZSH, FISH
         }

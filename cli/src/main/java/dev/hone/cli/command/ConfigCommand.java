@@ -19,10 +19,14 @@ public final class ConfigCommand extends Command {
     @SettingGroup("Output")
     record Settings(
             @Setting(value = "template", doc = "template = a commented YAML file to start from; schema = a JSON"
-                    + " schema for editors; import = another tool's configuration, converted for Hone.") Form show,
-            @Setting(value = "sft", doc = "Command whose settings to print.") String command,
-            @Setting(doc = "File to import: YAML, or a shell script with the other tool's command.") Optional<Path> file,
-            @Setting(doc = "Tool that the file belongs to, such as axolotl; empty = detected from its keys.") String tool) {
+                    + " schema for editors; import = another tool's configuration, converted for Hone.")
+            Form show,
+            @Setting(value = "sft", doc = "Command whose settings to print.")
+            String command,
+            @Setting(doc = "File to import: YAML, or a shell script with the other tool's command.")
+            Optional<Path> file,
+            @Setting(doc = "Tool that the file belongs to, such as axolotl; empty = detected from its keys.")
+            String tool) {
         enum Form {
             TEMPLATE, SCHEMA, IMPORT
         }

@@ -22,9 +22,11 @@ public final class DataCommand extends Command {
     @SettingGroup("Model and kind of data")
     record Settings(
             @Setting(names = Setting.Names.TOKENIZER, required = true, aliases = "model_name_or_path", doc = "Model folder; only tokenizer, chat"
-                    + " template and configuration are read.") Path model,
+                    + " template and configuration are read.")
+            Path model,
             @Setting(doc = "Kind of data that a training method expects. Default: demonstrations, if the"
-                    + " columns fit.") Optional<DataKind> kind) {}
+                    + " columns fit.")
+            Optional<DataKind> kind) {}
 
     public DataCommand() { super("data", List.of(Settings.class, DataSettings.class, LabelledSettings.class)); }
 

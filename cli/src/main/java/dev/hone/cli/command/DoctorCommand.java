@@ -30,7 +30,9 @@ public final class DoctorCommand extends Command {
     private static final Duration SELF_TEST = Duration.ofSeconds(1);
 
     @SettingGroup("Output")
-    record Settings(@Setting(value = "false", doc = "Print a JSON object instead of text.") boolean json) {}
+    record Settings(
+            @Setting(value = "false", doc = "Print a JSON object instead of text.")
+            boolean json) {}
 
     public DoctorCommand() { super("doctor", List.of(Settings.class)); }
 

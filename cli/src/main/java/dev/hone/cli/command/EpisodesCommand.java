@@ -36,14 +36,19 @@ public final class EpisodesCommand extends Command {
     @SettingGroup("Tasks and output")
     record Settings(
             @Setting(names = Setting.Names.DATASET, required = true, doc = "Files with tasks: a prompt and the columns"
-                    + " that the environment needs.") List<String> data,
+                    + " that the environment needs.")
+            List<String> data,
             @Setting(files = true, doc = "Chat template: a built-in name or a .jinja file; empty = the model's"
-                    + " template.") String chatTemplate,
+                    + " template.")
+            String chatTemplate,
             @Setting(value = "4", min = 1, max = 100_000, doc = "Number of episodes per task. With more than one,"
-                    + " temperature is 1 if it is not set.") int numReturnSequences,
-            @Setting(value = "1", doc = "Minimum reward of the episodes to keep.") double minReward,
+                    + " temperature is 1 if it is not set.")
+            int numReturnSequences,
+            @Setting(value = "1", doc = "Minimum reward of the episodes to keep.")
+            double minReward,
             @Setting(required = true, doc = "File for the episodes, as JSON Lines: conversations with tool calls, for"
-                    + " hone sft.") Path out) {}
+                    + " hone sft.")
+            Path out) {}
 
     public EpisodesCommand() {
         super("episodes",

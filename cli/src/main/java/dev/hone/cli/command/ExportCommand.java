@@ -17,10 +17,13 @@ public final class ExportCommand extends Command {
     @SettingGroup("Export")
     record Settings(
             @Setting(names = Setting.Names.MODEL, required = true, doc = "Folder of the model, or of an adapter,"
-                    + " which is merged into its base.") Path model,
-            @Setting(required = true, doc = "GGUF file to write; an existing file is replaced.") Path out,
+                    + " which is merged into its base.")
+            Path model,
+            @Setting(required = true, doc = "GGUF file to write; an existing file is replaced.")
+            Path out,
             @Setting(value = "q8_0", doc = "Format of the matrices: f16, q8_0 (8.5 bits per weight) or q4_k"
-                    + " (4.5 bits per weight).") GgufExport.Kind type) {}
+                    + " (4.5 bits per weight).")
+            GgufExport.Kind type) {}
 
     public ExportCommand() { super("export", List.of(Settings.class)); }
 

@@ -23,17 +23,24 @@ import dev.hone.train.settings.ModelSettings;
 public final class GateCommand extends StageCommand {
     @SettingGroup("Gate")
     record Settings(
-            @Setting(names = Setting.Names.MODEL, required = true, aliases = "reward_model_path", doc = "Folder of the reward model.") Path rewardModel,
+            @Setting(names = Setting.Names.MODEL, required = true, aliases = "reward_model_path", doc = "Folder of the reward model.")
+            Path rewardModel,
             @Setting(names = Setting.Names.DATASET, required = true, doc = "Preference pairs that the reward model"
-                    + " was not trained on.") List<String> data,
+                    + " was not trained on.")
+            List<String> data,
             @Setting(value = "0.6", above = 0, max = 1, aliases = "accuracy", doc = "Minimum share of the pairs that it must"
-                    + " order correctly.") double gateAccuracy,
-            @Setting(doc = "Folder for gate.json and scores.jsonl. Default: no files are written.") Optional<Path> out,
+                    + " order correctly.")
+            double gateAccuracy,
+            @Setting(doc = "Folder for gate.json and scores.jsonl. Default: no files are written.")
+            Optional<Path> out,
             @Setting(files = true, doc = "Chat template: a built-in name, a .jinja file, or none for plain"
-                    + " text; empty = the model's template.") String chatTemplate,
+                    + " text; empty = the model's template.")
+            String chatTemplate,
             @Setting(value = "auto", doc = "Number type of the computation; auto = the fastest one for the"
-                    + " device.") ComputeDType dtype,
-            @Setting(value = "auto", doc = "Device: auto, cpu, cuda or cuda:N.") String device) {}
+                    + " device.")
+            ComputeDType dtype,
+            @Setting(value = "auto", doc = "Device: auto, cpu, cuda or cuda:N.")
+            String device) {}
 
     public GateCommand() { super("gate", Makes.NOTHING, List.of(Settings.class)); }
 

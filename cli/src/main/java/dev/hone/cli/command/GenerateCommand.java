@@ -41,23 +41,34 @@ public final class GenerateCommand extends Command {
     @SettingGroup("Prompts and output")
     record Settings(
             @Setting(doc = "Prompt: a user message if the model has a chat template, otherwise a text to"
-                    + " continue.") Optional<String> prompt,
+                    + " continue.")
+            Optional<String> prompt,
             @Setting(names = Setting.Names.DATASET, doc = "Files with prompts, instead of --prompt: .txt (one per"
                     + " line), .jsonl, .json, .csv, .parquet, also compressed as .gz or .zst. Final replies in the rows are"
-                    + " removed.") List<String> data,
-            @Setting(doc = "Column with the prompts; empty = detected.") String promptField,
+                    + " removed.")
+            List<String> data,
+            @Setting(doc = "Column with the prompts; empty = detected.")
+            String promptField,
             @Setting(files = true, doc = "Chat template: a built-in name, a .jinja file, or none to continue"
-                    + " plain text; empty = the model's template.") String chatTemplate,
-            @Setting(doc = "System message before each prompt.") Optional<String> system,
-            @Setting(value = "1", min = 1, max = 100_000, doc = "Number of completions per prompt.") int numReturnSequences,
+                    + " plain text; empty = the model's template.")
+            String chatTemplate,
+            @Setting(doc = "System message before each prompt.")
+            Optional<String> system,
+            @Setting(value = "1", min = 1, max = 100_000, doc = "Number of completions per prompt.")
+            int numReturnSequences,
             @Setting(doc = "Rewards that select the best of num_return_sequences completions; docs/rewards.md"
-                    + " lists them.") List<String> reward,
+                    + " lists them.")
+            List<String> reward,
             @Setting(names = Setting.Names.MODEL, doc = "Folder of a reward model that selects the best"
-                    + " completion, in addition to reward.") Optional<Path> rewardModel,
+                    + " completion, in addition to reward.")
+            Optional<Path> rewardModel,
             @Setting(doc = "Possible completions. Each one is sampled by its probability under the model; the"
-                    + " longest choice sets the length limit.") List<String> choices,
-            @Setting(value = "false", doc = "Print a JSON object for each completion instead of text.") boolean json,
-            @Setting(doc = "File for the completions, as JSON Lines. Default: standard output.") Optional<Path> out) {
+                    + " longest choice sets the length limit.")
+            List<String> choices,
+            @Setting(value = "false", doc = "Print a JSON object for each completion instead of text.")
+            boolean json,
+            @Setting(doc = "File for the completions, as JSON Lines. Default: standard output.")
+            Optional<Path> out) {
         Settings {
             new Checks().require(prompt.isPresent() == data.isEmpty(), "prompt",
                     prompt.isPresent() ? "both prompt and data" : "nothing", "one of prompt and data",

@@ -20,14 +20,20 @@ import dev.hone.text.data.Sample;
 public final class LabelCommand extends Command {
     @SettingGroup("Labels")
     record Settings(
-            @Setting(names = Setting.Names.DATASET, required = true, doc = "Files, folders or globs: .jsonl, .json, .csv, .parquet. Rows have a prompt with completion, responses, or chosen and rejected; or messages.") List<String> data,
+            @Setting(names = Setting.Names.DATASET, required = true, doc = "Files, folders or globs: .jsonl, .json, .csv, .parquet. Rows have a prompt with completion, responses, or chosen and rejected; or messages.")
+            List<String> data,
             @Setting(required = true, doc = "Chat model that labels the data, written like a reward:"
-                    + " judge(url=http://localhost:8000/v1, mode=pairs).") List<String> judge,
-            @Setting(doc = "File for the labelled rows; none = standard output.") Optional<Path> out,
+                    + " judge(url=http://localhost:8000/v1, mode=pairs).")
+            List<String> judge,
+            @Setting(doc = "File for the labelled rows; none = standard output.")
+            Optional<Path> out,
             @Setting(value = "0", min = 0, doc = "Number of new dialogues to write instead of labelling. Their tasks"
-                    + " resemble the prompts in the data.") int dialogues,
-            @Setting(value = "1", min = 1, doc = "Number of user turns in each new dialogue.") int turns,
-            @Setting(value = "42", doc = "Seed for choosing the examples for new dialogues.") long seed) {
+                    + " resemble the prompts in the data.")
+            int dialogues,
+            @Setting(value = "1", min = 1, doc = "Number of user turns in each new dialogue.")
+            int turns,
+            @Setting(value = "42", doc = "Seed for choosing the examples for new dialogues.")
+            long seed) {
         /** Returns the settings of the judge. */
         JudgeReward.Settings model() {
             List<RewardRules.Chosen> chosen = RewardRules.parse(judge);

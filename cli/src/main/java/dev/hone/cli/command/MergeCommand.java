@@ -21,12 +21,17 @@ public final class MergeCommand extends Command {
     record Settings(
             @Setting(names = Setting.Names.MODEL, required = true, doc = "Folder of a LoRA adapter: a run's"
                     + " model, one of its checkpoints, or an adapter saved by PEFT. Prompt and prefix tuning cannot be"
-                    + " merged.") Path model,
-            @Setting(required = true, doc = "Folder for the merged model; new or empty.") Path out,
+                    + " merged.")
+            Path model,
+            @Setting(required = true, doc = "Folder for the merged model; new or empty.")
+            Path out,
             @Setting(names = Setting.Names.MODEL, doc = "Folder of the adapter's base model. Default: the base"
-                    + " model that the adapter names.") Optional<Path> base,
-            @Setting(value = "fp32", doc = "Number type of the saved model.") SavedDType saveDtype,
-            @Setting(value = "5", min = 1e-6, doc = "Maximum size of a file of the saved model, in GB.") double maxShardSize) {}
+                    + " model that the adapter names.")
+            Optional<Path> base,
+            @Setting(value = "fp32", doc = "Number type of the saved model.")
+            SavedDType saveDtype,
+            @Setting(value = "5", min = 1e-6, doc = "Maximum size of a file of the saved model, in GB.")
+            double maxShardSize) {}
 
     public MergeCommand() { super("merge", List.of(Settings.class)); }
 

@@ -29,15 +29,21 @@ import tools.jackson.databind.node.ObjectNode;
 public final class NewCommand extends Command {
     @SettingGroup("New model")
     record Settings(
-            @Setting(required = true, doc = "Folder for the model; new or empty.") Path out,
+            @Setting(required = true, doc = "Folder for the model; new or empty.")
+            Path out,
             @Setting(value = DefaultConfigs.USUAL, doc = "Model family: the model_type in Hugging Face's"
-                    + " config.json.") String family,
+                    + " config.json.")
+            String family,
             @Setting(names = Setting.Names.MODEL, doc = "Model whose configuration and tokenizer are copied,"
-                    + " instead of --family.") Optional<Path> like,
+                    + " instead of --family.")
+            Optional<Path> like,
             @Setting(value = "false", doc = "Copy the weights of --like as well. The result is the same model"
-                    + " with additional tokens.") boolean keepWeights,
-            @Setting(value = "42", doc = "Seed of the random weights.") long seed,
-            @Setting(value = "fp32", doc = "Number type of the saved model.") SavedDType saveDtype) {
+                    + " with additional tokens.")
+            boolean keepWeights,
+            @Setting(value = "42", doc = "Seed of the random weights.")
+            long seed,
+            @Setting(value = "fp32", doc = "Number type of the saved model.")
+            SavedDType saveDtype) {
         Settings {
             new Checks().require(!keepWeights || like.isPresent(), "keep_weights", true, "a model in like",
                     "keep_weights copies the weights of that model.").done();
@@ -45,13 +51,21 @@ public final class NewCommand extends Command {
     }
 
     @SettingGroup("Sizes (default: from --family or from --like)")
-    record Sizes(@Setting(min = 1, doc = "Size of the hidden states.") Optional<Integer> hiddenSize,
-            @Setting(min = 1, doc = "Number of layers.") Optional<Integer> numHiddenLayers,
-            @Setting(min = 1, doc = "Number of attention heads.") Optional<Integer> numAttentionHeads,
-            @Setting(min = 1, doc = "Number of key and value heads. Default: num_attention_heads.") Optional<Integer> numKeyValueHeads,
-            @Setting(min = 1, doc = "Inner size of the feed-forward blocks. Default: four times hidden_size.") Optional<Integer> intermediateSize,
-            @Setting(min = 1, doc = "Maximum length of a sequence in tokens.") Optional<Integer> maxPositionEmbeddings,
-            @Setting(doc = "Other keys of config.json with their values, such as tie_word_embeddings: true.") Map<String, String> config) {
+    record Sizes(
+            @Setting(min = 1, doc = "Size of the hidden states.")
+            Optional<Integer> hiddenSize,
+            @Setting(min = 1, doc = "Number of layers.")
+            Optional<Integer> numHiddenLayers,
+            @Setting(min = 1, doc = "Number of attention heads.")
+            Optional<Integer> numAttentionHeads,
+            @Setting(min = 1, doc = "Number of key and value heads. Default: num_attention_heads.")
+            Optional<Integer> numKeyValueHeads,
+            @Setting(min = 1, doc = "Inner size of the feed-forward blocks. Default: four times hidden_size.")
+            Optional<Integer> intermediateSize,
+            @Setting(min = 1, doc = "Maximum length of a sequence in tokens.")
+            Optional<Integer> maxPositionEmbeddings,
+            @Setting(doc = "Other keys of config.json with their values, such as tie_word_embeddings: true.")
+            Map<String, String> config) {
         Map<String, Integer> given() {
             Map<String, Integer> given = new LinkedHashMap<>();
             hiddenSize.ifPresent(size -> given.put("hidden_size", size));
@@ -66,14 +80,21 @@ public final class NewCommand extends Command {
 
     @SettingGroup("Tokenizer")
     record Words(
-            @Setting(names = Setting.Names.TOKENIZER, doc = "Model whose tokenizer is copied. Default: like.") Optional<Path> tokenizer,
-            @Setting(files = true, names = Setting.Names.DATASET, doc = "Data files to train a new tokenizer on.") List<String> tokenizerData,
+            @Setting(names = Setting.Names.TOKENIZER, doc = "Model whose tokenizer is copied. Default: like.")
+            Optional<Path> tokenizer,
+            @Setting(files = true, names = Setting.Names.DATASET, doc = "Data files to train a new tokenizer on.")
+            List<String> tokenizerData,
             @Setting(value = "bpe", doc = "Type of the new tokenizer: bpe (byte-level, tokenizer.json) or trie"
-                    + " (longest match, in the vocabulary format of RWKV's World models).") Kind tokenizerType,
-            @Setting(value = "8192", min = 259, doc = "Vocabulary size of the new tokenizer; 259 = single bytes.") int vocabSize,
-            @Setting(doc = "Special tokens to add.") List<String> addTokens,
-            @Setting(doc = "Token that ends a text or a reply; added if it is new.") Optional<String> eosToken,
-            @Setting(doc = "Padding token for other tools; added if it is new.") Optional<String> padToken) {
+                    + " (longest match, in the vocabulary format of RWKV's World models).")
+            Kind tokenizerType,
+            @Setting(value = "8192", min = 259, doc = "Vocabulary size of the new tokenizer; 259 = single bytes.")
+            int vocabSize,
+            @Setting(doc = "Special tokens to add.")
+            List<String> addTokens,
+            @Setting(doc = "Token that ends a text or a reply; added if it is new.")
+            Optional<String> eosToken,
+            @Setting(doc = "Padding token for other tools; added if it is new.")
+            Optional<String> padToken) {
         enum Kind {
             BPE, TRIE
         }

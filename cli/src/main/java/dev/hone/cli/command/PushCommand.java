@@ -15,14 +15,21 @@ public final class PushCommand extends Command {
 
     @SettingGroup("Push")
     record Settings(
-            @Setting(required = true, doc = "Folder of a model or an adapter, such as a run's model.") Path folder,
-            @Setting(required = true, aliases = {"hub_model_id",
-                    "repo_id"}, doc = "Name of the repository on the hub: user/name or organisation/name.") String repository,
+            @Setting(required = true, doc = "Folder of a model or an adapter, such as a run's model.")
+            Path folder,
+            @Setting(required = true, aliases = {
+                    "hub_model_id",
+                    "repo_id"}, doc = "Name of the repository on the hub: user/name or organisation/name.")
+            String repository,
             @Setting(aliases = {"private",
                     "hub_private_repo"}, doc = "Whether a new repository is private. Default: the owner's"
-                            + " default on the hub.") Optional<Boolean> isPrivate,
-            @Setting(value = "main", aliases = "hub_revision", doc = "Branch; created if it does not exist.") String revision,
-            @Setting(value = "Upload model", doc = "Commit message.") String commitMessage) {}
+                            + " default on the hub.")
+            Optional<Boolean> isPrivate,
+            @Setting(value = "main", aliases = "hub_revision", doc = "Branch; created if it does not exist.")
+            String revision,
+            @Setting(value = "Upload model", doc = "Commit message.")
+            String commitMessage) {
+    }
 
     public PushCommand() { super("push", List.of(Settings.class)); }
 

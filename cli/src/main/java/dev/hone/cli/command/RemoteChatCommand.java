@@ -12,14 +12,21 @@ import dev.hone.config.SettingGroup;
 final class RemoteChatCommand extends Command {
     @SettingGroup("Chat with a server")
     record Settings(
-            @Setting(required = true, doc = "Base URL of an OpenAI-compatible server, such as http://127.0.0.1:8000/v1.") String url,
-            @Setting(doc = "Name of the model on the server. Default: the first model that the server lists.") Optional<String> model,
-            @Setting(value = "HONE_API_KEY", doc = "Name of the environment variable with the server's key, if it needs one.") String apiKeyEnv,
-            @Setting(doc = "System message of the chat.") Optional<String> system,
-            @Setting(min = 1, doc = "Maximum length of a reply in tokens. Default: the server's setting.") Optional<Integer> maxNewTokens,
+            @Setting(required = true, doc = "Base URL of an OpenAI-compatible server, such as http://127.0.0.1:8000/v1.")
+            String url,
+            @Setting(doc = "Name of the model on the server. Default: the first model that the server lists.")
+            Optional<String> model,
+            @Setting(value = "HONE_API_KEY", doc = "Name of the environment variable with the server's key, if it needs one.")
+            String apiKeyEnv,
+            @Setting(doc = "System message of the chat.")
+            Optional<String> system,
+            @Setting(min = 1, doc = "Maximum length of a reply in tokens. Default: the server's setting.")
+            Optional<Integer> maxNewTokens,
             @Setting(min = 0, doc = "Sampling temperature; 0 = always the most probable token. Default: the server's"
-                    + " setting.") Optional<Double> temperature,
-            @Setting(doc = "Seed of the sampling; the same seed gives the same text. Default: a new seed each time.") Optional<Long> seed) {
+                    + " setting.")
+            Optional<Double> temperature,
+            @Setting(doc = "Seed of the sampling; the same seed gives the same text. Default: a new seed each time.")
+            Optional<Long> seed) {
         Settings {
             new Checks().require(url.isEmpty() || url.matches("https?://[^\\s/]+(/.*)?"), "url", url,
                     "an address that begins with http:// or https://").done();

@@ -21,12 +21,17 @@ public final class ScoreCommand extends Command {
     @SettingGroup("Model")
     record Settings(
             @Setting(names = Setting.Names.MODEL, aliases = "model_name_or_path", doc = "Folder of a language model, for"
-                    + " log-probs.") Optional<Path> model,
-            @Setting(names = Setting.Names.MODEL, doc = "Folder of a reward model, for scores; instead of --model.") Optional<Path> reward,
+                    + " log-probs.")
+            Optional<Path> model,
+            @Setting(names = Setting.Names.MODEL, doc = "Folder of a reward model, for scores; instead of --model.")
+            Optional<Path> reward,
             @Setting(value = "auto", doc = "Number type of the computation; auto = the fastest one for the"
-                    + " device.") ComputeDType dtype,
-            @Setting(value = "auto", doc = "Device: auto, cpu, cuda or cuda:N.") String device,
-            @Setting(value = "0", min = 0, doc = "CPU threads per operation; 0 = the number of physical cores.") int threads) {
+                    + " device.")
+            ComputeDType dtype,
+            @Setting(value = "auto", doc = "Device: auto, cpu, cuda or cuda:N.")
+            String device,
+            @Setting(value = "0", min = 0, doc = "CPU threads per operation; 0 = the number of physical cores.")
+            int threads) {
         Settings {
             new Checks().require(model.isPresent() != reward.isPresent(), model.isPresent() ? "reward" : "model",
                     model.isPresent() ? reward : model,

@@ -21,24 +21,36 @@ import dev.hone.train.settings.ModelSettings;
 record ScoreSettings(
         @Setting(names = Setting.Names.DATASET, required = true, doc = "Files, folders or globs: .jsonl, .json,"
                 + " .csv, .parquet, also compressed as .gz or .zst. Rows are prompts with completions, conversations or"
-                + " texts; for a reward model also pairs.") List<String> data,
-        @Setting(doc = "File for the results. Default: standard output.") Optional<Path> out,
+                + " texts; for a reward model also pairs.")
+        List<String> data,
+        @Setting(doc = "File for the results. Default: standard output.")
+        Optional<Path> out,
         @Setting(value = "auto", doc = "Tokens to score; auto = completions of prompts, replies in"
-                + " conversations, and complete texts.") Scored score,
-        @Setting(doc = "Column with complete texts; empty = detected.") String datasetTextField,
-        @Setting(doc = "Column with conversations (lists of messages); empty = detected.") String messagesField,
-        @Setting(doc = "Column with prompts; empty = detected.") String promptField,
-        @Setting(doc = "Column with completions; empty = detected.") String completionField,
+                + " conversations, and complete texts.")
+        Scored score,
+        @Setting(doc = "Column with complete texts; empty = detected.")
+        String datasetTextField,
+        @Setting(doc = "Column with conversations (lists of messages); empty = detected.")
+        String messagesField,
+        @Setting(doc = "Column with prompts; empty = detected.")
+        String promptField,
+        @Setting(doc = "Column with completions; empty = detected.")
+        String completionField,
         @Setting(value = "auto", doc = "Markers of the turns inside a text column: hh (\\n\\nHuman: …), hashes"
-                + " (###Human: …), none, or auto to detect them if there is a chat template.") DialogueFormat dialogueFormat,
+                + " (###Human: …), none, or auto to detect them if there is a chat template.")
+        DialogueFormat dialogueFormat,
         @Setting(value = "false", doc = "Skip unusable rows and report their number, instead of stopping at the"
-                + " first one.") boolean skipBadRows,
+                + " first one.")
+        boolean skipBadRows,
         @Setting(files = true, doc = "Chat template: a built-in name, a .jinja file, or none for plain text;"
-                + " empty = the model's template.") String chatTemplate,
+                + " empty = the model's template.")
+        String chatTemplate,
         @Setting(value = "0", min = 0, doc = "Maximum length of a row in tokens; 0 = the model's maximum."
-                + " Longer rows are truncated at the end, and the output marks them.") int maxLength,
+                + " Longer rows are truncated at the end, and the output marks them.")
+        int maxLength,
         @Setting(value = "4096", min = 1, doc = "Tokens per forward pass. Changes memory and speed, not the"
-                + " result.") int microbatchTokens) {
+                + " result.")
+        int microbatchTokens) {
     /** The scored tokens of a row. */
     enum Scored {
         AUTO, ALL, COMPLETION, REPLIES

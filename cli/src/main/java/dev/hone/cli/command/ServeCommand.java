@@ -31,13 +31,17 @@ public final class ServeCommand extends Command {
     @SettingGroup("Served models")
     record Settings(
             @Setting(doc = "Model name that clients use. Default: its name on the hub, its folder as given, or the"
-                    + " name of a GGUF file without .gguf.") Optional<String> servedModelName,
+                    + " name of a GGUF file without .gguf.")
+            Optional<String> servedModelName,
             @Setting(doc = "LoRA adapters to serve, each with the name that clients use: sql=runs/sql/model, or names"
-                    + " on the hub. They share the model's weights.") Map<String, String> adapters,
+                    + " on the hub. They share the model's weights.")
+            Map<String, String> adapters,
             @Setting(files = true, doc = "Chat template: a built-in name, a .jinja file, or none for plain text;"
-                    + " empty = the model's template.") String chatTemplate,
+                    + " empty = the model's template.")
+            String chatTemplate,
             @Setting(value = "256", min = 1, doc = "Maximum number of replies in the queue; further requests get"
-                    + " status 429.") int maxQueue) {}
+                    + " status 429.")
+            int maxQueue) {}
 
     public ServeCommand() {
         super("serve", List.of(ModelSettings.class, WeightSettings.class, Settings.class, ServerSettings.class,

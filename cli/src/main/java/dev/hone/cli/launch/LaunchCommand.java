@@ -18,9 +18,11 @@ public final class LaunchCommand extends Command {
     @SettingGroup("Launch")
     record Settings(
             @Setting(required = true, min = 1, doc = "Number of ranks to start: one per device, or parts of the"
-                    + " processor.") int devices,
+                    + " processor.")
+            int devices,
             @Setting(value = "0", min = 0, doc = "Number of restarts from the last checkpoint after a rank has"
-                    + " failed.") int maxRestarts) {}
+                    + " failed.")
+            int maxRestarts) {}
 
     private final String main;
 

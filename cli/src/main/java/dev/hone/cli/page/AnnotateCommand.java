@@ -26,11 +26,16 @@ public final class AnnotateCommand extends Command {
 
     @SettingGroup("Answers of a model")
     record Settings(
-            @Setting(names = Setting.Names.MODEL, doc = "Model that writes answers for prompts that have too few.") Optional<Path> model,
-            @Setting(value = "2", min = 1, max = 9, doc = "Number of answers that the model writes for each prompt.") int answers,
-            @Setting(doc = "Method that trains the model on the annotations, such as dpo. The trained model then writes the next answers.") Optional<String> train,
-            @Setting(value = "200", min = 1, doc = "Number of new annotations before each training.") int trainAfter,
-            @Setting(doc = "Settings of the training by their names, such as learning_rate=1e-5,train_mode=lora.") Map<String, String> trainSettings) {
+            @Setting(names = Setting.Names.MODEL, doc = "Model that writes answers for prompts that have too few.")
+            Optional<Path> model,
+            @Setting(value = "2", min = 1, max = 9, doc = "Number of answers that the model writes for each prompt.")
+            int answers,
+            @Setting(doc = "Method that trains the model on the annotations, such as dpo. The trained model then writes the next answers.")
+            Optional<String> train,
+            @Setting(value = "200", min = 1, doc = "Number of new annotations before each training.")
+            int trainAfter,
+            @Setting(doc = "Settings of the training by their names, such as learning_rate=1e-5,train_mode=lora.")
+            Map<String, String> trainSettings) {
         Settings {
             trainSettings = Map.copyOf(trainSettings);
             Checks.ranges(Settings.class, model, answers, train, trainAfter, trainSettings)

@@ -21,7 +21,8 @@ public final class BoardCommand extends Command {
 
     @SettingGroup("Board")
     record Settings(
-            @Setting(value = "runs", doc = "Folder with runs, also in subfolders. New runs appear automatically.") Path runs) {}
+            @Setting(value = "runs", doc = "Folder with runs, also in subfolders. New runs appear automatically.")
+            Path runs) {}
 
     /** @param main main class of the program, to start runs */
     public BoardCommand(String main) {

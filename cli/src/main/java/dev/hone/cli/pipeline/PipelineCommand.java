@@ -11,12 +11,17 @@ import dev.hone.config.SettingGroup;
 public final class PipelineCommand extends Command {
     @SettingGroup("Pipeline")
     public record Settings(
-            @Setting(required = true, doc = "YAML file with out, common settings, and stages.") Path file,
-            @Setting(value = "false", doc = "Continue the interrupted stage from its last checkpoint.") boolean resume,
+            @Setting(required = true, doc = "YAML file with out, common settings, and stages.")
+            Path file,
+            @Setting(value = "false", doc = "Continue the interrupted stage from its last checkpoint.")
+            boolean resume,
             @Setting(doc = "Run this stage and all later ones again, even if they are finished. Earlier stages"
-                    + " do not run.") Optional<String> from,
-            @Setting(doc = "Run only this stage, even if it is finished.") Optional<String> only,
-            @Setting(doc = "Stages to leave out.") List<String> skip) {
+                    + " do not run.")
+            Optional<String> from,
+            @Setting(doc = "Run only this stage, even if it is finished.")
+            Optional<String> only,
+            @Setting(doc = "Stages to leave out.")
+            List<String> skip) {
         public Settings {
             skip = List.copyOf(skip);
             new Checks().require(from.isEmpty() || only.isEmpty(), "only", only, "no value together with from",

@@ -12,15 +12,20 @@ public final class SweepCommand extends Command {
     @SettingGroup("Sweep")
     public record Settings(
             @Setting(value = "0", min = 0, doc = "Number of trials; 0 = all combinations if only lists are"
-                    + " given, 10 if there is a range.") int nTrials,
+                    + " given, 10 if there is a range.")
+            int nTrials,
             @Setting(value = "3", min = 1, doc = "Factor N of successive halving (arXiv 1502.07943): after each"
                     + " part of the run, the best 1/N of the trials continue, and the next part is N times as long. 1 = all"
-                    + " trials run to the end.") int reductionFactor,
+                    + " trials run to the end.")
+            int reductionFactor,
             @Setting(doc = "Metric that selects the best trial, by its name in metrics.jsonl. Empty = the"
-                    + " reward, otherwise eval_loss; a held-out accuracy if the swept settings change the loss itself.") String metric,
+                    + " reward, otherwise eval_loss; a held-out accuracy if the swept settings change the loss itself.")
+            String metric,
             @Setting(doc = "Whether the best trial has the smallest or the largest value of the metric."
-                    + " Default: detected from the metric's name.") Optional<Direction> direction,
-            @Setting(value = "42", doc = "Seed of the values from ranges and of the order of combinations.") long sweepSeed) {}
+                    + " Default: detected from the metric's name.")
+            Optional<Direction> direction,
+            @Setting(value = "42", doc = "Seed of the values from ranges and of the order of combinations.")
+            long sweepSeed) {}
 
     enum Direction {
         MINIMIZE, MAXIMIZE;

@@ -106,7 +106,8 @@ class DocCommandsTest {
     static List<String> pages() throws IOException {
         try (Stream<Path> docs = Files.walk(Clone.root().resolve("docs"))) {
             return Stream.concat(Stream.of("README.md", "README.zh-CN.md", "CONTRIBUTING.md"),
-                    docs.map(file -> Clone.root().relativize(file).toString()).filter(name -> name.endsWith(".md")).sorted())
+                    docs.map(file -> Clone.root().relativize(file).toString()).filter(name -> name.endsWith(".md"))
+                            .sorted())
                     .filter(name -> !name.startsWith("docs/objectives/")) // examples of hone help: see MainTest
                     .filter(name -> Pattern.compile(System.getProperty("hone.page", "")).matcher(name).find())
                     .filter(name -> !lines(name).isEmpty())

@@ -22,7 +22,9 @@ public final class ForeignFile {
     }
 
     /** The command that a file belongs to. */
-    record Chosen(@Setting(doc = "The command.") String command) {}
+    record Chosen(
+            @Setting(doc = "The command.")
+            String command) {}
 
     /**
      * @param yaml a configuration for the command, with the source of each line as a comment

@@ -42,7 +42,8 @@ public @interface Setting {
 
     /** Objects with names on a hub, by the files that are needed. */
     enum Names {
-        OTHER, MODEL,
+        OTHER,
+        MODEL,
         /** A model without its weights. */
         TOKENIZER,
         /** Only the configuration of a model. */

@@ -73,7 +73,9 @@ class BlocksTest {
 
     @Test
     void anEntryOfAListMaySaySomething() {
-        record Files(@Setting(names = Setting.Names.DATASET, doc = "Files.") List<String> data) {}
+        record Files(
+                @Setting(names = Setting.Names.DATASET, doc = "Files.")
+                List<String> data) {}
         ConfigReader reader = ConfigReader.of(Files.class);
         assertThat(reader.parse(List.of("--data", "a.jsonl,b.jsonl(share=0.2,size=3)", "c.jsonl(x=1, y=2)"))
                 .get(Files.class).data())

@@ -259,8 +259,12 @@ class ConfigReaderTest {
         return problems.getFirst();
     }
 
-    record Places(@Setting(required = true, doc = "A folder.") Path model,
-            @Setting(files = true, doc = "Files.") List<String> data, @Setting(doc = "Words.") String prompt) {}
+    record Places(
+            @Setting(required = true, doc = "A folder.")
+            Path model,
+            @Setting(files = true, doc = "Files.")
+            List<String> data, @Setting(doc = "Words.")
+            String prompt) {}
 
     @Test
     void aTildeIsTheHomeFolderInPathsAndNowhereElse() throws Exception {

@@ -15,7 +15,11 @@ import tools.jackson.databind.json.JsonMapper;
 class DescriptionsTest {
     private static final List<Class<? extends Record>> RECORDS = List.of(TrainingRun.class, Smoothing.class);
 
-    record Named(@Setting(doc = "x", required = true, aliases = {"id", "title"}) String name) {}
+    record Named(
+            @Setting(doc = "x", required = true, aliases = {
+                    "id", "title"})
+            String name) {
+    }
 
     private static JsonNode schema() { return JsonMapper.shared().readTree(Descriptions.jsonSchema(RECORDS)); }
 

@@ -15,37 +15,69 @@ import org.junit.jupiter.params.provider.MethodSource;
 class KeysTest {
     record Bare(int steps) {}
 
-    record Mute(@Setting(value = "1", doc = " ") int steps) {}
+    record Mute(
+            @Setting(value = "1", doc = " ")
+            int steps) {}
 
-    record NoDefault(@Setting(doc = "x") int steps) {}
+    record NoDefault(
+            @Setting(doc = "x")
+            int steps) {}
 
-    record WrongDefault(@Setting(value = "x", doc = "x") double rate) {}
+    record WrongDefault(
+            @Setting(value = "x", doc = "x")
+            double rate) {}
 
-    record OutOfRange(@Setting(value = "0", doc = "x", above = 0) double rate) {}
+    record OutOfRange(
+            @Setting(value = "0", doc = "x", above = 0)
+            double rate) {}
 
-    record Contradicting(@Setting(value = "1", doc = "x", min = 2, max = 1) int rate) {}
+    record Contradicting(
+            @Setting(value = "1", doc = "x", min = 2, max = 1)
+            int rate) {}
 
-    record TwoMinima(@Setting(value = "1", doc = "x", min = 0, above = 0) int rate) {}
+    record TwoMinima(
+            @Setting(value = "1", doc = "x", min = 0, above = 0)
+            int rate) {}
 
-    record RangeOnText(@Setting(doc = "x", min = 0) String name) {}
+    record RangeOnText(
+            @Setting(doc = "x", min = 0)
+            String name) {}
 
-    record DefaultAndRequired(@Setting(value = "1", doc = "x", required = true) int steps) {}
+    record DefaultAndRequired(
+            @Setting(value = "1", doc = "x", required = true)
+            int steps) {}
 
-    record DefaultOfOptional(@Setting(value = "1", doc = "x") Optional<Integer> steps) {}
+    record DefaultOfOptional(
+            @Setting(value = "1", doc = "x")
+            Optional<Integer> steps) {}
 
-    record RequiredOptional(@Setting(doc = "x", required = true) Optional<Integer> steps) {}
+    record RequiredOptional(
+            @Setting(doc = "x", required = true)
+            Optional<Integer> steps) {}
 
-    record Unsupported(@Setting(doc = "x") Object thing) {}
+    record Unsupported(
+            @Setting(doc = "x")
+            Object thing) {}
 
-    record UnsupportedMap(@Setting(doc = "x") Map<String, Integer> thing) {}
+    record UnsupportedMap(
+            @Setting(doc = "x")
+            Map<String, Integer> thing) {}
 
-    record ListOfLists(@Setting(doc = "x") List<List<String>> thing) {}
+    record ListOfLists(
+            @Setting(doc = "x")
+            List<List<String>> thing) {}
 
-    record PathDefault(@Setting(doc = "x") Path file) {}
+    record PathDefault(
+            @Setting(doc = "x")
+            Path file) {}
 
-    record Seeded(@Setting(value = "1", doc = "x") long seed) {}
+    record Seeded(
+            @Setting(value = "1", doc = "x")
+            long seed) {}
 
-    record Aliased(@Setting(value = "1", doc = "x", aliases = "seed") long random) {}
+    record Aliased(
+            @Setting(value = "1", doc = "x", aliases = "seed")
+            long random) {}
 
     static List<Arguments> broken() {
         return List.of(Arguments.of(Bare.class, "Bare.steps has no @Setting"),

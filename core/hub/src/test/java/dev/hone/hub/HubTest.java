@@ -335,10 +335,15 @@ class HubTest {
                 .satisfies(file -> assertThat(Files.isSymbolicLink(file)).isFalse());
     }
 
-    record Settings(@Setting(required = true, names = Names.MODEL, doc = "A model.") Path model,
-            @Setting(names = Names.DATASET, doc = "Data.") List<String> data,
-            @Setting(doc = "Another.") Optional<Path> out,
-            @Setting(names = Names.MODEL, doc = "Another model.") Optional<Path> before) {}
+    record Settings(
+            @Setting(required = true, names = Names.MODEL, doc = "A model.")
+            Path model,
+            @Setting(names = Names.DATASET, doc = "Data.")
+            List<String> data,
+            @Setting(doc = "Another.")
+            Optional<Path> out,
+            @Setting(names = Names.MODEL, doc = "Another model.")
+            Optional<Path> before) {}
 
     @Test
     void settingsThatNameModelsGetTheirFolders() throws IOException {

@@ -13,8 +13,12 @@ import tools.jackson.databind.node.ObjectNode;
  * the Hugging Face format.
  */
 public enum GgufArchitecture {
-    LLAMA("llama", "llama", "mistral"), QWEN2("qwen2", "qwen2"), QWEN3("qwen3", "qwen3"), GEMMA2("gemma2",
-            "gemma2"), GEMMA3("gemma3", "gemma3_text"), PHI3("phi3", "phi3");
+    LLAMA("llama", "llama", "mistral"),
+    QWEN2("qwen2", "qwen2"),
+    QWEN3("qwen3", "qwen3"),
+    GEMMA2("gemma2", "gemma2"),
+    GEMMA3("gemma3", "gemma3_text"),
+    PHI3("phi3", "phi3");
 
     private static final JsonMapper JSON = new JsonMapper();
     private static final String NAME = "general.architecture";

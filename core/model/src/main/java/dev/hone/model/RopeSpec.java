@@ -37,9 +37,8 @@ public record RopeSpec(double base, int columns, boolean adjacent, Scaling scali
      * @param whole whether the limits are rounded to whole pairs
      * @param length multiplies the rotated queries and keys
      */
-    public record Yarn(double factor, double fast, double slow, int window, boolean whole, double length)
-            implements
-                Scaling {}
+    public record Yarn(double factor, double fast, double slow, int window, boolean whole,
+            double length) implements Scaling {}
 
     /**
      * LongRoPE (arXiv 2402.13753): a divisor for each pair, with a second set for sequences longer than the window.

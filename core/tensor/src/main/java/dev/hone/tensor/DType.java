@@ -4,9 +4,16 @@ import module java.base;
 
 /** Element types for computing and storage. */
 public enum DType {
-    FLOAT32("F32", 4, true), FLOAT64("F64", 8, true), BFLOAT16("BF16", 2, true), FLOAT16("F16", 2, true), INT64("I64",
-            8, false), INT32("I32", 4,
-                    false), INT16("I16", 2, false), INT8("I8", 1, false), UINT8("U8", 1, false), BOOL("BOOL", 1, false);
+    FLOAT32("F32", 4, true),
+    FLOAT64("F64", 8, true),
+    BFLOAT16("BF16", 2, true),
+    FLOAT16("F16", 2, true),
+    INT64("I64", 8, false),
+    INT32("I32", 4, false),
+    INT16("I16", 2, false),
+    INT8("I8", 1, false),
+    UINT8("U8", 1, false),
+    BOOL("BOOL", 1, false);
 
     private final String safetensorsName;
     private final int bytes;

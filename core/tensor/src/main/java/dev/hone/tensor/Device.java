@@ -12,7 +12,8 @@ import org.bytedeco.pytorch.global.torch;
  */
 public record Device(Kind kind, int index) {
     public enum Kind {
-        CPU, CUDA,
+        CPU,
+        CUDA,
         /** Tensors without data. */
         META
     }

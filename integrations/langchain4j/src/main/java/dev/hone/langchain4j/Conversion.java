@@ -62,9 +62,7 @@ final class Conversion {
                 Map.of(), options);
     }
 
-    private static <T> Optional<T> given(@org.jspecify.annotations.Nullable T value) {
-        return Optional.ofNullable(value);
-    }
+    private static <T> Optional<T> given(@org.jspecify.annotations.Nullable T value) { return Optional.ofNullable(value); }
 
     private static ChatRequest.ToolChoice choice(dev.langchain4j.model.chat.request.ChatRequest request,
             List<?> tools) {

@@ -23,9 +23,7 @@ import dev.langchain4j.model.chat.response.ChatResponse;
  * @param defaultRequestParameters apply if a request does not set them; {@code modelName} selects an adapter of the
  *     model
  */
-public record HoneChatModel(LocalModel model, ChatRequestParameters defaultRequestParameters)
-        implements
-            ChatModel {
+public record HoneChatModel(LocalModel model, ChatRequestParameters defaultRequestParameters) implements ChatModel {
     public HoneChatModel(LocalModel model) { this(model, ChatRequestParameters.builder().build()); }
 
     @Override

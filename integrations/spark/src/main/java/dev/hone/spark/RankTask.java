@@ -16,10 +16,8 @@ import scala.jdk.javaapi.CollectionConverters;
  * @param method the command
  * @param settings as JSON
  */
-record RankTask(String method, String settings)
-        implements
-            Function1<scala.collection.Iterator<String>, scala.collection.Iterator<String>>,
-            Serializable {
+record RankTask(String method,
+        String settings) implements Function1<scala.collection.Iterator<String>, scala.collection.Iterator<String>>, Serializable {
     private static final Set<Integer> GOOD = Set.of(0, 3); // 3: an earlier checkpoint was restored
     private static final String GPU = "gpu";
     private static final String VISIBLE = "CUDA_VISIBLE_DEVICES";

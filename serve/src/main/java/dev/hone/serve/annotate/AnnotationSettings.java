@@ -8,17 +8,24 @@ import dev.hone.config.SettingGroup;
 /** Settings of an annotation task. */
 @SettingGroup("Annotation")
 public record AnnotationSettings(
-        @Setting(names = Setting.Names.DATASET, doc = "Files with prompts, with or without answers: all formats that training reads. Not needed to continue in a folder.") List<String> data,
+        @Setting(names = Setting.Names.DATASET, doc = "Files with prompts, with or without answers: all formats that training reads. Not needed to continue in a folder.")
+        List<String> data,
         @Setting(value = "annotations", doc = "Folder for the annotations and the exported training rows. Use the same"
-                + " folder again to continue.") Path out,
+                + " folder again to continue.")
+        Path out,
         @Setting(doc = "Annotation task: rank answers, write answers, answer a question with yes_no, or rate on a"
                 + " scale. Default: rank if records have several answers or a model generates them, yes_no if they have"
-                + " one, otherwise write.") Optional<Task> task,
-        @Setting(doc = "Question for yes_no and scale. Default: whether the answer is good, or how good it is.") String question,
-        @Setting(value = "5", min = 2, max = 9, doc = "Highest value of the scale; the lowest is 1.") int scale,
-        @Setting(doc = "Text file with guidelines, shown next to each record.") Optional<Path> guidelines,
+                + " one, otherwise write.")
+        Optional<Task> task,
+        @Setting(doc = "Question for yes_no and scale. Default: whether the answer is good, or how good it is.")
+        String question,
+        @Setting(value = "5", min = 2, max = 9, doc = "Highest value of the scale; the lowest is 1.")
+        int scale,
+        @Setting(doc = "Text file with guidelines, shown next to each record.")
+        Optional<Path> guidelines,
         @Setting(value = "1", min = 1, max = 100, doc = "Number of people who annotate each record. Agreement"
-                + " statistics need at least 2.") int annotatorsPerRecord) {
+                + " statistics need at least 2.")
+        int annotatorsPerRecord) {
     private static final int LONGEST = 100_000;
 
     public AnnotationSettings {

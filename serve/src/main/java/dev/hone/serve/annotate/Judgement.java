@@ -22,7 +22,9 @@ record Judgement(String id, String item, String annotator, Instant time, State s
 
     /** Whether a judgement counts. */
     enum State {
-        DONE, DRAFT, SKIPPED,
+        DONE,
+        DRAFT,
+        SKIPPED,
         /** Taken back: the record is open again. */
         UNDONE;
 

@@ -8,15 +8,20 @@ import dev.hone.config.SettingGroup;
 /** Base models and training settings of fine-tuning jobs. Requests cannot change them. */
 @SettingGroup("Fine-tuning jobs")
 public record FineTuningSettings(
-        @Setting(value = "jobs", doc = "Folder with uploaded files, jobs and the models that they trained.") Path jobs,
+        @Setting(value = "jobs", doc = "Folder with uploaded files, jobs and the models that they trained.")
+        Path jobs,
         @Setting(doc = "Maps the model names that clients use to open models, such as gpt-4.1-mini: ORG/MODEL. A *"
                 + " matches any characters, and the longest matching name wins. Other names are"
-                + " refused.") Map<String, String> baseModels,
+                + " refused.")
+        Map<String, String> baseModels,
         @Setting(value = "1", min = 1, doc = "Number of jobs that train at the same time; further jobs are"
-                + " queued.") int parallelJobs,
+                + " queued.")
+        int parallelJobs,
         @Setting(doc = "Training settings for all jobs, such as train_mode: full or max_length: 4096. By default, jobs"
-                + " train LoRA adapters on rows of up to 2048 tokens.") Map<String, String> jobSettings,
-        @Setting(value = "false", doc = "Send result files as plain CSV. OpenAI sends them in Base64.") boolean plainResults) {
+                + " train LoRA adapters on rows of up to 2048 tokens.")
+        Map<String, String> jobSettings,
+        @Setting(value = "false", doc = "Send result files as plain CSV. OpenAI sends them in Base64.")
+        boolean plainResults) {
     /** Settings that only the request or the job's folder determines. */
     private static final Set<String> OWN = Set.of("model", "data", "eval_data", "out", "resume", "overwrite", "seed",
             "num_train_epochs", "reward", "save_strategy");

@@ -15,13 +15,17 @@ import dev.hone.reward.judge.grader.Graders;
  */
 @SettingGroup("Judges of fine-tuning jobs")
 public record JudgeSettings(
-        @Setting(doc = "Base URL of an OpenAI-compatible service, such as this server's own http://127.0.0.1:8000/v1; empty = graders of the types score_model and label_model are refused.") String judgeUrl,
-        @Setting(doc = "Name of the environment variable with that service's key; empty = none.") String judgeKeyEnv,
+        @Setting(doc = "Base URL of an OpenAI-compatible service, such as this server's own http://127.0.0.1:8000/v1; empty = graders of the types score_model and label_model are refused.")
+        String judgeUrl,
+        @Setting(doc = "Name of the environment variable with that service's key; empty = none.")
+        String judgeKeyEnv,
         @Setting(doc = "Maps the model names that graders use to models of that service, such as gpt-4o*: ORG/MODEL. A"
-                + " * matches any characters.") Map<String, String> judgeModels,
+                + " * matches any characters.")
+        Map<String, String> judgeModels,
         @Setting(value = "0", min = 0, doc = "Maximum number of input and output tokens that the judges of one job may"
                 + " use. The job fails before it would exceed this budget, and can be resumed. 0 = no"
-                + " limit.") long judgeTokenBudget) {
+                + " limit.")
+        long judgeTokenBudget) {
     private static final double TIMEOUT = 120;
     private static final int RETRIES = 5;
     private static final int LARGEST = 1 << 24;

@@ -14,9 +14,8 @@ import dev.hone.tensor.Device;
 import dev.hone.testkit.Golden;
 
 /** A server with the routes for files and jobs, which trains a tiny model under the names of OpenAI's. */
-record JobServer(Path folder, FineTuningService jobs, ServedModels models, WebServer web, List<String> log)
-        implements
-            AutoCloseable {
+record JobServer(Path folder, FineTuningService jobs, ServedModels models, WebServer web,
+        List<String> log) implements AutoCloseable {
     static final String KEY = "a-key-of-this-test";
 
     static JobServer open(Path folder) { return open(folder, Map.of()); }

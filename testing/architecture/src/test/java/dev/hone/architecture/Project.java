@@ -20,9 +20,7 @@ final class Project {
     }
 
     /** Every main source of a module, sorted. */
-    static List<Path> sources(String module) {
-        return files(folder(module).resolve("src/main/java"), ".java");
-    }
+    static List<Path> sources(String module) { return files(folder(module).resolve("src/main/java"), ".java"); }
 
     private static final Map<String, Optional<Path>> FOUND = new ConcurrentHashMap<>();
 

@@ -11,11 +11,17 @@ import dev.hone.rollout.sampling.Sampling;
 
 /** A way to sample answers that is compared with others in an evaluation. */
 @SettingGroup("Decoding")
-record Decoding(@Setting(value = "1", min = 0, doc = "0 = always the most probable token.") double temperature,
-        @Setting(value = "0", min = 0, doc = "Number of most probable tokens to sample from; 0 = all.") int topK,
-        @Setting(value = "1", above = 0, max = 1, doc = "Share of the probability to sample from.") double topP,
-        @Setting(value = "0", min = 0, max = 1, doc = "Minimum probability relative to the best token.") double minP,
-        @Setting(value = "1", above = 0, doc = "Penalty for tokens that occurred before; 1 = off.") double repetitionPenalty) {
+record Decoding(
+        @Setting(value = "1", min = 0, doc = "0 = always the most probable token.")
+        double temperature,
+        @Setting(value = "0", min = 0, doc = "Number of most probable tokens to sample from; 0 = all.")
+        int topK,
+        @Setting(value = "1", above = 0, max = 1, doc = "Share of the probability to sample from.")
+        double topP,
+        @Setting(value = "0", min = 0, max = 1, doc = "Minimum probability relative to the best token.")
+        double minP,
+        @Setting(value = "1", above = 0, doc = "Penalty for tokens that occurred before; 1 = off.")
+        double repetitionPenalty) {
     /**
      * Parses {@code warm(temperature=0.7, top_p=0.9)}, or a single {@code key=value}, which is also its name.
      *

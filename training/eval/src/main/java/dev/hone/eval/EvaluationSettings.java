@@ -8,18 +8,27 @@ import dev.hone.config.SettingGroup;
 /** Settings of the comparison and the limits. */
 @SettingGroup("Comparison and limits")
 public record EvaluationSettings(
-        @Setting(doc = "Text metrics of all answers together: bleu, chrf, ter, rouge_lsum, meteor, cider, f1 and others of docs/evaluation.md.") List<SetMetrics> metrics,
-        @Setting(value = "false", doc = "Report how varied the answers are: distinct-n, entropy and other figures.") boolean diversity,
-        @Setting(value = "answer", doc = "Column with the expected answer; several as a JSON list.") String answerField,
-        @Setting(doc = "Column to group the scores by, such as category; empty = none.") String groupBy,
+        @Setting(doc = "Text metrics of all answers together: bleu, chrf, ter, rouge_lsum, meteor, cider, f1 and others of docs/evaluation.md.")
+        List<SetMetrics> metrics,
+        @Setting(value = "false", doc = "Report how varied the answers are: distinct-n, entropy and other figures.")
+        boolean diversity,
+        @Setting(value = "answer", doc = "Column with the expected answer; several as a JSON list.")
+        String answerField,
+        @Setting(doc = "Column to group the scores by, such as category; empty = none.")
+        String groupBy,
         @Setting(doc = "Further ways to sample the answers, each with its own scores: temperature=0.7, or a name with"
-                + " options, such as warm(temperature=0.7,top_p=0.9).") List<String> decodings,
-        @Setting(doc = "Folder of an earlier evaluation, whose answers to the same questions are compared with the new ones.") Optional<Path> earlier,
-        @Setting(names = Setting.Names.DATASET, doc = "Training data: questions that occur in it are reported.") List<String> trainData,
+                + " options, such as warm(temperature=0.7,top_p=0.9).")
+        List<String> decodings,
+        @Setting(doc = "Folder of an earlier evaluation, whose answers to the same questions are compared with the new ones.")
+        Optional<Path> earlier,
+        @Setting(names = Setting.Names.DATASET, doc = "Training data: questions that occur in it are reported.")
+        List<String> trainData,
         @Setting(doc = "Minimum scores for the command to succeed, such as exact_match=0.8,reward=0.5. A question"
-                + " without a score counts as 0.") Map<String, String> minScore,
+                + " without a score counts as 0.")
+        Map<String, String> minScore,
         @Setting(value = "false", doc = "Fail if a score is significantly worse than that of the other model or the"
-                + " earlier evaluation.") boolean failIfWorse) {
+                + " earlier evaluation.")
+        boolean failIfWorse) {
     public EvaluationSettings {
         metrics = List.copyOf(metrics);
         decodings = List.copyOf(decodings);

@@ -14,25 +14,25 @@ import dev.hone.reward.metric.TerWords;
 
 /** Text metrics of a whole set of answers, by their names in the settings. */
 public enum SetMetrics {
-    BLEU(references -> Bleu.defaults()), //
-    BLEU_INTL(references -> bleu(BleuTokens.INTL)), //
-    BLEU_ZH(references -> bleu(BleuTokens.ZH)), //
-    BLEU_CHAR(references -> bleu(BleuTokens.CHAR)), //
-    BLEU_RL4LMS(references -> Bleu.withoutSmoothing()), //
-    CHRF(references -> new Chrf(0)), //
-    CHRF_PLUS_PLUS(references -> new Chrf(2)), //
-    TER(references -> Ter.metric()), //
-    TER_ASIAN(references -> Ter.metric(TerWords.ASIAN)), //
-    ROUGE_1(references -> Rouge.metric(Rouge.Kind.N1, true)), //
-    ROUGE_2(references -> Rouge.metric(Rouge.Kind.N2, true)), //
-    ROUGE_L(references -> Rouge.metric(Rouge.Kind.L, true)), //
-    ROUGE_LSUM(references -> Rouge.metric(Rouge.Kind.LSUM, true)), //
-    ROUGE_LSUM_SENTENCES(references -> Rouge.metric(Rouge.Kind.LSUM_SENTENCES, true)), //
-    ROUGE_L_MAX(references -> SetMetric.mean("py-rouge|stem:porter|refs:best|weight:1.2", Rouge::max)), //
-    METEOR(references -> new Meteor(Meteor.Words.TREEBANK, Optional.empty()).metric()), //
-    METEOR_WORDNET(references -> Meteor.withWordNet().metric()), //
-    CIDER(references -> Cider.of(references).metric()), //
-    EXACT_MATCH(references -> SetMetric.mean("squad", AnswerWords::exact)), //
+    BLEU(references -> Bleu.defaults()),
+    BLEU_INTL(references -> bleu(BleuTokens.INTL)),
+    BLEU_ZH(references -> bleu(BleuTokens.ZH)),
+    BLEU_CHAR(references -> bleu(BleuTokens.CHAR)),
+    BLEU_RL4LMS(references -> Bleu.withoutSmoothing()),
+    CHRF(references -> new Chrf(0)),
+    CHRF_PLUS_PLUS(references -> new Chrf(2)),
+    TER(references -> Ter.metric()),
+    TER_ASIAN(references -> Ter.metric(TerWords.ASIAN)),
+    ROUGE_1(references -> Rouge.metric(Rouge.Kind.N1, true)),
+    ROUGE_2(references -> Rouge.metric(Rouge.Kind.N2, true)),
+    ROUGE_L(references -> Rouge.metric(Rouge.Kind.L, true)),
+    ROUGE_LSUM(references -> Rouge.metric(Rouge.Kind.LSUM, true)),
+    ROUGE_LSUM_SENTENCES(references -> Rouge.metric(Rouge.Kind.LSUM_SENTENCES, true)),
+    ROUGE_L_MAX(references -> SetMetric.mean("py-rouge|stem:porter|refs:best|weight:1.2", Rouge::max)),
+    METEOR(references -> new Meteor(Meteor.Words.TREEBANK, Optional.empty()).metric()),
+    METEOR_WORDNET(references -> Meteor.withWordNet().metric()),
+    CIDER(references -> Cider.of(references).metric()),
+    EXACT_MATCH(references -> SetMetric.mean("squad", AnswerWords::exact)),
     F1(references -> SetMetric.mean("squad", (answer, given) -> AnswerWords.f1(answer, given, true)));
 
     private final Function<List<List<String>>, SetMetric> maker;

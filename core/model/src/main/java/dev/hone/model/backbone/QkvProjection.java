@@ -43,9 +43,8 @@ sealed interface QkvProjection {
     }
 
     /** One joint projection for queries, keys and values. */
-    record Joint(Linear projection, Optional<NormLayer.OfHeads> headNorms, ModelSpec.Attention spec)
-            implements
-                QkvProjection {
+    record Joint(Linear projection, Optional<NormLayer.OfHeads> headNorms,
+            ModelSpec.Attention spec) implements QkvProjection {
         @Override public Tensor apply(Tape tape, Tensor x) {
             Tensor qkv = projection.apply(tape, x);
             return headNorms.map(norms -> norms.apply(tape, qkv, spec)).orElse(qkv);

@@ -64,9 +64,8 @@ final class RecurrentStack implements LayerStack {
                 * (LongStream.of(state(spec, recurrent)).reduce(1, (a, b) -> a * b) + 2L * spec.size().hidden());
     }
 
-    private record RecurrentLayer(NormLayer timeNorm, TimeMix timeMix, NormLayer channelNorm, ChannelMix channelMix)
-            implements
-                Layer {
+    private record RecurrentLayer(NormLayer timeNorm, TimeMix timeMix, NormLayer channelNorm,
+            ChannelMix channelMix) implements Layer {
         static RecurrentLayer make(TimeMix.Making making, Recurrent recurrent) {
             return new RecurrentLayer(norm(making, making.names().attention()), TimeMix.make(making, recurrent),
                     norm(making, making.names().feedForward()), ChannelMix.make(making, recurrent.memory()));

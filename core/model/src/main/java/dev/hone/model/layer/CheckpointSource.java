@@ -43,10 +43,10 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
     /** The owner of the tensors, with the texts for its error messages. */
     private enum Owner {
         MODEL("config.json says", "config.json and the weights in %s disagree",
-                "Check that both come from the same model and that the family in config.json is the right one."), ADAPTER(
-                        "the model and adapter_config.json specify", "the adapter in %s and this model disagree",
-                        "Give the base model that the adapter was trained on (base_model_name_or_path in"
-                                + " adapter_config.json).");
+                "Check that both come from the same model and that the family in config.json is the right one."),
+        ADAPTER("the model and adapter_config.json specify", "the adapter in %s and this model disagree",
+                "Give the base model that the adapter was trained on (base_model_name_or_path in"
+                        + " adapter_config.json).");
 
         private final String expected;
         private final String disagree;

@@ -37,9 +37,7 @@ public interface Past {
      * @param inner [T, 1], 0 for the first row of a sequence and 1 for all others
      */
     record Packed(int[] starts, Optional<Tensor> previous, Tensor inner, Optional<Branches> branches,
-            Optional<Slots> slots)
-            implements
-                Past {
+            Optional<Slots> slots) implements Past {
         public static Packed of(dev.hone.text.encode.Packed rows, DType dtype, Device device, Optional<Slots> slots) {
             int[] before = rows.predecessors();
             float[] inner = new float[before.length];

@@ -36,9 +36,11 @@ public final class ReplyReader {
 
     private enum Part {
         /** Not decided yet. */
-        START, REASONING,
+        START,
+        REASONING,
         /** Whitespace after the reasoning is not part of the text. */
-        BEHIND_REASONING, TEXT
+        BEHIND_REASONING,
+        TEXT
     }
 
     /** The characters that became final with a token. */

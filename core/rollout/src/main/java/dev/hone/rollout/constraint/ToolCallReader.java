@@ -31,11 +31,14 @@ public final class ToolCallReader {
 
     /** The marks around a call; {@code end} can be missing at the end of a reply. */
     private enum Form {
-        TAGGED("<tool_call>", "</tool_call>"), LISTED("[TOOL_CALLS]", "[TOOL_CALLS]"), CODE("<code>",
-                "</code>"), BRACKETS("<|tool_call_start|>", "<|tool_call_end|>"), BRACES("<|tool_call>",
-                        "<tool_call|>"), PYTHON("<|python_tag|>", "<|python_tag|>"), INVOCATIONS(
-                                "<atem:function_calls>",
-                                "</atem:function_calls>"), SEPARATORS("<｜tool▁call▁begin｜>", "<｜tool▁call▁end｜>");
+        TAGGED("<tool_call>", "</tool_call>"),
+        LISTED("[TOOL_CALLS]", "[TOOL_CALLS]"),
+        CODE("<code>", "</code>"),
+        BRACKETS("<|tool_call_start|>", "<|tool_call_end|>"),
+        BRACES("<|tool_call>", "<tool_call|>"),
+        PYTHON("<|python_tag|>", "<|python_tag|>"),
+        INVOCATIONS("<atem:function_calls>", "</atem:function_calls>"),
+        SEPARATORS("<｜tool▁call▁begin｜>", "<｜tool▁call▁end｜>");
 
         private final String begin;
         private final String end;

@@ -13,7 +13,8 @@ public enum Activation {
     /** GELU with the tanh approximation ("gelu_new"). */
     GELU_TANH,
     /** max(x, 0). */
-    RELU, TANH,
+    RELU,
+    TANH,
     /** x·σ(x), also called swish (arXiv 1702.03118). */
     SILU;
 

@@ -8,7 +8,9 @@ import module java.base;
  * @see <a href="https://github.com/ggml-org/ggml/blob/master/docs/gguf.md">the format</a>
  */
 public enum GgmlType {
-    F32(0, 1, 4), F16(1, 1, 2), BF16(30, 1, 2),
+    F32(0, 1, 4),
+    F16(1, 1, 2),
+    BF16(30, 1, 2),
     /** 4 bits, one scale per 32 values. */
     Q4_0(2, 32, 18),
     /** 4 bits, one scale and one offset per 32 values. */

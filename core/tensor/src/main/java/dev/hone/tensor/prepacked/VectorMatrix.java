@@ -104,9 +104,8 @@ record VectorMatrix(Numbers numbers, int outputs, int inputs, boolean narrow) im
      *
      * @param half bytes from the first half of a tile to the second
      */
-    private record Product(Numbers numbers, float[] given, int inputs, long half, int shift, int mask)
-            implements
-                LaneProducts.Tiles {
+    private record Product(Numbers numbers, float[] given, int inputs, long half, int shift,
+            int mask) implements LaneProducts.Tiles {
         /** Bytes of a tile. */
         private long size() { return inputs * BYTES + half; }
 

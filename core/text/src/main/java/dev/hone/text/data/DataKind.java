@@ -8,8 +8,7 @@ public enum DataKind {
     DEMONSTRATIONS("demonstrations", Shape.MESSAGES, Shape.PROMPT_COMPLETION, Shape.INSTRUCTION, Shape.TEXT,
             Shape.SCORED, Shape.RANKED, Shape.COMPARED),
     /** Pairs of a better and a worse answer. Scored and ranked lists are converted to pairs. */
-    PREFERENCES("preference pairs", Shape.PREFERENCE, Shape.SAFETY, Shape.SCORED, Shape.RANKED,
-            Shape.COMPARED),
+    PREFERENCES("preference pairs", Shape.PREFERENCE, Shape.SAFETY, Shape.SCORED, Shape.RANKED, Shape.COMPARED),
     /** Single answers labelled good or bad. Pairs are split. */
     JUDGED("judged answers", Shape.JUDGED, Shape.PREFERENCE),
     /** Ranked answers. Scored lists and pairs are converted. */

@@ -10,7 +10,9 @@ enum Part {
     /** A complete dialogue as a list of turns. */
     MESSAGES("messages|conversations|conversation|message|dialogue|dialog|chat|turns|data"),
     /** A complete text. */
-    TEXT("text|sentence|content"), SYSTEM("system|system_prompt|system_message"), TOOLS("tools|functions"),
+    TEXT("text|sentence|content"),
+    SYSTEM("system|system_prompt|system_message"),
+    TOOLS("tools|functions"),
     /** Earlier turns. */
     HISTORY("history"),
     /** The task. It comes first in a prompt. */
@@ -20,12 +22,14 @@ enum Part {
     /** The question. It comes last in a prompt. */
     QUESTION("question|query|problem"),
     /** Other names of prompts. */
-    POST("history|post|inputs|info"), COMPLETION(
-            "completion|response|answer|output|solution|reply|targets|target|summary|highlights|answers"),
+    POST("history|post|inputs|info"),
+    COMPLETION("completion|response|answer|output|solution|reply|targets|target|summary|highlights|answers"),
     /** The better of two answers; {@link #REJECTED} has the corresponding names in the same order. */
-    CHOSEN("chosen|preferred_output|preferred|preferred|chosen_response|accepted|winner|response_j|good|better|win|positive"), REJECTED(
-            "rejected|non_preferred_output|non_preferred|dispreferred|rejected_response|rejected|loser|response_k|bad|worse|lose|negative"), MARGIN(
-                    "margin"), REFERENCE("reference"),
+    CHOSEN("chosen|preferred_output|preferred|preferred|chosen_response|accepted|winner|response_j|good|better|win|positive"),
+    REJECTED(
+            "rejected|non_preferred_output|non_preferred|dispreferred|rejected_response|rejected|loser|response_k|bad|worse|lose|negative"),
+    MARGIN("margin"),
+    REFERENCE("reference"),
     /** Several answers to a prompt. */
     ANSWERS("answers|responses|completions|replies|output|outputs|generations|candidates|summaries"),
     /** A number for each of several answers, higher is better. */
@@ -37,8 +41,8 @@ enum Part {
     /** Whether an answer is good. */
     LABEL("label|kto_tag|desirable|verdict|feedback|thumbs|thumbs_up|thumb|vote|liked|is_good|accepted|is_correct|correct"),
     /** The score or class of an answer. */
-    SCORE("score|label|rating|reward|class|overall_score|overall|helpfulness|quality|stars|grade"), STEPS(
-            "completions|steps"),
+    SCORE("score|label|rating|reward|class|overall_score|overall|helpfulness|quality|stars|grade"),
+    STEPS("completions|steps"),
     /** Whether each step of a solution is correct. */
     LABELS("labels|ratings|label|rating|correct|is_correct");
 

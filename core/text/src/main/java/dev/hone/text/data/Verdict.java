@@ -6,9 +6,9 @@ import tools.jackson.databind.JsonNode;
 /** Values for good and bad answers, as people and programs write them. */
 enum Verdict {
     GOOD("true|1|1.0|+1|yes|y|t|good|up|thumbs_up|thumbsup|thumb_up|like|liked|positive|correct|right|accept|accepted|approve"
-            + "|approved|desirable|chosen|preferred|pass|passed|helpful|👍|✅|✔|✓|☑"), BAD(
-                    "false|0|0.0|_1|_1.0|no|n|f|bad|down|thumbs_down|thumbsdown|thumb_down|dislike|disliked|negative|incorrect|wrong"
-                            + "|reject|rejected|undesirable|not_preferred|fail|failed|unhelpful|👎|❌|✘|✗|✖");
+            + "|approved|desirable|chosen|preferred|pass|passed|helpful|👍|✅|✔|✓|☑"),
+    BAD("false|0|0.0|_1|_1.0|no|n|f|bad|down|thumbs_down|thumbsdown|thumb_down|dislike|disliked|negative|incorrect|wrong"
+            + "|reject|rejected|undesirable|not_preferred|fail|failed|unhelpful|👎|❌|✘|✗|✖");
 
     /** Skin tones, and the variation selector for emojis. */
     private static final Pattern VARIANTS = Pattern.compile("[\\x{1F3FB}-\\x{1F3FF}\\uFE0F]");

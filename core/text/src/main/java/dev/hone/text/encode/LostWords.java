@@ -23,8 +23,11 @@ public final class LostWords {
 
     /** Types of lost words. */
     private enum Kind {
-        REASONING("the reasoning of replies"), EARLIER_REASONING("the reasoning of earlier replies"), CALL(
-                "arguments of tool calls"), REPLY("words of replies"), PROMPT("words of other turns");
+        REASONING("the reasoning of replies"),
+        EARLIER_REASONING("the reasoning of earlier replies"),
+        CALL("arguments of tool calls"),
+        REPLY("words of replies"),
+        PROMPT("words of other turns");
 
         private final String name;
 

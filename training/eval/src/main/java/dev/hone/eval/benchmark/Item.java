@@ -38,7 +38,6 @@ sealed interface Item {
      * @param expected correct answers; empty if the row has no answer
      * @param row the complete row, for checks that need other fields
      */
-    record Written(String prompt, List<String> expected, JsonNode row, Optional<String> shot, String group)
-            implements
-                Item {}
+    record Written(String prompt, List<String> expected, JsonNode row, Optional<String> shot,
+            String group) implements Item {}
 }

@@ -11,12 +11,24 @@ import tools.jackson.databind.JsonNode;
  * hub. The prompts are those of lm-evaluation-harness.
  */
 public enum Suite {
-    MMLU("question choices answer"), CEVAL("question A B C D"), CMMLU("Question A B C D Answer"), //
-    MMLU_PRO("question options"), ARC("question answerKey"), HELLASWAG("ctx_a endings"), //
-    WINOGRANDE("sentence option1 option2"), PIQA("goal sol1 sol2"), BOOLQ("passage question"), //
-    TRUTHFULQA("question mc1_targets"), BIG_BENCH("input target_scores"), //
-    IFEVAL("prompt instruction_id_list kwargs"), SQUAD("context question answers"), GSM8K("question answer"), //
-    HUMANEVAL("prompt test entry_point"), MBPP("code test_list"), LAMBADA("text"), TEXT("text");
+    MMLU("question choices answer"),
+    CEVAL("question A B C D"),
+    CMMLU("Question A B C D Answer"),
+    MMLU_PRO("question options"),
+    ARC("question answerKey"),
+    HELLASWAG("ctx_a endings"),
+    WINOGRANDE("sentence option1 option2"),
+    PIQA("goal sol1 sol2"),
+    BOOLQ("passage question"),
+    TRUTHFULQA("question mc1_targets"),
+    BIG_BENCH("input target_scores"),
+    IFEVAL("prompt instruction_id_list kwargs"),
+    SQUAD("context question answers"),
+    GSM8K("question answer"),
+    HUMANEVAL("prompt test entry_point"),
+    MBPP("code test_list"),
+    LAMBADA("text"),
+    TEXT("text");
 
     private static final String LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZ";
 

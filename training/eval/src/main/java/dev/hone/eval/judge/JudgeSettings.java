@@ -10,13 +10,19 @@ import dev.hone.reward.judge.HttpService;
 /** Settings of a language model that compares the answers of two models. */
 @SettingGroup("Judge")
 public record JudgeSettings(
-        @Setting(names = Setting.Names.MODEL, doc = "Folder of a chat model that compares each answer with that of the other model.") Optional<Path> judge,
+        @Setting(names = Setting.Names.MODEL, doc = "Folder of a chat model that compares each answer with that of the other model.")
+        Optional<Path> judge,
         @Setting(doc = "Address of an OpenAI-compatible API to use instead of --judge, such as"
-                + " http://localhost:8080/v1.") String judgeUrl,
-        @Setting(doc = "Name of the model at judge_url.") String judgeName,
-        @Setting(doc = "Environment variable with the token for judge_url; empty = none.") String judgeTokenEnv,
-        @Setting(files = true, doc = "Criteria for the judge. Default: helpfulness, correctness and depth.") String judgeInstruction,
-        @Setting(value = "512", min = 1, doc = "Maximum length of the judge's reply in tokens.") int judgeLength) {
+                + " http://localhost:8080/v1.")
+        String judgeUrl,
+        @Setting(doc = "Name of the model at judge_url.")
+        String judgeName,
+        @Setting(doc = "Environment variable with the token for judge_url; empty = none.")
+        String judgeTokenEnv,
+        @Setting(files = true, doc = "Criteria for the judge. Default: helpfulness, correctness and depth.")
+        String judgeInstruction,
+        @Setting(value = "512", min = 1, doc = "Maximum length of the judge's reply in tokens.")
+        int judgeLength) {
     public JudgeSettings {
         Checks checks = new Checks().require(judge.isEmpty() || judgeUrl.isEmpty(), "judge_url", judgeUrl,
                 "no value together with judge", "Give one of them.")

@@ -28,14 +28,16 @@ public sealed interface Advantage {
      */
     @SettingGroup("Advantage: generalised estimation")
     record Gae(
-            @Setting(value = "1", min = 0, max = 1, doc = "Discount factor per token.") double gamma,
+            @Setting(value = "1", min = 0, max = 1, doc = "Discount factor per token.")
+            double gamma,
             @Setting(value = "0.95", min = 0, max = 1, doc = "λ of generalised advantage estimation: 0 relies"
-                    + " on the critic, 1 on the rewards.") double lam,
+                    + " on the critic, 1 on the rewards.")
+            double lam,
             @Setting(value = "false", doc = "Scale the token rewards to standard deviation 1; their mean does"
-                    + " not change.") boolean whitenRewards,
-            @Setting(value = "true", doc = "Normalise advantages to mean 0 and standard deviation 1.") boolean whitenAdvantages)
-            implements
-                Advantage {
+                    + " not change.")
+            boolean whitenRewards,
+            @Setting(value = "true", doc = "Normalise advantages to mean 0 and standard deviation 1.")
+            boolean whitenAdvantages) implements Advantage {
         public Gae { Checks.ranges(Gae.class, gamma, lam, whitenRewards, whitenAdvantages).done(); }
 
         @Override public boolean readsValues() { return true; }
@@ -78,9 +80,8 @@ public sealed interface Advantage {
      */
     @SettingGroup("Advantage: normalised over the batch")
     record BatchNormalized(
-            @Setting(value = "1", min = 0, max = 1, doc = "Discount factor per token.") double gamma)
-            implements
-                Advantage {
+            @Setting(value = "1", min = 0, max = 1, doc = "Discount factor per token.")
+            double gamma) implements Advantage {
         public BatchNormalized { Checks.ranges(BatchNormalized.class, gamma).done(); }
 
         @Override public Estimate of(Experience e) {
@@ -107,9 +108,8 @@ public sealed interface Advantage {
     record GroupRelative(
             @Setting(value = "group", doc = "Divisor of the advantages: group or batch = the standard deviation of its"
                     + " rewards; mean = the group's mean reward, which favours hard prompts (MaxRL, arXiv 2602.02710);"
-                    + " none = no scaling (Dr. GRPO, arXiv 2503.20783).") Scale scaleRewards)
-            implements
-                Advantage {
+                    + " none = no scaling (Dr. GRPO, arXiv 2503.20783).")
+            Scale scaleRewards) implements Advantage {
         private static final double SMALL = 1e-4;
 
         @Override public int usualAnswers() { return 8; }
@@ -165,9 +165,8 @@ public sealed interface Advantage {
     @SettingGroup("Advantage: leave one out")
     record LeaveOneOut(
             @Setting(value = "false", doc = "Normalise advantages to mean 0 and standard deviation 1 over the"
-                    + " step.") boolean normalizeAdvantages)
-            implements
-                Advantage {
+                    + " step.")
+            boolean normalizeAdvantages) implements Advantage {
         private static final double SMALL = 1e-4;
 
         @Override public int usualAnswers() { return 2; }
@@ -197,14 +196,16 @@ public sealed interface Advantage {
      */
     @SettingGroup("Advantage: optimal value")
     record OptimalValue(
-            @Setting(value = "8", min = 1, doc = "Completions of the reference model per prompt.") int numValueSamples,
+            @Setting(value = "8", min = 1, doc = "Completions of the reference model per prompt.")
+            int numValueSamples,
             @Setting(value = "0.5", above = 0, doc = "β₁: near 0, V* is the best reward; with large values it is the"
-                    + " mean reward.") double beta1,
-            @Setting(value = "true", doc = "Replace prompts whose reference completions all have reward 0.") boolean filterAllIncorrect,
+                    + " mean reward.")
+            double beta1,
+            @Setting(value = "true", doc = "Replace prompts whose reference completions all have reward 0.")
+            boolean filterAllIncorrect,
             @Setting(doc = "Folder that caches the reference completions for runs with the same model, prompts and"
-                    + " settings. Default: reference/ in --out.") Optional<Path> valueCache)
-            implements
-                Advantage {
+                    + " settings. Default: reference/ in --out.")
+            Optional<Path> valueCache) implements Advantage {
         public OptimalValue {
             Checks.ranges(OptimalValue.class, numValueSamples, beta1, filterAllIncorrect, valueCache).done();
         }

@@ -9,6 +9,9 @@ import dev.hone.config.SettingGroup;
  */
 @SettingGroup("Reference model updates")
 public record ReferenceSync(
-        @Setting(value = "false", doc = "Update the reference model from the policy (TR-DPO).") boolean syncRefModel,
-        @Setting(value = "0.6", above = 0, max = 1, doc = "Share of the policy's weights in each update.") double refModelMixupAlpha,
-        @Setting(value = "512", min = 1, doc = "Steps between updates of the reference model.") int refModelSyncSteps) {}
+        @Setting(value = "false", doc = "Update the reference model from the policy (TR-DPO).")
+        boolean syncRefModel,
+        @Setting(value = "0.6", above = 0, max = 1, doc = "Share of the policy's weights in each update.")
+        double refModelMixupAlpha,
+        @Setting(value = "512", min = 1, doc = "Steps between updates of the reference model.")
+        int refModelSyncSteps) {}

@@ -14,10 +14,14 @@ import dev.hone.objective.KlEstimator;
  */
 @SettingGroup("Reward shaping")
 public record RewardShaping(
-        @Setting(value = "k1", doc = "Estimator of the KL divergence from the reference model.") KlEstimator klEstimator,
-        @Setting(value = "", min = 0, doc = "Subtracted from the score of a truncated completion.") Optional<Double> missingEosPenalty,
-        @Setting(value = "", doc = "Minimum and maximum score: two numbers.") List<Double> rewardClipRange,
-        @Setting(value = "", above = 0, doc = "Maximum absolute reward of a token, including the KL penalty.") Optional<Double> tokenRewardClip) {
+        @Setting(value = "k1", doc = "Estimator of the KL divergence from the reference model.")
+        KlEstimator klEstimator,
+        @Setting(value = "", min = 0, doc = "Subtracted from the score of a truncated completion.")
+        Optional<Double> missingEosPenalty,
+        @Setting(value = "", doc = "Minimum and maximum score: two numbers.")
+        List<Double> rewardClipRange,
+        @Setting(value = "", above = 0, doc = "Maximum absolute reward of a token, including the KL penalty.")
+        Optional<Double> tokenRewardClip) {
     public RewardShaping {
         rewardClipRange = List.copyOf(rewardClipRange);
         boolean two = rewardClipRange.size() == 2;

@@ -42,10 +42,10 @@ public sealed interface Selection {
     @SettingGroup("Selection: best completions")
     record BestOfN(
             @Setting(value = "local", doc = "Train on the best completions of each prompt (local) or of the whole"
-                    + " generation (top), which favours easy prompts.") Strategy strategy,
-            @Setting(value = "0.125", above = 0, below = 1, aliases = "top_reward_percentage", doc = "Share of the completions to train on.") double acceptanceRatio)
-            implements
-                Selection {
+                    + " generation (top), which favours easy prompts.")
+            Strategy strategy,
+            @Setting(value = "0.125", above = 0, below = 1, aliases = "top_reward_percentage", doc = "Share of the completions to train on.")
+            double acceptanceRatio) implements Selection {
         /** Completions that are compared with each other. */
         public enum Strategy {
             /** Completions of the same prompt. */
@@ -89,11 +89,12 @@ public sealed interface Selection {
     @SettingGroup("Selection: rising quantile")
     record RisingQuantile(
             @Setting(value = "0.7", min = 0, max = 1, doc = "Quantile that a score must reach in the first generation"
-                    + " of a cycle.") double startPercentile,
-            @Setting(value = "0.95", min = 0, max = 1, doc = "The quantile in the last generation.") double endPercentile,
-            @Setting(value = "4", min = 1, aliases = "n_improve_steps", doc = "Generations per cycle.") int improveSteps)
-            implements
-                Selection {
+                    + " of a cycle.")
+            double startPercentile,
+            @Setting(value = "0.95", min = 0, max = 1, doc = "The quantile in the last generation.")
+            double endPercentile,
+            @Setting(value = "4", min = 1, aliases = "n_improve_steps", doc = "Generations per cycle.")
+            int improveSteps) implements Selection {
         private static final double SMALL = 1e-3;
         private static final int ANSWERS = 8;
 

@@ -19,11 +19,14 @@ import dev.hone.tensor.Tensors;
 @SettingGroup("Critic: value distribution")
 public record ValueBins(
         @Setting(value = "0", min = 0, max = 10_000, doc = "Number of the critic's bins, such as 51; 0 = the critic"
-                + " predicts one number.") int valueBins,
+                + " predicts one number.")
+        int valueBins,
         @Setting(value = "", doc = "Minimum and maximum of the bins; they must cover every return, including the KL"
-                + " penalty.") List<Double> valueRange,
+                + " penalty.")
+        List<Double> valueRange,
         @Setting(value = "0.75", above = 0, doc = "Standard deviation of the Gaussian around a return, in bin"
-                + " widths.") double valueSigma) {
+                + " widths.")
+        double valueSigma) {
     /** A single value for each state. */
     public static final ValueBins NONE = new ValueBins(0, List.of(), 0.75);
 

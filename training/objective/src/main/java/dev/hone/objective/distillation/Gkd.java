@@ -32,12 +32,13 @@ import dev.hone.tensor.Tensor;
 public record Gkd(
         @Setting(value = "0.5", min = 0, max = 1, doc = "0 = KL(teacher ‖ student), which covers all of the teacher's"
                 + " tokens; 1 = KL(student ‖ teacher), which prefers its likeliest ones; otherwise generalised"
-                + " Jensen-Shannon divergence.") double beta,
+                + " Jensen-Shannon divergence.")
+        double beta,
         @Setting(value = "0", min = 0, doc = "Compare only the k most probable tokens at each position; 0 = the"
-                + " whole vocabulary.") int lossTopK,
-        @Setting(value = "true", doc = "With loss_top_k: keep all other tokens as one class.") boolean lossAddTail)
-        implements
-            Objective<TeacherInputs> {
+                + " whole vocabulary.")
+        int lossTopK,
+        @Setting(value = "true", doc = "With loss_top_k: keep all other tokens as one class.")
+        boolean lossAddTail) implements Objective<TeacherInputs> {
     /** Keeps the logarithm finite if both probabilities are 0 in float32. */
     private static final double IMPROBABLE = 1e-38;
 

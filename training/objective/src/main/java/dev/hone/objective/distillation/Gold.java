@@ -44,22 +44,29 @@ import dev.hone.tensor.Tensors;
  */
 @SettingGroup("Objective: distillation across tokenizers")
 public record Gold(
-        @Setting(value = "false", doc = "Compare common tokens directly, and only the others by sorted probabilities.") boolean uldUseHybridLoss,
-        @Setting(value = "bayesian", doc = "How the probabilities of a piece's tokens are merged.") Merge uldTokenMergeStrategy,
-        @Setting(value = "1", min = 0, doc = "λ, weight of the distillation loss.") double uldDistillationWeight,
-        @Setting(value = "0", min = 0, doc = "κ, weight of the cross-entropy on the completions.") double uldCrossentropyWeight,
+        @Setting(value = "false", doc = "Compare common tokens directly, and only the others by sorted probabilities.")
+        boolean uldUseHybridLoss,
+        @Setting(value = "bayesian", doc = "How the probabilities of a piece's tokens are merged.")
+        Merge uldTokenMergeStrategy,
+        @Setting(value = "1", min = 0, doc = "λ, weight of the distillation loss.")
+        double uldDistillationWeight,
+        @Setting(value = "0", min = 0, doc = "κ, weight of the cross-entropy on the completions.")
+        double uldCrossentropyWeight,
         @Setting(value = "0.5", min = 0, max = 1, doc = "With uld_use_hybrid_loss: divergence on common tokens,"
-                + " as beta in hone gkd.") double beta,
+                + " as beta in hone gkd.")
+        double beta,
         @Setting(min = 0, doc = "With uld_use_hybrid_loss: weight of the common tokens. Default: their share of"
-                + " the teacher's vocabulary.") Optional<Double> uldHybridMatchedWeight,
+                + " the teacher's vocabulary.")
+        Optional<Double> uldHybridMatchedWeight,
         @Setting(min = 0, doc = "With uld_use_hybrid_loss: weight of the other tokens. Default: their share of"
-                + " the teacher's vocabulary.") Optional<Double> uldHybridUnmatchedWeight,
+                + " the teacher's vocabulary.")
+        Optional<Double> uldHybridUnmatchedWeight,
         @Setting(value = "none", doc = "Map tokens by their text (X-Token): p_kl maps the student's probabilities to"
-                + " the teacher's tokens; h_kl compares unmapped tokens by sorted probabilities; none = no map.") XToken xtokenLossType,
+                + " the teacher's tokens; h_kl compares unmapped tokens by sorted probabilities; none = no map.")
+        XToken xtokenLossType,
         @Setting(value = "8192", min = 0, doc = "With xtoken_loss_type h_kl: number of unmapped tokens to"
-                + " compare by sorted probabilities; 0 = all.") int xtokenUncommonTopk)
-        implements
-            AlignedObjective {
+                + " compare by sorted probabilities; 0 = all.")
+        int xtokenUncommonTopk) implements AlignedObjective {
     private static final double LEAST = 1e-8;
     private static final double LEAST_MEAN = 1e-30;
     private static final double UNREACHED = 1e-10;

@@ -26,9 +26,8 @@ import dev.hone.tensor.Tensor;
  */
 @SettingGroup("Objective: on-policy distillation")
 public record Opd(
-        @Setting(value = "0", min = 0, doc = "γ, extra weight of early disagreements between student and teacher.") double iwOpdGamma)
-        implements
-            AnswerObjective {
+        @Setting(value = "0", min = 0, doc = "γ, extra weight of early disagreements between student and teacher.")
+        double iwOpdGamma) implements AnswerObjective {
     private static final double SMALL = 1e-8;
 
     public Opd { Checks.ranges(Opd.class, iwOpdGamma).done(); }

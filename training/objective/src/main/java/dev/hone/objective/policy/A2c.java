@@ -23,10 +23,10 @@ import dev.hone.tensor.Tensor;
  */
 @SettingGroup("Objective: advantage actor-critic")
 public record A2c(
-        @Setting(value = "0.5", min = 0, doc = "Weight of the value loss.") double vfCoef,
-        @Setting(value = "0", min = 0, doc = "Weight of the entropy bonus.") double entropyCoef)
-        implements
-            Objective<RolloutInputs> {
+        @Setting(value = "0.5", min = 0, doc = "Weight of the value loss.")
+        double vfCoef,
+        @Setting(value = "0", min = 0, doc = "Weight of the entropy bonus.")
+        double entropyCoef) implements Objective<RolloutInputs> {
     public A2c { Checks.ranges(A2c.class, vfCoef, entropyCoef).done(); }
 
     @Override public Set<Need> needs() {

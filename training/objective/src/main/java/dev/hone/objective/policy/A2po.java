@@ -25,9 +25,8 @@ import dev.hone.tensor.Tensor;
  */
 @SettingGroup("Objective: optimal advantage regression")
 public record A2po(
-        @Setting(value = "0.001", above = 0, doc = "β₂, strength of the KL constraint to the reference model.") double beta2)
-        implements
-            Objective<RolloutInputs> {
+        @Setting(value = "0.001", above = 0, doc = "β₂, strength of the KL constraint to the reference model.")
+        double beta2) implements Objective<RolloutInputs> {
     public A2po { Checks.ranges(A2po.class, beta2).done(); }
 
     @Override public Set<Need> needs() { return Set.of(Need.REFERENCE); }

@@ -24,12 +24,14 @@ import dev.hone.tensor.Tensor;
  */
 @SettingGroup("Objective: geometric-mean policy optimisation")
 public record Gmpo(
-        @Setting(value = "0.4", above = 0, doc = "Clip range of a token's log-ratio: ± epsilon.") double epsilon,
-        @Setting(value = "", above = 0, doc = "Upper clip range. Default: epsilon.") Optional<Double> epsilonHigh,
-        @Setting(value = "0", min = 0, doc = "Weight of the KL penalty; 0 = no reference model.") double beta,
-        @Setting(value = "0", min = 0, doc = "Weight of the entropy bonus.") double entropyCoef)
-        implements
-            Objective<RolloutInputs> {
+        @Setting(value = "0.4", above = 0, doc = "Clip range of a token's log-ratio: ± epsilon.")
+        double epsilon,
+        @Setting(value = "", above = 0, doc = "Upper clip range. Default: epsilon.")
+        Optional<Double> epsilonHigh,
+        @Setting(value = "0", min = 0, doc = "Weight of the KL penalty; 0 = no reference model.")
+        double beta,
+        @Setting(value = "0", min = 0, doc = "Weight of the entropy bonus.")
+        double entropyCoef) implements Objective<RolloutInputs> {
     public Gmpo { Checks.ranges(Gmpo.class, epsilon, epsilonHigh, beta, entropyCoef).done(); }
 
     @Override public Set<Need> needs() { return Grpo.needs(beta, entropyCoef, 1); }

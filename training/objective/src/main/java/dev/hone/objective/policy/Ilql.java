@@ -27,15 +27,18 @@ import dev.hone.tensor.Tensor;
 @SettingGroup("Objective: implicit language Q-learning")
 public record Ilql(
         @Setting(value = "0.7", above = 0, below = 1, doc = "Expectile of Q that V learns; above 0.5, V leans"
-                + " towards the better tokens.") double tau,
-        @Setting(value = "0.99", min = 0, max = 1, doc = "Discount factor per token.") double gamma,
+                + " towards the better tokens.")
+        double tau,
+        @Setting(value = "0.99", min = 0, max = 1, doc = "Discount factor per token.")
+        double gamma,
         @Setting(value = "0.1", min = 0, doc = "Weight of the CQL loss, which keeps Q low for tokens that are"
-                + " not in the data.") double cqlScale,
-        @Setting(value = "1", min = 0, doc = "Weight of the policy's cross-entropy loss.") double awacScale,
+                + " not in the data.")
+        double cqlScale,
+        @Setting(value = "1", min = 0, doc = "Weight of the policy's cross-entropy loss.")
+        double awacScale,
         @Setting(value = "0", min = 0, doc = "Higher values favour tokens with Q above V in the policy's loss; 0 ="
-                + " equal weights.") double beta)
-        implements
-            Objective<IlqlInputs> {
+                + " equal weights.")
+        double beta) implements Objective<IlqlInputs> {
     public Ilql { Checks.ranges(Ilql.class, tau, gamma, cqlScale, awacScale, beta).done(); }
 
     @Override public Tensor compute(IlqlInputs s) {

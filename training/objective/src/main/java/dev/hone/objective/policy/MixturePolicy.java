@@ -10,7 +10,8 @@ import dev.hone.config.SettingGroup;
  */
 @SettingGroup("Opponent")
 public record MixturePolicy(
-        @Setting(value = "0.5", min = 0, max = 1, doc = "Share of the reference model in the opponent.") double mixtureCoef) {
+        @Setting(value = "0.5", min = 0, max = 1, doc = "Share of the reference model in the opponent.")
+        double mixtureCoef) {
     public MixturePolicy { Checks.ranges(MixturePolicy.class, mixtureCoef).done(); }
 
     /** The probability that a completion wins against another one, from their scores. */

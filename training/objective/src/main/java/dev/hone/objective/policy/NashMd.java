@@ -23,9 +23,8 @@ import dev.hone.tensor.Tensor;
  */
 @SettingGroup("Objective: Nash mirror descent")
 public record NashMd(
-        @Setting(value = "0.1", min = 0, doc = "Strength of the KL constraint to the reference model.") double beta)
-        implements
-            Objective<RolloutInputs> {
+        @Setting(value = "0.1", min = 0, doc = "Strength of the KL constraint to the reference model.")
+        double beta) implements Objective<RolloutInputs> {
     public NashMd { Checks.ranges(NashMd.class, beta).done(); }
 
     @Override public Set<Need> needs() { return Set.of(Need.REFERENCE); }

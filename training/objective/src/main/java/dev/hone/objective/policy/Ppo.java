@@ -38,15 +38,18 @@ import dev.hone.tensor.Tensor;
 @SettingGroup("Objective: proximal policy optimisation")
 public record Ppo(
         @Setting(value = "0.2", above = 0, below = 1, doc = "Clip range of a token's importance ratio: 1 ±"
-                + " cliprange.") double cliprange,
+                + " cliprange.")
+        double cliprange,
         @Setting(value = "0.2", above = 0, doc = "Maximum change of a value from the critic's previous"
-                + " prediction.") double cliprangeValue,
-        @Setting(value = "0.1", min = 0, doc = "Weight of the value loss.") double vfCoef,
-        @Setting(value = "0", min = 0, doc = "Weight of the entropy bonus.") double entropyCoef,
+                + " prediction.")
+        double cliprangeValue,
+        @Setting(value = "0.1", min = 0, doc = "Weight of the value loss.")
+        double vfCoef,
+        @Setting(value = "0", min = 0, doc = "Weight of the entropy bonus.")
+        double entropyCoef,
         @Setting(value = "10", above = 1, doc = "Skip a micro-batch if its mean importance ratio is above this"
-                + " value.") double ratioThreshold)
-        implements
-            Objective<RolloutInputs> {
+                + " value.")
+        double ratioThreshold) implements Objective<RolloutInputs> {
     public Ppo { Checks.ranges(Ppo.class, cliprange, cliprangeValue, vfCoef, entropyCoef, ratioThreshold).done(); }
 
     @Override public Set<Need> needs() {

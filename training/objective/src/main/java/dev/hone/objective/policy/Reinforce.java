@@ -24,9 +24,8 @@ import dev.hone.tensor.Tensor;
  */
 @SettingGroup("Objective: REINFORCE")
 public record Reinforce(
-        @Setting(value = "0", min = 0, doc = "Weight of the entropy bonus.") double entropyCoef)
-        implements
-            Objective<RolloutInputs> {
+        @Setting(value = "0", min = 0, doc = "Weight of the entropy bonus.")
+        double entropyCoef) implements Objective<RolloutInputs> {
     public Reinforce { Checks.ranges(Reinforce.class, entropyCoef).done(); }
 
     @Override public Set<Need> needs() { return entropyCoef == 0 ? Set.of() : Set.of(Need.ENTROPY); }

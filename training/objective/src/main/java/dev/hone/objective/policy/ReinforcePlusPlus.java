@@ -26,11 +26,12 @@ import dev.hone.tensor.Tensor;
  */
 @SettingGroup("Objective: REINFORCE++")
 public record ReinforcePlusPlus(
-        @Setting(value = "0.2", above = 0, below = 1, doc = "Clip range of a token's importance ratio: 1 ± epsilon.") double epsilon,
-        @Setting(value = "", above = 0, doc = "Upper clip range. Default: epsilon.") Optional<Double> epsilonHigh,
-        @Setting(value = "0", min = 0, doc = "Weight of the entropy bonus.") double entropyCoef)
-        implements
-            Objective<RolloutInputs> {
+        @Setting(value = "0.2", above = 0, below = 1, doc = "Clip range of a token's importance ratio: 1 ± epsilon.")
+        double epsilon,
+        @Setting(value = "", above = 0, doc = "Upper clip range. Default: epsilon.")
+        Optional<Double> epsilonHigh,
+        @Setting(value = "0", min = 0, doc = "Weight of the entropy bonus.")
+        double entropyCoef) implements Objective<RolloutInputs> {
     public ReinforcePlusPlus { Checks.ranges(ReinforcePlusPlus.class, epsilon, epsilonHigh, entropyCoef).done(); }
 
     @Override public Set<Need> needs() { return entropyCoef == 0 ? Set.of() : Set.of(Need.ENTROPY); }

@@ -28,11 +28,11 @@ import dev.hone.tensor.Tensor;
  */
 @SettingGroup("Objective: supervised fine-tuning")
 public record Sft(
-        @Setting(value = "nll", doc = "nll = cross-entropy; dft = the same, weighted by each token's probability.") LossType lossType,
+        @Setting(value = "nll", doc = "nll = cross-entropy; dft = the same, weighted by each token's probability.")
+        LossType lossType,
         @Setting(value = "0", min = 0, below = 1, aliases = "label_smoothing_factor", doc = "Share of the uniform distribution in"
-                + " the target.") double labelSmoothing)
-        implements
-            Objective<TokenInputs> {
+                + " the target.")
+        double labelSmoothing) implements Objective<TokenInputs> {
     /** Forms of the loss. */
     public enum LossType {
         /** Negative log-likelihood (cross-entropy). */

@@ -7,13 +7,18 @@ import dev.hone.config.SettingGroup;
 /** The hint in the teacher's prompt: another completion of the same prompt that was correct. */
 @SettingGroup("Self-distillation hints")
 public record SolutionHint(
-        @Setting(value = "1", doc = "Minimum reward of a correct completion.") double successRewardThreshold,
-        @Setting(value = "true", doc = "Do not show a completion to the teacher as a hint for itself.") boolean dontRepromptOnSelfSuccess,
+        @Setting(value = "1", doc = "Minimum reward of a correct completion.")
+        double successRewardThreshold,
+        @Setting(value = "true", doc = "Do not show a completion to the teacher as a hint for itself.")
+        boolean dontRepromptOnSelfSuccess,
         @Setting(value = SolutionHint.TEMPLATE, doc = "The teacher's prompt, with {prompt} and {solution}; \\n is a"
-                + " line break.") String repromptTemplate,
+                + " line break.")
+        String repromptTemplate,
         @Setting(value = "0.05", min = 0, max = 1, doc = "Share of the policy's weights in each update of the teacher;"
-                + " 0 = a fixed teacher.") double teacherUpdateRate,
-        @Setting(value = "1", min = 1, doc = "Steps between updates of the teacher.") int teacherSyncSteps) {
+                + " 0 = a fixed teacher.")
+        double teacherUpdateRate,
+        @Setting(value = "1", min = 1, doc = "Steps between updates of the teacher.")
+        int teacherSyncSteps) {
     static final String TEMPLATE = "{prompt}\\nCorrect solution:\\n\\n{solution}\\n\\n\\n\\nCorrectly solve the original question.\\n";
 
     public SolutionHint {

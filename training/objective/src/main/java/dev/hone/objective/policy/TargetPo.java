@@ -28,9 +28,8 @@ import dev.hone.tensor.Tensors;
 @SettingGroup("Objective: target policy optimisation")
 public record TargetPo(
         @Setting(value = "1", above = 0, doc = "η, temperature of the target distribution: lower values make it"
-                + " sharper.") double tpoTargetTemperature)
-        implements
-            Objective<RolloutInputs> {
+                + " sharper.")
+        double tpoTargetTemperature) implements Objective<RolloutInputs> {
     private static final double ABSENT = -1e4;
 
     public TargetPo { Checks.ranges(TargetPo.class, tpoTargetTemperature).done(); }

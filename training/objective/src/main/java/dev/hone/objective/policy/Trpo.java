@@ -22,14 +22,17 @@ import dev.hone.tensor.Tensor;
  */
 @SettingGroup("Objective: trust-region policy optimisation")
 public record Trpo(
-        @Setting(value = "0.01", above = 0, doc = "Maximum mean KL divergence of a step, in nats per token.") double targetKl,
-        @Setting(value = "15", min = 1, doc = "Maximum number of conjugate-gradient steps.") int cgMaxSteps,
-        @Setting(value = "0.1", min = 0, doc = "Added to the diagonal of the Fisher matrix.") double cgDamping,
+        @Setting(value = "0.01", above = 0, doc = "Maximum mean KL divergence of a step, in nats per token.")
+        double targetKl,
+        @Setting(value = "15", min = 1, doc = "Maximum number of conjugate-gradient steps.")
+        int cgMaxSteps,
+        @Setting(value = "0.1", min = 0, doc = "Added to the diagonal of the Fisher matrix.")
+        double cgDamping,
         @Setting(value = "0.8", above = 0, below = 1, doc = "Factor that shortens a step if it violates the"
-                + " constraint.") double lineSearchShrinkingFactor,
-        @Setting(value = "10", min = 1, doc = "Maximum number of step lengths to try.") int lineSearchMaxIter)
-        implements
-            TrustRegionObjective {
+                + " constraint.")
+        double lineSearchShrinkingFactor,
+        @Setting(value = "10", min = 1, doc = "Maximum number of step lengths to try.")
+        int lineSearchMaxIter) implements TrustRegionObjective {
     public Trpo {
         Checks.ranges(Trpo.class, targetKl, cgMaxSteps, cgDamping, lineSearchShrinkingFactor, lineSearchMaxIter).done();
     }

@@ -26,11 +26,12 @@ import dev.hone.tensor.Tensor;
  */
 @SettingGroup("Objective: exploratory preference optimisation")
 public record Xpo(
-        @Setting(value = "sigmoid", doc = "Form of the pair loss.") LossType lossType,
-        @Setting(value = "0.1", above = 0, doc = "Strength of the KL constraint to the reference model.") double beta,
-        @Setting(value = "1e-5", min = 0, doc = "Weight of the exploration bonus.") double alpha)
-        implements
-            Objective<XpoInputs> {
+        @Setting(value = "sigmoid", doc = "Form of the pair loss.")
+        LossType lossType,
+        @Setting(value = "0.1", above = 0, doc = "Strength of the KL constraint to the reference model.")
+        double beta,
+        @Setting(value = "1e-5", min = 0, doc = "Weight of the exploration bonus.")
+        double alpha) implements Objective<XpoInputs> {
     public enum LossType {
         /** The sigmoid loss of DPO. */
         SIGMOID(PairLoss.SIGMOID),

@@ -28,13 +28,15 @@ import dev.hone.tensor.Tensor;
  */
 @SettingGroup("Objective: binary classifier optimisation")
 public record Bco(
-        @Setting(value = "0.1", above = 0, doc = "Strength of the KL constraint to the reference model.") double beta,
+        @Setting(value = "0.1", above = 0, doc = "Strength of the KL constraint to the reference model.")
+        double beta,
         @Setting(value = "false", doc = "Weight undesirable rows by how likely their prompts are among the desirable"
-                + " rows (underlying-distribution matching).") boolean densityRatio,
-        @Setting(value = "0.5", min = 0, doc = "Minimum weight with density_ratio.") double minDensityRatio,
-        @Setting(value = "10", above = 0, doc = "Maximum weight with density_ratio.") double maxDensityRatio)
-        implements
-            UnpairedObjective {
+                + " rows (underlying-distribution matching).")
+        boolean densityRatio,
+        @Setting(value = "0.5", min = 0, doc = "Minimum weight with density_ratio.")
+        double minDensityRatio,
+        @Setting(value = "10", above = 0, doc = "Maximum weight with density_ratio.")
+        double maxDensityRatio) implements UnpairedObjective {
     public Bco {
         Checks.ranges(Bco.class, beta, densityRatio, minDensityRatio, maxDensityRatio)
                 .require(!(minDensityRatio > maxDensityRatio), "min_density_ratio", minDensityRatio,

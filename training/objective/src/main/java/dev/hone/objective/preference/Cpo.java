@@ -30,15 +30,19 @@ import dev.hone.tensor.Tensor;
  */
 @SettingGroup("Objective: contrastive preference optimisation")
 public record Cpo(
-        @Setting(value = "sigmoid", doc = "Form of the pair loss.") LossType lossType,
-        @Setting(value = "0.1", above = 0, doc = "Scale of the rewards.") double beta,
+        @Setting(value = "sigmoid", doc = "Form of the pair loss.")
+        LossType lossType,
+        @Setting(value = "0.1", above = 0, doc = "Scale of the rewards.")
+        double beta,
         @Setting(value = "0", min = 0, max = 0.5, doc = "Assumed share of wrong labels; only for sigmoid and"
-                + " simpo.") double labelSmoothing,
-        @Setting(value = "1", min = 0, doc = "Weight of the cross-entropy on the chosen completions.") double cpoAlpha,
-        @Setting(value = "0.5", doc = "Target reward margin of simpo.") double simpoGamma,
-        @Setting(value = "0", doc = "α of AlphaPO, the shape of the reward; 0 = the log-prob itself.") double alpha)
-        implements
-            PreferenceObjective {
+                + " simpo.")
+        double labelSmoothing,
+        @Setting(value = "1", min = 0, doc = "Weight of the cross-entropy on the chosen completions.")
+        double cpoAlpha,
+        @Setting(value = "0.5", doc = "Target reward margin of simpo.")
+        double simpoGamma,
+        @Setting(value = "0", doc = "α of AlphaPO, the shape of the reward; 0 = the log-prob itself.")
+        double alpha) implements PreferenceObjective {
     /** Forms of the pair loss. */
     public enum LossType {
         /** −log σ(βu), with label smoothing. */

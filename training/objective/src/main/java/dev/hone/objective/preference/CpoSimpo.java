@@ -21,12 +21,14 @@ import dev.hone.tensor.Tensor;
  */
 @SettingGroup("Objective: CPO-SimPO")
 public record CpoSimpo(
-        @Setting(value = "2", above = 0, doc = "Scale of the rewards.") double beta,
-        @Setting(value = "1", doc = "Target reward margin γ; it is not divided by beta.") double simpoGamma,
-        @Setting(value = "0.5", min = 0, doc = "Weight of the cross-entropy on the chosen completions.") double cpoAlpha,
-        @Setting(value = "0", min = 0, max = 0.5, doc = "Assumed share of wrong labels.") double labelSmoothing)
-        implements
-            PreferenceObjective {
+        @Setting(value = "2", above = 0, doc = "Scale of the rewards.")
+        double beta,
+        @Setting(value = "1", doc = "Target reward margin γ; it is not divided by beta.")
+        double simpoGamma,
+        @Setting(value = "0.5", min = 0, doc = "Weight of the cross-entropy on the chosen completions.")
+        double cpoAlpha,
+        @Setting(value = "0", min = 0, max = 0.5, doc = "Assumed share of wrong labels.")
+        double labelSmoothing) implements PreferenceObjective {
     public CpoSimpo { Checks.ranges(CpoSimpo.class, beta, simpoGamma, cpoAlpha, labelSmoothing).done(); }
 
     @Override public Tensor compute(PairInputs s) { return form().compute(s); }

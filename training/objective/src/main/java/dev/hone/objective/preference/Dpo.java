@@ -30,21 +30,31 @@ import dev.hone.tensor.Tensor;
  */
 @SettingGroup("Objective: direct preference optimisation")
 public record Dpo(
-        @Setting(value = "sigmoid", doc = "Forms of the loss to add up.") List<PairLoss> lossType,
-        @Setting(value = "", min = 0, doc = "Weight of each form; empty = 1 each.") List<Double> lossWeights,
-        @Setting(value = "0.1", above = 0, doc = "Strength of the KL constraint to the reference model.") double beta,
-        @Setting(value = "0", min = 0, max = 0.5, doc = "Assumed share of wrong labels.") double labelSmoothing,
-        @Setting(value = "reverse_kl", doc = "Divergence between policy and reference model.") FDivergence fDivergenceType,
-        @Setting(value = "0.5", doc = "α of alpha_divergence.") double fAlphaDivergenceCoef,
-        @Setting(value = "0.05", above = 0, doc = "Temperature of discopop.") double discopopTau,
-        @Setting(value = "50", min = 0, doc = "λ of dpop, the penalty for chosen completions that become less likely.") double dpopLambda,
+        @Setting(value = "sigmoid", doc = "Forms of the loss to add up.")
+        List<PairLoss> lossType,
+        @Setting(value = "", min = 0, doc = "Weight of each form; empty = 1 each.")
+        List<Double> lossWeights,
+        @Setting(value = "0.1", above = 0, doc = "Strength of the KL constraint to the reference model.")
+        double beta,
+        @Setting(value = "0", min = 0, max = 0.5, doc = "Assumed share of wrong labels.")
+        double labelSmoothing,
+        @Setting(value = "reverse_kl", doc = "Divergence between policy and reference model.")
+        FDivergence fDivergenceType,
+        @Setting(value = "0.5", doc = "α of alpha_divergence.")
+        double fAlphaDivergenceCoef,
+        @Setting(value = "0.05", above = 0, doc = "Temperature of discopop.")
+        double discopopTau,
+        @Setting(value = "50", min = 0, doc = "λ of dpop, the penalty for chosen completions that become less likely.")
+        double dpopLambda,
         @Setting(value = "", min = 0, max = 1, doc = "LD-DPO: factor for the log-probs of tokens beyond the"
-                + " length of the shorter completion.") Optional<Double> ldAlpha,
-        @Setting(value = "false", doc = "WPO: weight each pair by its probability under the policy.") boolean useWeighting,
-        @Setting(value = "0", min = 0, doc = "RPO: weight of the cross-entropy on the chosen completions.") double rpoAlpha,
-        @Setting(value = "false", doc = "Use no reference model: log-probs replace the log-ratios.") boolean referenceFree)
-        implements
-            PreferenceObjective {
+                + " length of the shorter completion.")
+        Optional<Double> ldAlpha,
+        @Setting(value = "false", doc = "WPO: weight each pair by its probability under the policy.")
+        boolean useWeighting,
+        @Setting(value = "0", min = 0, doc = "RPO: weight of the cross-entropy on the chosen completions.")
+        double rpoAlpha,
+        @Setting(value = "false", doc = "Use no reference model: log-probs replace the log-ratios.")
+        boolean referenceFree) implements PreferenceObjective {
     public Dpo {
         lossType = List.copyOf(lossType);
         lossWeights = List.copyOf(lossWeights);

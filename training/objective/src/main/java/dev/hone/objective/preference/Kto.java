@@ -30,13 +30,15 @@ import dev.hone.tensor.Tensor;
 @SettingGroup("Objective: Kahneman-Tversky optimisation")
 public record Kto(
         @Setting(value = "kto", doc = "Form of the loss: kto, or apo_zero_unpaired (arXiv 2408.06266) without a"
-                + " reference point.") LossType lossType,
-        @Setting(value = "0.1", above = 0, doc = "Strength of the KL constraint to the reference model.") double beta,
+                + " reference point.")
+        LossType lossType,
+        @Setting(value = "0.1", above = 0, doc = "Strength of the KL constraint to the reference model.")
+        double beta,
         @Setting(value = "1", min = 0, doc = "Weight of desirable rows. Weight times number of rows should be about"
-                + " equal for both classes.") double desirableWeight,
-        @Setting(value = "1", min = 0, doc = "Weight of undesirable rows.") double undesirableWeight)
-        implements
-            UnpairedObjective {
+                + " equal for both classes.")
+        double desirableWeight,
+        @Setting(value = "1", min = 0, doc = "Weight of undesirable rows.")
+        double undesirableWeight) implements UnpairedObjective {
     /** Forms of the loss. */
     public enum LossType {
         /** With the reference point z. */

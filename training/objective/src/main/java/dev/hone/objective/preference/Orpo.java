@@ -27,9 +27,8 @@ import dev.hone.tensor.Tensor;
  */
 @SettingGroup("Objective: odds-ratio preference optimisation")
 public record Orpo(
-        @Setting(value = "0.1", above = 0, doc = "Weight of the odds-ratio term (λ in the paper).") double beta)
-        implements
-            PreferenceObjective {
+        @Setting(value = "0.1", above = 0, doc = "Weight of the odds-ratio term (λ in the paper).")
+        double beta) implements PreferenceObjective {
     private static final double ALMOST_CERTAIN = -1e-6;
 
     public Orpo { Checks.ranges(Orpo.class, beta).done(); }

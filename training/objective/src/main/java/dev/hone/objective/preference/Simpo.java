@@ -20,12 +20,14 @@ import dev.hone.tensor.Tensor;
  */
 @SettingGroup("Objective: SimPO")
 public record Simpo(
-        @Setting(value = "2", above = 0, doc = "Scale of the rewards.") double beta,
-        @Setting(value = "1", doc = "Target reward margin γ; it is not divided by beta.") double simpoGamma,
-        @Setting(value = "0", min = 0, max = 0.5, doc = "Assumed share of wrong labels.") double labelSmoothing,
-        @Setting(value = "0", doc = "α of AlphaPO, the shape of the reward; 0 = the log-prob itself.") double alpha)
-        implements
-            PreferenceObjective {
+        @Setting(value = "2", above = 0, doc = "Scale of the rewards.")
+        double beta,
+        @Setting(value = "1", doc = "Target reward margin γ; it is not divided by beta.")
+        double simpoGamma,
+        @Setting(value = "0", min = 0, max = 0.5, doc = "Assumed share of wrong labels.")
+        double labelSmoothing,
+        @Setting(value = "0", doc = "α of AlphaPO, the shape of the reward; 0 = the log-prob itself.")
+        double alpha) implements PreferenceObjective {
     public Simpo { Checks.ranges(Simpo.class, beta, simpoGamma, labelSmoothing, alpha).done(); }
 
     @Override public Tensor compute(PairInputs s) { return form().compute(s); }

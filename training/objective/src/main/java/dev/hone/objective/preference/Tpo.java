@@ -26,14 +26,17 @@ import dev.hone.tensor.Tensor;
  */
 @SettingGroup("Objective: triple preference optimisation")
 public record Tpo(
-        @Setting(value = "sigmoid", doc = "Form of the pair loss.") LossType lossType,
-        @Setting(value = "0.01", above = 0, doc = "Scale of the rewards.") double beta,
+        @Setting(value = "sigmoid", doc = "Form of the pair loss.")
+        LossType lossType,
+        @Setting(value = "0.01", above = 0, doc = "Scale of the rewards.")
+        double beta,
         @Setting(value = "0", min = 0, max = 0.5, doc = "Assumed share of wrong labels; only for sigmoid and"
-                + " tpo_l.") double labelSmoothing,
-        @Setting(value = "1", min = 0, doc = "Weight of the cross-entropy on the gold completions.") double tpoAlpha,
-        @Setting(value = "0.5", doc = "Target reward margin of tpo_l.") double tpoLGamma)
-        implements
-            PreferenceObjective {
+                + " tpo_l.")
+        double labelSmoothing,
+        @Setting(value = "1", min = 0, doc = "Weight of the cross-entropy on the gold completions.")
+        double tpoAlpha,
+        @Setting(value = "0.5", doc = "Target reward margin of tpo_l.")
+        double tpoLGamma) implements PreferenceObjective {
     /** Forms of the pair loss. */
     public enum LossType {
         /** −log σ(βu), with label smoothing. */

@@ -2,11 +2,15 @@ package dev.hone.objective.registry;
 
 /** Types of supervision, each with its default method. {@code docs/choosing.md} compares the methods. */
 public enum Supervision {
-    DEMONSTRATIONS("demonstrations", Objectives.DEMONSTRATIONS), PAIRS("pairs of a better and a worse completion",
-            "dpo"), VERDICTS("completions labelled good or bad", "kto"), SCORES("completions with scores", "ilql"),
+    DEMONSTRATIONS("demonstrations", Objectives.DEMONSTRATIONS),
+    PAIRS("pairs of a better and a worse completion", "dpo"),
+    VERDICTS("completions labelled good or bad", "kto"),
+    SCORES("completions with scores", "ilql"),
     /** grpo needs no second model and had the highest rewards in our comparisons. */
-    REWARD("a reward", "grpo"), TEACHER("a teacher", "gkd"), FOREIGN_TEACHER("a teacher with a different tokenizer",
-            "gold"), HINT("a hint in each row", "sdft");
+    REWARD("a reward", "grpo"),
+    TEACHER("a teacher", "gkd"),
+    FOREIGN_TEACHER("a teacher with a different tokenizer", "gold"),
+    HINT("a hint in each row", "sdft");
 
     private final String title;
     private final String method;

@@ -35,11 +35,12 @@ public final class RewardObjectives {
      */
     @SettingGroup("Objective: pairwise reward model")
     public record PairwiseReward(
-            @Setting(value = "0", min = 0, doc = "c, weight of the term that centres scores around 0; 0.01 is common.") double centerRewardsCoefficient,
-            @Setting(value = "0", min = 0, doc = "λ, weight of the mean squared score; 0.001 is common.") double rewardL2,
-            @Setting(value = "0", min = 0, max = 0.5, doc = "Assumed share of wrong labels.") double labelSmoothing)
-            implements
-                Objective<ScorePairInputs> {
+            @Setting(value = "0", min = 0, doc = "c, weight of the term that centres scores around 0; 0.01 is common.")
+            double centerRewardsCoefficient,
+            @Setting(value = "0", min = 0, doc = "λ, weight of the mean squared score; 0.001 is common.")
+            double rewardL2,
+            @Setting(value = "0", min = 0, max = 0.5, doc = "Assumed share of wrong labels.")
+            double labelSmoothing) implements Objective<ScorePairInputs> {
         public PairwiseReward {
             Checks.ranges(PairwiseReward.class, centerRewardsCoefficient, rewardL2, labelSmoothing).done();
         }
@@ -67,9 +68,8 @@ public final class RewardObjectives {
      */
     @SettingGroup("Objective: token-wise reward model")
     public record TokenwiseReward(
-            @Setting(value = "0.001", min = 0, doc = "Weight of the mean squared score.") double rewardL2)
-            implements
-                Objective<TokenScoreInputs> {
+            @Setting(value = "0.001", min = 0, doc = "Weight of the mean squared score.")
+            double rewardL2) implements Objective<TokenScoreInputs> {
         public TokenwiseReward { Checks.ranges(TokenwiseReward.class, rewardL2).done(); }
 
         @Override public Tensor compute(TokenScoreInputs s) {
@@ -100,10 +100,10 @@ public final class RewardObjectives {
      */
     @SettingGroup("Objective: reward model on ranked lists")
     public record RankedReward(
-            @Setting(value = "0.001", min = 0, doc = "Weight of the mean squared score.") double rewardL2,
-            @Setting(value = "0", min = 0, max = 0.5, doc = "Assumed share of wrong orders.") double labelSmoothing)
-            implements
-                Objective<RankedInputs> {
+            @Setting(value = "0.001", min = 0, doc = "Weight of the mean squared score.")
+            double rewardL2,
+            @Setting(value = "0", min = 0, max = 0.5, doc = "Assumed share of wrong orders.")
+            double labelSmoothing) implements Objective<RankedInputs> {
         public RankedReward { Checks.ranges(RankedReward.class, rewardL2, labelSmoothing).done(); }
 
         @Override public Tensor compute(RankedInputs s) {
@@ -177,10 +177,10 @@ public final class RewardObjectives {
      */
     @SettingGroup("Objective: reward model with bins")
     public record BinnedReward(
-            @Setting(value = "5", min = 2, max = 1000, doc = "Number of score bins; labels start at 0.") int rewardBins,
-            @Setting(value = "0", min = 0, below = 1, doc = "Share of the uniform distribution in the target.") double labelSmoothing)
-            implements
-                ClassObjective {
+            @Setting(value = "5", min = 2, max = 1000, doc = "Number of score bins; labels start at 0.")
+            int rewardBins,
+            @Setting(value = "0", min = 0, below = 1, doc = "Share of the uniform distribution in the target.")
+            double labelSmoothing) implements ClassObjective {
         public BinnedReward { Checks.ranges(BinnedReward.class, rewardBins, labelSmoothing).done(); }
 
         @Override public int classes() { return rewardBins; }
@@ -218,9 +218,8 @@ public final class RewardObjectives {
      */
     @SettingGroup("Objective: cost model")
     public record CostModel(
-            @Setting(value = "0.001", min = 0, doc = "Weight of the mean squared cost.") double rewardL2)
-            implements
-                Objective<CostInputs> {
+            @Setting(value = "0.001", min = 0, doc = "Weight of the mean squared cost.")
+            double rewardL2) implements Objective<CostInputs> {
         public CostModel { Checks.ranges(CostModel.class, rewardL2).done(); }
 
         @Override public Tensor compute(CostInputs s) {

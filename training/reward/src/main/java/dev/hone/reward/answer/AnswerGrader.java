@@ -32,7 +32,8 @@ public record AnswerGrader(double tolerance, double relativeTolerance) {
 
     /** Results of a comparison. */
     public enum Grade {
-        RIGHT, WRONG,
+        RIGHT,
+        WRONG,
         /** The answer has an unknown form. */
         UNKNOWN_ANSWER,
         /** The reference is empty or has an unknown form. */

@@ -50,13 +50,20 @@ public final class CodeRewards {
     /** 1 if the code has no errors, otherwise 0. It does not run. */
     @SettingGroup("compiles")
     public record Compiles(
-            @Setting(value = "java", doc = LANGUAGE) String language,
-            @Setting(doc = FRAME) String frame,
-            @Setting(doc = BUILD) String build,
-            @Setting(doc = CLASS_PATH) String classPath,
-            @Setting(value = "5", above = 0, doc = TIME) double time,
-            @Setting(value = "512", min = 1, doc = MEMORY) int memory,
-            @Setting(value = "0", min = 0, doc = PARALLEL) int parallel) implements RewardSpec {
+            @Setting(value = "java", doc = LANGUAGE)
+            String language,
+            @Setting(doc = FRAME)
+            String frame,
+            @Setting(doc = BUILD)
+            String build,
+            @Setting(doc = CLASS_PATH)
+            String classPath,
+            @Setting(value = "5", above = 0, doc = TIME)
+            double time,
+            @Setting(value = "512", min = 1, doc = MEMORY)
+            int memory,
+            @Setting(value = "0", min = 0, doc = PARALLEL)
+            int parallel) implements RewardSpec {
         public Compiles { check(language, build, "", frame, false); }
 
         @Override public RewardFunction open() {
@@ -70,18 +77,30 @@ public final class CodeRewards {
     /** 1 if the program ends with exit code 0 within its limits, otherwise 0. */
     @SettingGroup("runs")
     public record Runs(
-            @Setting(value = "java", doc = LANGUAGE) String language,
-            @Setting(doc = FRAME) String frame,
-            @Setting(doc = BUILD) String build,
-            @Setting(doc = COMMAND) String command,
-            @Setting(doc = SANDBOX) String sandbox,
-            @Setting(doc = CLASS_PATH) String classPath,
-            @Setting(value = "5", above = 0, doc = TIME) double time,
-            @Setting(value = "512", min = 1, doc = MEMORY) int memory,
-            @Setting(value = "1024", min = 1, doc = OUTPUT) int output,
-            @Setting(value = "16", min = 1, doc = PROCESSES) int processes,
-            @Setting(value = "64", min = 1, doc = DISK) int disk,
-            @Setting(value = "0", min = 0, doc = PARALLEL) int parallel) implements RewardSpec {
+            @Setting(value = "java", doc = LANGUAGE)
+            String language,
+            @Setting(doc = FRAME)
+            String frame,
+            @Setting(doc = BUILD)
+            String build,
+            @Setting(doc = COMMAND)
+            String command,
+            @Setting(doc = SANDBOX)
+            String sandbox,
+            @Setting(doc = CLASS_PATH)
+            String classPath,
+            @Setting(value = "5", above = 0, doc = TIME)
+            double time,
+            @Setting(value = "512", min = 1, doc = MEMORY)
+            int memory,
+            @Setting(value = "1024", min = 1, doc = OUTPUT)
+            int output,
+            @Setting(value = "16", min = 1, doc = PROCESSES)
+            int processes,
+            @Setting(value = "64", min = 1, doc = DISK)
+            int disk,
+            @Setting(value = "0", min = 0, doc = PARALLEL)
+            int parallel) implements RewardSpec {
         public Runs { check(language, build, command, frame, true); }
 
         @Override public RewardFunction open() {
@@ -94,20 +113,34 @@ public final class CodeRewards {
     @SettingGroup("passes_tests")
     public record PassesTests(
             @Setting(value = "tests", doc = "Column with the tests: inputs and outputs, or statements that call the"
-                    + " answer's functions.") String fact,
-            @Setting(value = "java", doc = LANGUAGE) String language,
-            @Setting(value = "false", doc = "1 if all tests pass, otherwise 0.") boolean all,
-            @Setting(doc = FRAME) String frame,
-            @Setting(doc = BUILD) String build,
-            @Setting(doc = COMMAND) String command,
-            @Setting(doc = SANDBOX) String sandbox,
-            @Setting(doc = CLASS_PATH) String classPath,
-            @Setting(value = "5", above = 0, doc = TIME) double time,
-            @Setting(value = "512", min = 1, doc = MEMORY) int memory,
-            @Setting(value = "1024", min = 1, doc = OUTPUT) int output,
-            @Setting(value = "16", min = 1, doc = PROCESSES) int processes,
-            @Setting(value = "64", min = 1, doc = DISK) int disk,
-            @Setting(value = "0", min = 0, doc = PARALLEL) int parallel) implements RewardSpec {
+                    + " answer's functions.")
+            String fact,
+            @Setting(value = "java", doc = LANGUAGE)
+            String language,
+            @Setting(value = "false", doc = "1 if all tests pass, otherwise 0.")
+            boolean all,
+            @Setting(doc = FRAME)
+            String frame,
+            @Setting(doc = BUILD)
+            String build,
+            @Setting(doc = COMMAND)
+            String command,
+            @Setting(doc = SANDBOX)
+            String sandbox,
+            @Setting(doc = CLASS_PATH)
+            String classPath,
+            @Setting(value = "5", above = 0, doc = TIME)
+            double time,
+            @Setting(value = "512", min = 1, doc = MEMORY)
+            int memory,
+            @Setting(value = "1024", min = 1, doc = OUTPUT)
+            int output,
+            @Setting(value = "16", min = 1, doc = PROCESSES)
+            int processes,
+            @Setting(value = "64", min = 1, doc = DISK)
+            int disk,
+            @Setting(value = "0", min = 0, doc = PARALLEL)
+            int parallel) implements RewardSpec {
         public PassesTests { check(language, build, command, frame, true); }
 
         @Override public RewardFunction open() {

@@ -63,9 +63,7 @@ record WorkFolder(Path root) implements AutoCloseable {
                 }
 
                 @Override
-                public FileVisitResult postVisitDirectory(Path each, @org.jspecify.annotations.Nullable IOException e) {
-                    return FileVisitResult.CONTINUE;
-                }
+                public FileVisitResult postVisitDirectory(Path each, @org.jspecify.annotations.Nullable IOException e) { return FileVisitResult.CONTINUE; }
             });
         } catch (IOException e) {
             return false;

@@ -112,21 +112,28 @@ public final class HttpReward implements BatchReward, AutoCloseable {
     /** Settings of an HTTP scoring service. */
     @SettingGroup("http")
     public record Settings(
-            @Setting(required = true, doc = "URL to which batches are posted: http:// or https://.") String url,
+            @Setting(required = true, doc = "URL to which batches are posted: http:// or https://.")
+            String url,
             @Setting(value = "scores", doc = "Request format: scores = {prompts, completions, facts}; openrlhf ="
                     + " {query, prompts, labels}. The response is {\"scores\": […]} or {\"rewards\": […]}; if it has"
-                    + " both, openrlhf reads rewards.") Style style,
-            @Setting(value = "30", above = 0, doc = "Timeout of one request in seconds.") double timeout,
+                    + " both, openrlhf reads rewards.")
+            Style style,
+            @Setting(value = "30", above = 0, doc = "Timeout of one request in seconds.")
+            double timeout,
             @Setting(value = "3", min = 0, max = 20, doc = "Retries after a failed connection, a timeout, or the status"
-                    + " codes 408, 429 and 5xx.") int retries,
+                    + " codes 408, 429 and 5xx.")
+            int retries,
             @Setting(value = "0.5", min = 0, doc = "Seconds before the first retry; the delay doubles with each further"
-                    + " retry.") double backoff,
-            @Setting(value = "64", min = 1, doc = "Completions per request.") int batchSize,
-            @Setting(value = "4", min = 1, doc = "Number of concurrent requests.") int concurrency,
-            @Setting(doc = "Name of the environment variable with a token, sent as Authorization: Bearer; empty = none.") String tokenEnv,
-            @Setting(value = "16777216", min = 1, doc = "Maximum response size in bytes.") int maxResponseBytes)
-            implements
-                RewardSpec {
+                    + " retry.")
+            double backoff,
+            @Setting(value = "64", min = 1, doc = "Completions per request.")
+            int batchSize,
+            @Setting(value = "4", min = 1, doc = "Number of concurrent requests.")
+            int concurrency,
+            @Setting(doc = "Name of the environment variable with a token, sent as Authorization: Bearer; empty = none.")
+            String tokenEnv,
+            @Setting(value = "16777216", min = 1, doc = "Maximum response size in bytes.")
+            int maxResponseBytes) implements RewardSpec {
         /** The request format. */
         public enum Style {
             SCORES, OPENRLHF

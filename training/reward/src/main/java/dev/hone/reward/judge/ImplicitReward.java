@@ -85,14 +85,16 @@ public final class ImplicitReward implements BatchReward, AutoCloseable {
     @SettingGroup("implicit")
     public record Settings(
             @Setting(names = Setting.Names.MODEL, required = true, doc = "Folder of a model that was trained on"
-                    + " preferences, with the policy's tokenizer.") Path path,
+                    + " preferences, with the policy's tokenizer.")
+            Path path,
             @Setting(names = Setting.Names.MODEL, required = true, doc = "Folder of the reference model: the same model"
-                    + " before preference training.") Path reference,
+                    + " before preference training.")
+            Path reference,
             @Setting(value = "0.05", above = 0, doc = "Factor by which the log-prob ratio (in nats) is"
-                    + " multiplied.") double beta,
-            @Setting(value = "auto", doc = "Compute dtype; auto = the fastest one for the device.") ComputeDType dtype)
-            implements
-                RewardSpec {
+                    + " multiplied.")
+            double beta,
+            @Setting(value = "auto", doc = "Compute dtype; auto = the fastest one for the device.")
+            ComputeDType dtype) implements RewardSpec {
         public Settings { Checks.ranges(Settings.class, path, reference, beta, dtype).done(); }
 
         @Override public ImplicitReward open() {

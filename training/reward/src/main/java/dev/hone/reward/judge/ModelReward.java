@@ -213,33 +213,49 @@ public final class ModelReward implements BatchReward, AutoCloseable {
     /** Settings of a reward model or classifier. */
     @SettingGroup("model")
     public record Settings(
-            @Setting(names = Setting.Names.MODEL, required = true, doc = "Folder of the reward model or classifier, with its own tokenizer.") Path path,
+            @Setting(names = Setting.Names.MODEL, required = true, doc = "Folder of the reward model or classifier, with its own tokenizer.")
+            Path path,
             @Setting(doc = "Type of the reward: score; log_odds or probability of a classifier's label;"
                     + " expected, the expected bin; steps, for a model that scores steps; or match, which label_fact"
-                    + " selects. Default: the type that fits the model.") Optional<Output> output,
+                    + " selects. Default: the type that fits the model.")
+            Optional<Output> output,
             @Setting(doc = "Label whose score is used. Can be empty if the model has only one label, or to use"
-                    + " all of them.") String label,
+                    + " all of them.")
+            String label,
             @Setting(doc = "Column with the expected label of each row, by name or number. The reward is then 1 if this"
-                    + " label has the highest score, otherwise 0.") String labelFact,
+                    + " label has the highest score, otherwise 0.")
+            String labelFact,
             @Setting(value = "min", doc = "How the probabilities of correct steps are combined: min, last, mean"
-                    + " or product.") Steps steps,
+                    + " or product.")
+            Steps steps,
             @Setting(value = "true", doc = "Normalise scores with the mean and standard deviation in the model,"
-                    + " if it has them.") boolean normalise,
-            @Setting(doc = "Column with a reference answer, whose score is subtracted; empty = none.") String relativeTo,
-            @Setting(above = 0, doc = "Maximum absolute value, before scale is applied.") Optional<Double> clip,
-            @Setting(value = "1", doc = "Factor by which the result is multiplied.") double scale,
+                    + " if it has them.")
+            boolean normalise,
+            @Setting(doc = "Column with a reference answer, whose score is subtracted; empty = none.")
+            String relativeTo,
+            @Setting(above = 0, doc = "Maximum absolute value, before scale is applied.")
+            Optional<Double> clip,
+            @Setting(value = "1", doc = "Factor by which the result is multiplied.")
+            double scale,
             @Setting(files = true, doc = "Chat template: a built-in name, a .jinja file, or none for plain"
-                    + " text; empty = the model's template.") String chatTemplate,
+                    + " text; empty = the model's template.")
+            String chatTemplate,
             @Setting(value = "0", min = 0, doc = "Maximum length of a row in tokens; the prompts of longer rows"
-                    + " are truncated at their start. 0 = the model's maximum.") int maxLength,
-            @Setting(value = "4096", min = 1, doc = "Tokens per forward pass.") int microbatchTokens,
-            @Setting(value = "auto", doc = "Compute dtype; auto = the fastest one for the device.") ComputeDType dtype,
-            @Setting(value = "auto", doc = "Device: auto, cpu, cuda or cuda:N.") String device)
-            implements
-                RewardSpec {
+                    + " are truncated at their start. 0 = the model's maximum.")
+            int maxLength,
+            @Setting(value = "4096", min = 1, doc = "Tokens per forward pass.")
+            int microbatchTokens,
+            @Setting(value = "auto", doc = "Compute dtype; auto = the fastest one for the device.")
+            ComputeDType dtype,
+            @Setting(value = "auto", doc = "Device: auto, cpu, cuda or cuda:N.")
+            String device) implements RewardSpec {
         /** How the scores of the labels are converted to a reward. */
         public enum Output {
-            SCORE(true), LOG_ODDS(true), PROBABILITY(true), EXPECTED(false), STEPS(false),
+            SCORE(true),
+            LOG_ODDS(true),
+            PROBABILITY(true),
+            EXPECTED(false),
+            STEPS(false),
             /** 1 if the label in the column {@code label_fact} has the highest score, otherwise 0. */
             MATCH(false);
 

@@ -62,13 +62,18 @@ public final class BertScore implements BatchReward, AutoCloseable {
     /** BERTScore as a reward: the F score against the row's best reference. */
     @SettingGroup("bert_score")
     public record Settings(
-            @Setting(names = Setting.Names.MODEL, required = true, doc = "Text encoder, such as FacebookAI/roberta-large for English.") Path path,
+            @Setting(names = Setting.Names.MODEL, required = true, doc = "Text encoder, such as FacebookAI/roberta-large for English.")
+            Path path,
             @Setting(value = "answer", doc = "Column with the reference, or with a JSON list of"
-                    + " references.") String fact,
-            @Setting(value = "0", min = 0, doc = "Layer whose hidden states are compared; 0 = the one that suits the model best.") int layers,
+                    + " references.")
+            String fact,
+            @Setting(value = "0", min = 0, doc = "Layer whose hidden states are compared; 0 = the one that suits the model best.")
+            int layers,
             @Setting(doc = "Baselines of precision, recall and F, used to rescale the values to the range from 0 to 1;"
-                    + " empty = none.") List<Double> baseline,
-            @Setting(value = "auto", doc = "auto, cpu, cuda or cuda:N.") String device) implements RewardSpec {
+                    + " empty = none.")
+            List<Double> baseline,
+            @Setting(value = "auto", doc = "auto, cpu, cuda or cuda:N.")
+            String device) implements RewardSpec {
         public Settings {
             new Checks()
                     .require(baseline.isEmpty() || baseline.size() == 3 && baseline.stream().allMatch(each -> each < 1),

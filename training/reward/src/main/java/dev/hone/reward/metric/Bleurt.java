@@ -21,9 +21,12 @@ public final class Bleurt implements BatchReward, AutoCloseable {
     @SettingGroup("bleurt")
     public record Settings(
             @Setting(names = Setting.Names.MODEL, required = true, doc = "BLEURT checkpoint in the format of"
-                    + " transformers: a text encoder with one output.") Path path,
-            @Setting(value = "answer", doc = "Column with the reference, or a JSON list of references.") String fact,
-            @Setting(value = "auto", doc = "auto, cpu, cuda or cuda:N.") String device) implements RewardSpec {
+                    + " transformers: a text encoder with one output.")
+            Path path,
+            @Setting(value = "answer", doc = "Column with the reference, or a JSON list of references.")
+            String fact,
+            @Setting(value = "auto", doc = "auto, cpu, cuda or cuda:N.")
+            String device) implements RewardSpec {
         @Override public Bleurt open() { return new Bleurt(this); }
     }
 

@@ -31,11 +31,11 @@ public final class Cider {
     @SettingGroup("cider")
     public record Settings(
             @Setting(required = true, doc = "Data files whose references determine the n-gram weights, such as the"
-                    + " training data.") List<String> data,
+                    + " training data.")
+            List<String> data,
             @Setting(value = "answer", doc = "Column with the reference, or with a JSON list of"
-                    + " references.") String fact)
-            implements
-                RewardSpec {
+                    + " references.")
+            String fact) implements RewardSpec {
         @Override public RewardFunction open() {
             List<List<String>> references = new ArrayList<>();
             for (Path file : DataFiles.find(data)) {

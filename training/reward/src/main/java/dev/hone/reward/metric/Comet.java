@@ -23,13 +23,18 @@ public final class Comet implements BatchReward, AutoCloseable {
     @SettingGroup("comet")
     public record Settings(
             @Setting(names = Setting.Names.MODEL, required = true, doc = "Folder of a COMET regression model, with"
-                    + " hparams.yaml and checkpoints/model.ckpt.") Path path,
-            @Setting(value = "source", doc = "Column with the text that was translated; empty = the prompt.") String source,
+                    + " hparams.yaml and checkpoints/model.ckpt.")
+            Path path,
+            @Setting(value = "source", doc = "Column with the text that was translated; empty = the prompt.")
+            String source,
             @Setting(doc = "Column with the reference, or a JSON list of references. Default: answer, or none for a"
-                    + " reference-free model.") Optional<String> fact,
+                    + " reference-free model.")
+            Optional<String> fact,
             @Setting(names = Setting.Names.TOKENIZER, doc = "Model with the configuration and tokenizer of the encoder;"
-                    + " its weights are not read. Default: pretrained_model in hparams.yaml.") Optional<Path> encoder,
-            @Setting(value = "auto", doc = "auto, cpu, cuda or cuda:N.") String device) implements RewardSpec {
+                    + " its weights are not read. Default: pretrained_model in hparams.yaml.")
+            Optional<Path> encoder,
+            @Setting(value = "auto", doc = "auto, cpu, cuda or cuda:N.")
+            String device) implements RewardSpec {
         @Override public Comet open() { return new Comet(this); }
     }
 

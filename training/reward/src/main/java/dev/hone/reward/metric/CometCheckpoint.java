@@ -34,7 +34,8 @@ final class CometCheckpoint implements AutoCloseable {
     /** The name of the encoder as a setting, which the hub resolves to a folder without weights. */
     @SettingGroup("comet")
     public record Pretrained(
-            @Setting(names = Setting.Names.TOKENIZER, required = true, doc = "Name of the encoder.") Path model) {}
+            @Setting(names = Setting.Names.TOKENIZER, required = true, doc = "Name of the encoder.")
+            Path model) {}
 
     private CometCheckpoint(Path folder, Map<String, String> described, TorchFile file) {
         this.folder = folder;

@@ -24,10 +24,14 @@ public final class SummaC implements BatchReward, AutoCloseable {
     @SettingGroup("summac")
     public record Settings(
             @Setting(names = Setting.Names.MODEL, required = true, doc = "Text encoder for natural language inference,"
-                    + " with the labels entailment and contradiction, such as cross-encoder/nli-roberta-base.") Path path,
-            @Setting(doc = "Column with the document; empty = the prompt.") String fact,
-            @Setting(value = "true", doc = "Subtract the probability of contradiction.") boolean contradiction,
-            @Setting(value = "auto", doc = "auto, cpu, cuda or cuda:N.") String device) implements RewardSpec {
+                    + " with the labels entailment and contradiction, such as cross-encoder/nli-roberta-base.")
+            Path path,
+            @Setting(doc = "Column with the document; empty = the prompt.")
+            String fact,
+            @Setting(value = "true", doc = "Subtract the probability of contradiction.")
+            boolean contradiction,
+            @Setting(value = "auto", doc = "auto, cpu, cuda or cuda:N.")
+            String device) implements RewardSpec {
         @Override public SummaC open() { return new SummaC(this); }
     }
 

@@ -44,7 +44,9 @@ public final class SummaCConv implements BatchReward, AutoCloseable {
 
     /** How the scores of a summary's sentences become the three inputs of the last layer. */
     public enum Aggregate {
-        MEAN, MIN, MAX,
+        MEAN,
+        MIN,
+        MAX,
         /** The minimum, the mean and the maximum. */
         ALL;
 
@@ -62,17 +64,24 @@ public final class SummaCConv implements BatchReward, AutoCloseable {
     @SettingGroup("summac_conv")
     public record Settings(
             @Setting(names = Setting.Names.MODEL, required = true, doc = "Text encoder for natural language inference,"
-                    + " with the labels entailment and contradiction.") Path path,
+                    + " with the labels entailment and contradiction.")
+            Path path,
             @Setting(required = true, doc = "File with the trained layers of the package summac, such as"
-                    + " summac_conv_vitc_sent_perc_e.bin.") Path weights,
-            @Setting(doc = "Column with the document; empty = the prompt.") String fact,
+                    + " summac_conv_vitc_sent_perc_e.bin.")
+            Path weights,
+            @Setting(doc = "Column with the document; empty = the prompt.")
+            String fact,
             @Setting(value = "percentile", doc = "Bins of the histograms: percentile, or evenN for N bins of equal"
-                    + " width.") String bins,
+                    + " width.")
+            String bins,
             @Setting(value = "e", doc = "Labels that have a histogram: e (entailment), c (contradiction), n (neutral),"
-                    + " or several in this order, such as ec.") String labels,
+                    + " or several in this order, such as ec.")
+            String labels,
             @Setting(value = "mean", doc = "How the scores of the summary's sentences are combined: mean, min, max, or"
-                    + " all three.") Aggregate aggregate,
-            @Setting(value = "auto", doc = "auto, cpu, cuda or cuda:N.") String device) implements RewardSpec {
+                    + " all three.")
+            Aggregate aggregate,
+            @Setting(value = "auto", doc = "auto, cpu, cuda or cuda:N.")
+            String device) implements RewardSpec {
         public Settings {
             String advice = "Use the value with which the weights were trained.";
             new Checks()

@@ -26,9 +26,8 @@ public record TableRow(List<String> values, List<String> chosen, List<String> re
     @SettingGroup("parent")
     public record Reward(
             @Setting(value = "sentence_annotations", doc = "Column with the references, in ToTTo format or as"
-                    + " texts.") String fact)
-            implements
-                RewardFunction {
+                    + " texts.")
+            String fact) implements RewardFunction {
         @Override public Score score(RewardInput input) {
             try {
                 TableRow row = read(input.facts(), fact);

@@ -15,15 +15,27 @@ import dev.hone.reward.Score;
 @SettingGroup("text_metric")
 public record TextMetric(
         @Setting(required = true, doc = "The metric. For TER, where lower values are better, the reward is"
-                + " negative.") Metric metric,
-        @Setting(value = "answer", doc = "Column with the reference, or with a JSON list of references.") String fact)
-        implements
-            RewardFunction {
+                + " negative.")
+        Metric metric,
+        @Setting(value = "answer", doc = "Column with the reference, or with a JSON list of references.")
+        String fact) implements RewardFunction {
     private static final double PERCENT = 100;
 
     /** The available metrics. */
     public enum Metric {
-        BLEU, CHRF, CHRF_PLUS_PLUS, ROUGE_1, ROUGE_2, ROUGE_L, METEOR, TER, ROUGE_LSUM, EXACT_MATCH, F1, METEOR_WORDNET, ROUGE_L_MAX
+        BLEU,
+        CHRF,
+        CHRF_PLUS_PLUS,
+        ROUGE_1,
+        ROUGE_2,
+        ROUGE_L,
+        METEOR,
+        TER,
+        ROUGE_LSUM,
+        EXACT_MATCH,
+        F1,
+        METEOR_WORDNET,
+        ROUGE_L_MAX
     }
 
     @Override public Score score(RewardInput input) {

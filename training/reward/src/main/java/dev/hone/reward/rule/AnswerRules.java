@@ -25,13 +25,15 @@ public final class AnswerRules {
     @SettingGroup("exact_match")
     public record ExactMatch(
             @Setting(value = "answer", doc = "Column with the reference. If it is a JSON list, one match is"
-                    + " sufficient.") String fact,
-            @Setting(value = "true", doc = "Ignore upper and lower case.") boolean ignoreCase,
+                    + " sufficient.")
+            String fact,
+            @Setting(value = "true", doc = "Ignore upper and lower case.")
+            boolean ignoreCase,
             @Setting(value = "false", doc = "Compare only the marked answers of both texts: \\boxed{…}, #### …,"
-                    + " or \"the answer is …\". A text without a mark is compared as a whole.") boolean marked,
-            @Setting(doc = "Read only the text between <TAG> and </TAG>; empty = the whole completion.") String tag)
-            implements
-                RewardFunction {
+                    + " or \"the answer is …\". A text without a mark is compared as a whole.")
+            boolean marked,
+            @Setting(doc = "Read only the text between <TAG> and </TAG>; empty = the whole completion.")
+            String tag) implements RewardFunction {
         @Override public Score score(RewardInput input) {
             List<String> references = References.of(input, fact);
             if (references.isEmpty()) { return References.missing(fact); }
@@ -60,12 +62,14 @@ public final class AnswerRules {
      */
     @SettingGroup("numeric_match")
     public record NumericMatch(
-            @Setting(value = "answer", doc = "Column with the reference.") String fact,
-            @Setting(value = "1e-6", min = 0, doc = "Maximum absolute difference from the reference.") double tolerance,
-            @Setting(value = "0", min = 0, doc = "Maximum difference relative to the reference.") double relativeTolerance,
-            @Setting(doc = "Read only the text between <TAG> and </TAG>; empty = the whole completion.") String tag)
-            implements
-                RewardFunction {
+            @Setting(value = "answer", doc = "Column with the reference.")
+            String fact,
+            @Setting(value = "1e-6", min = 0, doc = "Maximum absolute difference from the reference.")
+            double tolerance,
+            @Setting(value = "0", min = 0, doc = "Maximum difference relative to the reference.")
+            double relativeTolerance,
+            @Setting(doc = "Read only the text between <TAG> and </TAG>; empty = the whole completion.")
+            String tag) implements RewardFunction {
         @Override public Score score(RewardInput input) {
             List<String> references = References.of(input, fact);
             if (references.isEmpty()) { return References.missing(fact); }
@@ -89,11 +93,12 @@ public final class AnswerRules {
      */
     @SettingGroup("regex")
     public record RegexMatch(
-            @Setting(required = true, doc = "Java regular expression; . also matches line breaks.") String pattern,
-            @Setting(value = "false", doc = "Match the whole completion instead of a part.") boolean whole,
-            @Setting(value = "false", doc = "Ignore upper and lower case.") boolean ignoreCase)
-            implements
-                RewardFunction {
+            @Setting(required = true, doc = "Java regular expression; . also matches line breaks.")
+            String pattern,
+            @Setting(value = "false", doc = "Match the whole completion instead of a part.")
+            boolean whole,
+            @Setting(value = "false", doc = "Ignore upper and lower case.")
+            boolean ignoreCase) implements RewardFunction {
         public RegexMatch {
             String wrong = mistake(pattern);
             new Checks().require(wrong.isEmpty(), "pattern", pattern, "a regular expression", wrong).done();
@@ -123,13 +128,15 @@ public final class AnswerRules {
      */
     @SettingGroup("words")
     public record WordList(
-            @Setting(doc = "Wanted words.") List<String> present,
-            @Setting(doc = "Unwanted words.") List<String> forbidden,
+            @Setting(doc = "Wanted words.")
+            List<String> present,
+            @Setting(doc = "Unwanted words.")
+            List<String> forbidden,
             @Setting(doc = "Column with additional required words for each row: one word, or a JSON list; empty ="
-                    + " none.") String fact,
-            @Setting(value = "true", doc = "Ignore upper and lower case.") boolean ignoreCase)
-            implements
-                RewardFunction {
+                    + " none.")
+            String fact,
+            @Setting(value = "true", doc = "Ignore upper and lower case.")
+            boolean ignoreCase) implements RewardFunction {
         public WordList {
             new Checks().require(!present.isEmpty() || !forbidden.isEmpty() || !fact.isEmpty(), "present", present,
                     "some words in present or forbidden, or a column in fact")

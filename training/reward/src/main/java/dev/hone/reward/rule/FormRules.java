@@ -23,11 +23,11 @@ public final class FormRules {
      */
     @SettingGroup("format_tags")
     public record FormatTags(
-            @Setting(value = "think,answer", doc = "Names of the tags, in their order.") List<String> tags,
+            @Setting(value = "think,answer", doc = "Names of the tags, in their order.")
+            List<String> tags,
             @Setting(value = "false", doc = "Give partial credit for a wrong format: 0.5 times the fraction of tags"
-                    + " that are opened and closed exactly once.") boolean partial)
-            implements
-                RewardFunction {
+                    + " that are opened and closed exactly once.")
+            boolean partial) implements RewardFunction {
         private static final double PART = 0.5;
 
         public FormatTags {
@@ -87,9 +87,8 @@ public final class FormRules {
     @SettingGroup("increasing_numbers")
     public record IncreasingNumbers(
             @Setting(value = "20", min = 1, doc = "A completion needs at least half this many words to reach the reward"
-                    + " 1.") int minTokens)
-            implements
-                RewardFunction {
+                    + " 1.")
+            int minTokens) implements RewardFunction {
         private static final Pattern NUMBER = Pattern.compile("[-+]?(?:\\d{1,300}(?:\\.\\d{0,300})?|\\.\\d{1,300})");
 
         @Override public Score score(RewardInput input) {
@@ -108,9 +107,8 @@ public final class FormRules {
      */
     @SettingGroup("dates")
     public record SentencesWithDates(
-            @Setting(value = "false", doc = "Return the share of sentences with a date.") boolean share)
-            implements
-                RewardFunction {
+            @Setting(value = "false", doc = "Return the share of sentences with a date.")
+            boolean share) implements RewardFunction {
         private static final String DAY = "(?:0?[1-9]|[12]\\d|3[01])";
         private static final String MONTH = "(?:0?[1-9]|1[0-2])";
         private static final String YEAR = "(?:1\\d{3}|20\\d{2})";
@@ -142,11 +140,11 @@ public final class FormRules {
     @SettingGroup("reading_ease")
     public record ReadingEase(
             @Setting(value = "0", doc = "Reading ease at or below which the reward is 0. A scientific paper has about"
-                    + " 30.") double min,
+                    + " 30.")
+            double min,
             @Setting(value = "100", doc = "Reading ease at or above which the reward is 1. Plain English has 60 to"
-                    + " 70.") double max)
-            implements
-                RewardFunction {
+                    + " 70.")
+            double max) implements RewardFunction {
         private static final Pattern WORD = Pattern.compile("\\p{IsLatin}[\\p{IsLatin}'’]*(?<=\\p{IsLatin})");
         /** The silent e of made, moved and times, but not the e of table, wanted and boxes. */
         private static final Pattern SILENT = Pattern

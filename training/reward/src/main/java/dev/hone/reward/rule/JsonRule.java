@@ -18,10 +18,10 @@ import tools.jackson.databind.json.JsonMapper;
 @SettingGroup("json")
 public record JsonRule(
         @Setting(doc = "File with a JSON schema, limited to the keywords in docs/rewards.md. Default: any valid"
-                + " JSON.") Optional<Path> schema,
-        @Setting(value = "true", doc = "Also accept JSON in a single block between ``` and ```.") boolean fenced)
-        implements
-            RewardSpec {
+                + " JSON.")
+        Optional<Path> schema,
+        @Setting(value = "true", doc = "Also accept JSON in a single block between ``` and ```.")
+        boolean fenced) implements RewardSpec {
     private static final Pattern FENCE = Pattern.compile("```(?:json)?[ \\t]*\\n(.*)\\n```", Pattern.DOTALL);
     private static final JsonMapper JSON = JsonMapper.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).build();

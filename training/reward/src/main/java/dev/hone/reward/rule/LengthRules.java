@@ -38,10 +38,10 @@ public final class LengthRules {
      */
     @SettingGroup("length")
     public record LengthTarget(
-            @Setting(required = true, min = 1, doc = "Target length.") int target,
-            @Setting(value = "tokens", doc = "Unit of the length.") LengthUnit unit)
-            implements
-                RewardFunction {
+            @Setting(required = true, min = 1, doc = "Target length.")
+            int target,
+            @Setting(value = "tokens", doc = "Unit of the length.")
+            LengthUnit unit) implements RewardFunction {
         @Override public Score score(RewardInput input) {
             return Score.of(Math.max(0, 1 - Math.abs((double) unit.of(input) - target) / target));
         }
@@ -56,16 +56,22 @@ public final class LengthRules {
      */
     @SettingGroup("cosine_scaled")
     public record CosineScaled(
-            @Setting(value = "-1", doc = "Reward of a wrong answer with length 0.") double minValueWrong,
-            @Setting(value = "-0.5", doc = "Reward of a wrong answer with length max_len.") double maxValueWrong,
-            @Setting(value = "0.5", doc = "Reward of a correct answer with length max_len.") double minValueCorrect,
-            @Setting(value = "1", doc = "Reward of a correct answer with length 0.") double maxValueCorrect,
-            @Setting(value = "1000", min = 1, doc = "Length at which the curve ends.") int maxLen,
-            @Setting(value = "tokens", doc = "Unit of the length.") LengthUnit unit,
-            @Setting(value = "true", doc = "Compare numbers instead of texts.") boolean numeric,
-            @Setting(value = "answer", doc = "Column with the reference.") String fact)
-            implements
-                RewardFunction {
+            @Setting(value = "-1", doc = "Reward of a wrong answer with length 0.")
+            double minValueWrong,
+            @Setting(value = "-0.5", doc = "Reward of a wrong answer with length max_len.")
+            double maxValueWrong,
+            @Setting(value = "0.5", doc = "Reward of a correct answer with length max_len.")
+            double minValueCorrect,
+            @Setting(value = "1", doc = "Reward of a correct answer with length 0.")
+            double maxValueCorrect,
+            @Setting(value = "1000", min = 1, doc = "Length at which the curve ends.")
+            int maxLen,
+            @Setting(value = "tokens", doc = "Unit of the length.")
+            LengthUnit unit,
+            @Setting(value = "true", doc = "Compare numbers instead of texts.")
+            boolean numeric,
+            @Setting(value = "answer", doc = "Column with the reference.")
+            String fact) implements RewardFunction {
         private static final double TOLERANCE = 1e-6;
 
         public CosineScaled {
@@ -96,11 +102,11 @@ public final class LengthRules {
     @SettingGroup("soft_overlong_punishment")
     public record SoftOverlongPunishment(
             @Setting(required = true, min = 1, doc = "Length in tokens at which the penalty reaches"
-                    + " -1.") int maxCompletionLen,
+                    + " -1.")
+            int maxCompletionLen,
             @Setting(required = true, min = 0, doc = "Number of tokens before max_completion_len over which the penalty"
-                    + " grows; 0 = no transition.") int softPunishCache)
-            implements
-                RewardFunction {
+                    + " grows; 0 = no transition.")
+            int softPunishCache) implements RewardFunction {
         public SoftOverlongPunishment {
             new Checks().require(softPunishCache <= maxCompletionLen, "soft_punish_cache", softPunishCache,
                     "at most max_completion_len (" + maxCompletionLen + ")").done();
@@ -121,12 +127,13 @@ public final class LengthRules {
      */
     @SettingGroup("repetition_penalty")
     public record RepetitionPenalty(
-            @Setting(value = "3", min = 1, doc = "Length of an n-gram.") int ngramSize,
+            @Setting(value = "3", min = 1, doc = "Length of an n-gram.")
+            int ngramSize,
             @Setting(value = "-1", max = 0, doc = "Penalty that a completely repetitive text"
-                    + " approaches.") double maxPenalty,
-            @Setting(value = "tokens", doc = "Unit of the n-grams: tokens or words (in lower case).") LengthUnit unit)
-            implements
-                RewardFunction {
+                    + " approaches.")
+            double maxPenalty,
+            @Setting(value = "tokens", doc = "Unit of the n-grams: tokens or words (in lower case).")
+            LengthUnit unit) implements RewardFunction {
         public RepetitionPenalty {
             new Checks().require(unit != LengthUnit.CHARACTERS, "unit", unit, "tokens or words").done();
         }

@@ -18,9 +18,8 @@ public final class StepRules {
      */
     @SettingGroup("tag_count")
     public record TagCount(
-            @Setting(value = "think,answer", doc = "Names of the tags, in their order.") List<String> tags)
-            implements
-                RewardFunction {
+            @Setting(value = "think,answer", doc = "Names of the tags, in their order.")
+            List<String> tags) implements RewardFunction {
         public TagCount {
             tags = List.copyOf(tags);
             new Checks().require(!tags.isEmpty(), "tags", tags, "names of tags, without < and >").done();
@@ -44,9 +43,8 @@ public final class StepRules {
     /** The number of marked steps ("Step 1:", list items, "First,") divided by {@code steps}, at most 1. */
     @SettingGroup("reasoning_steps")
     public record ReasoningSteps(
-            @Setting(value = "3", min = 1, doc = "Number of steps needed for the full reward.") int steps)
-            implements
-                RewardFunction {
+            @Setting(value = "3", min = 1, doc = "Number of steps needed for the full reward.")
+            int steps) implements RewardFunction {
         private static final Pattern STEP = Pattern
                 .compile("Step \\d+:|\\A\\d+\\.|\\n[-*]|(?:First|Second|Next|Finally),");
 

@@ -41,7 +41,9 @@ public final class RunLoop {
 
     /** Reason for the end of a run. */
     public enum End {
-        FINISHED, EARLY_STOPPED, INTERRUPTED,
+        FINISHED,
+        EARLY_STOPPED,
+        INTERRUPTED,
         /** The run was stopped by a {@link StepCallback} and has the weights of an earlier checkpoint. */
         ROLLED_BACK
     }

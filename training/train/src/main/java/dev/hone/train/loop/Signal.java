@@ -5,7 +5,8 @@ public enum Signal {
     /** Log-probs of the policy, normalized over the tokens that could be sampled. */
     LOG_PROBS,
     /** Scores of a reward model. */
-    SCORES, ENTROPY,
+    SCORES,
+    ENTROPY,
     /** 1 if the token was the most probable one, otherwise 0. */
     CORRECT,
     /** log Σ π². */
@@ -19,9 +20,14 @@ public enum Signal {
     /** Log-probs of completions that belong to other prompts. */
     MISMATCHED,
     /** Values of the critic before each token. */
-    VALUES, COST_VALUES,
+    VALUES,
+    COST_VALUES,
     /** Distances between the distributions of policy and teacher. */
-    DISTANCES, Q_VALUES, Q_CROSS_ENTROPIES, SECOND_Q_VALUES, SECOND_Q_CROSS_ENTROPIES,
+    DISTANCES,
+    Q_VALUES,
+    Q_CROSS_ENTROPIES,
+    SECOND_Q_VALUES,
+    SECOND_Q_CROSS_ENTROPIES,
     /** Values of the target Q heads, which follow the Q heads slowly. */
     Q_TARGETS
 }

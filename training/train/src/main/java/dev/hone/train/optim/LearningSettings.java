@@ -8,34 +8,52 @@ import dev.hone.config.SettingGroup;
 /** Settings of the optimizer and the learning rate schedule, named as in transformers' TrainingArguments. */
 @SettingGroup("Optimizer and learning rate")
 public record LearningSettings(
-        @Setting(value = "2e-5", min = 0, max = 1000, doc = "Peak learning rate.") double learningRate,
+        @Setting(value = "2e-5", min = 0, max = 1000, doc = "Peak learning rate.")
+        double learningRate,
         @Setting(value = "adamw", doc = "Optimizer: adamw (also adamw_torch, adamw_torch_fused), adamw_8bit"
                 + " (also adamw_bnb_8bit, paged_adamw_8bit), schedule_free_adamw, muon, adam, sgd, adafactor, lion,"
-                + " rmsprop or adagrad.") String optim,
+                + " rmsprop or adagrad.")
+        String optim,
         @Setting(value = "false", doc = "Keep the optimizer state in a memory-mapped file in --out, which can exceed RAM"
-                + " (CPU), or in page-locked host memory, where the CPU updates it (CUDA). Slower, same result.") boolean optimOffload,
-        @Setting(value = "0", min = 0, doc = "Weight decay of matrices and embeddings, not of biases and norms.") double weightDecay,
-        @Setting(value = "0.9", min = 0, below = 1, doc = "Decay rate of the first moment (adamw, adam, lion).") double adamBeta1,
+                + " (CPU), or in page-locked host memory, where the CPU updates it (CUDA). Slower, same result.")
+        boolean optimOffload,
+        @Setting(value = "0", min = 0, doc = "Weight decay of matrices and embeddings, not of biases and norms.")
+        double weightDecay,
+        @Setting(value = "0.9", min = 0, below = 1, doc = "Decay rate of the first moment (adamw, adam, lion).")
+        double adamBeta1,
         @Setting(value = "0.999", min = 0, below = 1, doc = "Decay rate of the second moment (adamw, adam,"
-                + " lion).") double adamBeta2,
-        @Setting(value = "1e-8", above = 0, doc = "Added to the square root of the second moment.") double adamEpsilon,
-        @Setting(value = "0", min = 0, below = 1, doc = "Momentum of sgd.") double momentum,
-        @Setting(value = "false", doc = "Use Nesterov momentum with sgd.") boolean nesterov,
-        @Setting(value = "linear", doc = "Learning rate schedule.") Schedule.Kind lrSchedulerType,
+                + " lion).")
+        double adamBeta2,
+        @Setting(value = "1e-8", above = 0, doc = "Added to the square root of the second moment.")
+        double adamEpsilon,
+        @Setting(value = "0", min = 0, below = 1, doc = "Momentum of sgd.")
+        double momentum,
+        @Setting(value = "false", doc = "Use Nesterov momentum with sgd.")
+        boolean nesterov,
+        @Setting(value = "linear", doc = "Learning rate schedule.")
+        Schedule.Kind lrSchedulerType,
         @Setting(value = "0", min = 0, doc = "Steps in which the learning rate rises from 0; below 1, a share"
-                + " of all steps.") double warmupSteps,
-        @Setting(value = "0", min = 0, max = 1, doc = "Warmup as a share of all steps, if warmup_steps is 0.") double warmupRatio,
+                + " of all steps.")
+        double warmupSteps,
+        @Setting(value = "0", min = 0, max = 1, doc = "Warmup as a share of all steps, if warmup_steps is 0.")
+        double warmupRatio,
         @Setting(doc = "Schedule options, such as min_lr_rate (cosine_with_min_lr), num_cycles, or num_decay_steps"
-                + " (warmup_stable_decay).") Map<String, String> lrSchedulerKwargs,
+                + " (warmup_stable_decay).")
+        Map<String, String> lrSchedulerKwargs,
         @Setting(value = "1", above = 0, max = 1, doc = "Learning rate factor from each layer to the one below. Heads"
-                + " have the full rate, embeddings the lowest.") double layerwiseLrDecay,
+                + " have the full rate, embeddings the lowest.")
+        double layerwiseLrDecay,
         @Setting(value = "0", min = 0, max = 1000, doc = "Learning rate of the score head or of an untied"
-                + " language-model head; 0 = learning_rate.") double headLearningRate,
+                + " language-model head; 0 = learning_rate.")
+        double headLearningRate,
         @Setting(value = "-1", min = -1, doc = "Top layers to train, with the final norm and the head; the rest is"
-                + " frozen, including embeddings and a tied head. -1 = train everything.") int numLayersUnfrozen,
+                + " frozen, including embeddings and a tied head. -1 = train everything.")
+        int numLayersUnfrozen,
         @Setting(value = "0", min = 0, doc = "Random layers to train at a time, with embeddings and heads (LISA, arXiv"
-                + " 2403.17919); 0 = all.") int lisaActivatedLayers,
-        @Setting(value = "20", min = 1, doc = "Steps after which LISA selects new layers.") int lisaIntervalSteps) {
+                + " 2403.17919); 0 = all.")
+        int lisaActivatedLayers,
+        @Setting(value = "20", min = 1, doc = "Steps after which LISA selects new layers.")
+        int lisaIntervalSteps) {
     private static final double MUON_MOMENTUM = 0.95;
 
     public LearningSettings {

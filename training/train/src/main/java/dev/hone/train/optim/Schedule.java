@@ -13,13 +13,15 @@ public interface Schedule {
      * warm-up, linear and from 0 unless noted.
      */
     enum Kind {
-        CONSTANT, CONSTANT_WITH_WARMUP,
+        CONSTANT,
+        CONSTANT_WITH_WARMUP,
         /** Linear decay to 0. */
         LINEAR,
         /** Cosine decay (arXiv 1608.03983); {@code num_cycles} is the number of waves, and 0.5 decays once. */
         COSINE("num_cycles"),
         /** Cosine decay with {@code num_cycles} restarts from the peak. */
-        COSINE_WITH_RESTARTS("num_cycles"), COSINE_WITH_MIN_LR("num_cycles", "min_lr", "min_lr_rate"),
+        COSINE_WITH_RESTARTS("num_cycles"),
+        COSINE_WITH_MIN_LR("num_cycles", "min_lr", "min_lr_rate"),
         /** Polynomial decay to {@code lr_end}, then constant. */
         POLYNOMIAL("lr_end", "power"),
         /**

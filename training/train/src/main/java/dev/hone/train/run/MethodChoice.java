@@ -26,13 +26,21 @@ public final class MethodChoice {
     @SettingGroup("Rewards and teacher")
     public record Given(
             @Setting(aliases = "reward_funcs", doc = "Reward functions, such as numeric_match; docs/rewards.md"
-                    + " lists them.") List<String> reward,
-            @Setting(names = Setting.Names.MODEL, aliases = {"reward_model_path",
-                    "reward_model_name_or_path"}, doc = "Folder of a reward model.") Optional<Path> rewardModel,
-            @Setting(doc = "Environment with tools and a reward; docs/agents.md describes them.") Optional<String> environment,
-            @Setting(names = Setting.Names.MODEL, aliases = "teacher_model_name_or_path", doc = "Folder of a teacher.") Optional<Path> teacherModel,
-            @Setting(doc = "Address of a server with the teacher.") String teacherUrl,
-            @Setting(doc = "Column with a hint for self-distillation: only the teacher's prompt has it.") String privilegedContext) {}
+                    + " lists them.")
+            List<String> reward,
+            @Setting(names = Setting.Names.MODEL, aliases = {
+                    "reward_model_path",
+                    "reward_model_name_or_path"}, doc = "Folder of a reward model.")
+            Optional<Path> rewardModel,
+            @Setting(doc = "Environment with tools and a reward; docs/agents.md describes them.")
+            Optional<String> environment,
+            @Setting(names = Setting.Names.MODEL, aliases = "teacher_model_name_or_path", doc = "Folder of a teacher.")
+            Optional<Path> teacherModel,
+            @Setting(doc = "Address of a server with the teacher.")
+            String teacherUrl,
+            @Setting(doc = "Column with a hint for self-distillation: only the teacher's prompt has it.")
+            String privilegedContext) {
+    }
 
     private MethodChoice() {}
 

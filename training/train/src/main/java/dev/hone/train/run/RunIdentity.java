@@ -159,9 +159,7 @@ record RunIdentity(Map<String, Object> settings, Map<String, Object> data, Map<S
     /** Returns whether the identity has only the number of rows and no digest of them. */
     boolean countsRows() { return content.values().stream().anyMatch(RunIdentity::isCount); }
 
-    private static boolean isCount(@Nullable Object rows) {
-        return rows != null && rows.toString().matches("\\d+ rows");
-    }
+    private static boolean isCount(@Nullable Object rows) { return rows != null && rows.toString().matches("\\d+ rows"); }
 
     private static String count(Object rows) { return rows.toString().replaceFirst(" \\(sha256 .*", ""); }
 

@@ -21,41 +21,64 @@ import dev.hone.model.layer.Quantisation;
 public record AdapterSettings(
         @Setting(value = "full", doc = "Weights to train: full = all; lora = a LoRA adapter; qlora = the same on"
                 + " quantised weights; prompt_tuning = tokens before every sequence; prefix_tuning = their keys and"
-                + " values in each layer.") TrainMode trainMode,
-        @Setting(value = "16", min = 1, doc = "Rank of the adapter matrices.") int loraR,
-        @Setting(value = "32", above = 0, doc = "The adapter's output is multiplied by lora_alpha / lora_r.") double loraAlpha,
-        @Setting(value = "0.05", min = 0, below = 1, doc = "Dropout on the adapter's input.") double loraDropout,
+                + " values in each layer.")
+        TrainMode trainMode,
+        @Setting(value = "16", min = 1, doc = "Rank of the adapter matrices.")
+        int loraR,
+        @Setting(value = "32", above = 0, doc = "The adapter's output is multiplied by lora_alpha / lora_r.")
+        double loraAlpha,
+        @Setting(value = "0.05", min = 0, below = 1, doc = "Dropout on the adapter's input.")
+        double loraDropout,
         @Setting(value = "all-linear", doc = "Modules with an adapter: name endings (q_proj,v_proj), re: with a"
                 + " regular expression for complete names, or all-linear for all projections except the head and expert"
-                + " routers.") List<String> loraTargetModules,
-        @Setting(doc = "Modules to leave out: name endings, or re: with a regular expression.") List<String> loraExcludeModules,
-        @Setting(doc = "Layers with an adapter, counted from 0; empty = all.") List<Integer> loraLayersToTransform,
+                + " routers.")
+        List<String> loraTargetModules,
+        @Setting(doc = "Modules to leave out: name endings, or re: with a regular expression.")
+        List<String> loraExcludeModules,
+        @Setting(doc = "Layers with an adapter, counted from 0; empty = all.")
+        List<Integer> loraLayersToTransform,
         @Setting(doc = "Modules to train completely, by name ending. The score head of a reward model is always"
-                + " trained.") List<String> loraModulesToSave,
-        @Setting(value = "false", doc = "Scale by lora_alpha / √lora_r (arXiv 2312.03732).") boolean useRslora,
+                + " trained.")
+        List<String> loraModulesToSave,
+        @Setting(value = "false", doc = "Scale by lora_alpha / √lora_r (arXiv 2312.03732).")
+        boolean useRslora,
         @Setting(value = "false", doc = "Train the magnitude of each weight row separately (DoRA, arXiv"
-                + " 2402.09353).") boolean useDora,
+                + " 2402.09353).")
+        boolean useDora,
         @Setting(value = "true", doc = "Initial weights: true or gaussian (the model's output does not change"
                 + " at first), pissa (largest singular vectors, arXiv 2404.02948) or pissa_niter_N (the same,"
-                + " approximated in N iterations).") String initLoraWeights,
-        @Setting(doc = "Ranks by a regular expression for the end of a module's name, such as v_proj: 8.") Map<String, String> loraRankPattern,
-        @Setting(doc = "lora_alpha of individual modules, in the same form.") Map<String, String> loraAlphaPattern,
-        @Setting(value = "20", min = 1, doc = "Tokens that prompt_tuning or prefix_tuning learns.") int numVirtualTokens,
+                + " approximated in N iterations).")
+        String initLoraWeights,
+        @Setting(doc = "Ranks by a regular expression for the end of a module's name, such as v_proj: 8.")
+        Map<String, String> loraRankPattern,
+        @Setting(doc = "lora_alpha of individual modules, in the same form.")
+        Map<String, String> loraAlphaPattern,
+        @Setting(value = "20", min = 1, doc = "Tokens that prompt_tuning or prefix_tuning learns.")
+        int numVirtualTokens,
         @Setting(value = "random", doc = "Initial embeddings of prompt_tuning: random has standard deviation 1;"
-                + " sample_vocab copies random tokens.") PromptStart promptTuningInit,
+                + " sample_vocab copies random tokens.")
+        PromptStart promptTuningInit,
         @Setting(doc = "Initial text for prompt_tuning_init text; its tokens are repeated or cut to"
-                + " num_virtual_tokens.") Optional<String> promptTuningInitText,
+                + " num_virtual_tokens.")
+        Optional<String> promptTuningInitText,
         @Setting(value = "false", doc = "Compute the keys and values of prefix_tuning with a two-layer network, which"
-                + " is not saved.") boolean prefixProjection,
-        @Setting(value = "0", min = 0, doc = "Hidden size of this network; 0 = total size of the key heads.") int encoderHiddenSize,
-        @Setting(names = Setting.Names.MODEL, doc = "Saved adapter to continue from, with its type and settings.") Optional<Path> adapter,
+                + " is not saved.")
+        boolean prefixProjection,
+        @Setting(value = "0", min = 0, doc = "Hidden size of this network; 0 = total size of the key heads.")
+        int encoderHiddenSize,
+        @Setting(names = Setting.Names.MODEL, doc = "Saved adapter to continue from, with its type and settings.")
+        Optional<Path> adapter,
         @Setting(value = "nf4", aliases = "bnb_4bit_quant_type", doc = "Format of the frozen weights with"
-                + " qlora: nf4 (4 bits), int8, or stored (the blocks of a GGUF file; CPU only).") Codes quantisation,
+                + " qlora: nf4 (4 bits), int8, or stored (the blocks of a GGUF file; CPU only).")
+        Codes quantisation,
         @Setting(value = "true", aliases = {
                 "bnb_4bit_use_double_quant",
-                "use_bnb_nested_quant"}, doc = "Quantise the scales of nf4 as well.") boolean doubleQuant,
-        @Setting(value = "64", min = 32, max = 4096, doc = "Weights per nf4 scale; a power of two.") int quantBlockSize,
-        @Setting(value = "false", aliases = "save_merged", doc = "Merge the adapter and save a complete model.") boolean mergeAdapter) {
+                "use_bnb_nested_quant"}, doc = "Quantise the scales of nf4 as well.")
+        boolean doubleQuant,
+        @Setting(value = "64", min = 32, max = 4096, doc = "Weights per nf4 scale; a power of two.")
+        int quantBlockSize,
+        @Setting(value = "false", aliases = "save_merged", doc = "Merge the adapter and save a complete model.")
+        boolean mergeAdapter) {
     /** Formats of frozen matrices. */
     public enum Codes {
         NF4, INT8, STORED

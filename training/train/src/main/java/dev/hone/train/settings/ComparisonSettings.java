@@ -9,23 +9,33 @@ import dev.hone.config.SettingGroup;
 @SettingGroup("Evaluation")
 public record ComparisonSettings(
         @Setting(names = Setting.Names.MODEL, doc = "Folder of a second model that answers the same prompts,"
-                + " such as the model before training.") Optional<Path> before,
-        @Setting(required = true, doc = "Folder for evaluation.json and answers.jsonl.") Path out,
+                + " such as the model before training.")
+        Optional<Path> before,
+        @Setting(required = true, doc = "Folder for evaluation.json and answers.jsonl.")
+        Path out,
         @Setting(value = "256", min = 1, aliases = {
                 "max_new_tokens",
-                "response_length"}, doc = "Maximum tokens per completion.") int maxCompletionLength,
-        @Setting(value = "0", min = 0, doc = "Sampling temperature; 0 = always the most probable token.") double temperature,
-        @Setting(value = "0", min = 0, doc = "Maximum number of prompts, from the first one; 0 = all.") int maxSamples,
-        @Setting(value = "42", doc = "Seed of the sampling, the same for both models.") long seed) {
+                "response_length"}, doc = "Maximum tokens per completion.")
+        int maxCompletionLength,
+        @Setting(value = "0", min = 0, doc = "Sampling temperature; 0 = always the most probable token.")
+        double temperature,
+        @Setting(value = "0", min = 0, doc = "Maximum number of prompts, from the first one; 0 = all.")
+        int maxSamples,
+        @Setting(value = "42", doc = "Seed of the sampling, the same for both models.")
+        long seed) {
     /** Questions that the model answers at each evaluation during training. */
     @SettingGroup("Questions during training")
     public record Questions(
             @Setting(names = Setting.Names.DATASET, doc = "Questions with expected answers for each evaluation."
-                    + " metric_for_best_model can name their scores, such as eval_exact_match.") List<String> evalQuestions,
+                    + " metric_for_best_model can name their scores, such as eval_exact_match.")
+            List<String> evalQuestions,
             @Setting(doc = "Checks of these answers, as in reward of hone evaluate. Default: exact_match, if eval_metrics"
-                    + " is empty.") List<String> evalReward,
-            @Setting(doc = "Text metrics of these answers, as in metrics of hone evaluate, such as bleu or rouge_l.") List<String> evalMetrics,
-            @Setting(value = "256", min = 1, doc = "Maximum tokens per answer.") int evalMaxCompletionLength) {
+                    + " is empty.")
+            List<String> evalReward,
+            @Setting(doc = "Text metrics of these answers, as in metrics of hone evaluate, such as bleu or rouge_l.")
+            List<String> evalMetrics,
+            @Setting(value = "256", min = 1, doc = "Maximum tokens per answer.")
+            int evalMaxCompletionLength) {
         public Questions {
             evalQuestions = List.copyOf(evalQuestions);
             evalReward = List.copyOf(evalReward);

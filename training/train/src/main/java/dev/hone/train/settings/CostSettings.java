@@ -10,12 +10,16 @@ import dev.hone.reward.registry.RewardRules;
 /** Costs of completions, for methods that limit the cost while they maximise the reward. */
 @SettingGroup("Costs")
 public record CostSettings(
-        @Setting(doc = "Cost functions, in the same form as reward. Costs above threshold are too high.") List<String> cost,
-        @Setting(names = Setting.Names.MODEL, aliases = "cost_model_path", doc = "Cost model, used in addition to cost.") Optional<Path> costModel,
+        @Setting(doc = "Cost functions, in the same form as reward. Costs above threshold are too high.")
+        List<String> cost,
+        @Setting(names = Setting.Names.MODEL, aliases = "cost_model_path", doc = "Cost model, used in addition to cost.")
+        Optional<Path> costModel,
         @Setting(value = "", min = 0, doc = "Use the reward R - cost_penalty * C with a single critic. Default:"
-                + " a multiplier that adapts to threshold, with a separate critic for costs.") Optional<Double> costPenalty,
+                + " a multiplier that adapts to threshold, with a separate critic for costs.")
+        Optional<Double> costPenalty,
         @Setting(names = Setting.Names.MODEL, doc = "Initial model of a separate cost critic, such as the cost model."
-                + " Default: the policy's model with a new head.") Optional<Path> costValueModel) {
+                + " Default: the policy's model with a new head.")
+        Optional<Path> costValueModel) {
     public CostSettings {
         cost = List.copyOf(cost);
         new Checks().require(costPenalty.isEmpty() || costValueModel.isEmpty(), "cost_value_model", costValueModel,

@@ -19,12 +19,19 @@ import dev.hone.config.Setting;
  * @param priority column with a number for each row: a row with 2 is sampled twice as often as a row with 1
  * @param priorityScale exponent of the priority; 0 = equal priorities (arXiv 1511.05952, eq. 1, α)
  */
-public record DataPart(@Setting(required = true, doc = "File, folder or glob.") String path,
-        @Setting(value = "1", above = 0, max = 1000, doc = "Share of the rows in an epoch.") double share,
-        @Setting(value = "0", min = 0, doc = "Maximum number of rows in an epoch; 0 = no limit.") int size,
-        @Setting(above = 0, doc = "Share of an epoch, relative to the weights of the other data sets.") Optional<Double> weight,
-        @Setting(doc = "Column with the relative sampling frequency of each row.") String priority,
-        @Setting(value = "1", min = 0, doc = "Exponent of the priority.") double priorityScale) {
+public record DataPart(
+        @Setting(required = true, doc = "File, folder or glob.")
+        String path,
+        @Setting(value = "1", above = 0, max = 1000, doc = "Share of the rows in an epoch.")
+        double share,
+        @Setting(value = "0", min = 0, doc = "Maximum number of rows in an epoch; 0 = no limit.")
+        int size,
+        @Setting(above = 0, doc = "Share of an epoch, relative to the weights of the other data sets.")
+        Optional<Double> weight,
+        @Setting(doc = "Column with the relative sampling frequency of each row.")
+        String priority,
+        @Setting(value = "1", min = 0, doc = "Exponent of the priority.")
+        double priorityScale) {
     public DataPart {
         new Checks().require(priorityScale == 1 || !priority.isEmpty(), "priority_scale", priorityScale,
                 "a priority column as well", "Name the column: priority=COLUMN.").done();

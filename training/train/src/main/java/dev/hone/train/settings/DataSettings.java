@@ -23,32 +23,52 @@ public record DataSettings(
         @Setting(names = Setting.Names.DATASET, required = true, aliases = {
                 "dataset_name", "dataset"}, doc = "Files, folders or globs: .jsonl, .json, .csv, .parquet, also as .gz"
                         + " or .zst. Options select the rows of an epoch: (share=0.2), (size=1000), (weight=2),"
-                        + " (priority=COLUMN).") List<String> data,
-        @Setting(names = Setting.Names.DATASET, doc = "Files for evaluation; empty = eval_split of the data.") List<String> evalData,
-        @Setting(value = "0", min = 0, doc = "Number of rows to hold out for evaluation; below 1, a share.") double evalSplit,
-        @Setting(doc = "Column with complete texts; empty = detected.") String datasetTextField,
-        @Setting(doc = "Column with lists of messages; empty = detected.") String messagesField,
-        @Setting(doc = "Column with prompts; empty = detected.") String promptField,
-        @Setting(doc = "Column with completions; empty = detected.") String completionField,
+                        + " (priority=COLUMN).")
+        List<String> data,
+        @Setting(names = Setting.Names.DATASET, doc = "Files for evaluation; empty = eval_split of the data.")
+        List<String> evalData,
+        @Setting(value = "0", min = 0, doc = "Number of rows to hold out for evaluation; below 1, a share.")
+        double evalSplit,
+        @Setting(doc = "Column with complete texts; empty = detected.")
+        String datasetTextField,
+        @Setting(doc = "Column with lists of messages; empty = detected.")
+        String messagesField,
+        @Setting(doc = "Column with prompts; empty = detected.")
+        String promptField,
+        @Setting(doc = "Column with completions; empty = detected.")
+        String completionField,
         @Setting(value = "auto", doc = "Turn markers in a text column: hh (\\n\\nHuman: …), hashes (###Human: …), none,"
-                + " or auto to detect them if there is a chat template.") DialogueFormat dialogueFormat,
-        @Setting(value = "false", doc = "Skip and count unusable rows instead of stopping.") boolean skipBadRows,
+                + " or auto to detect them if there is a chat template.")
+        DialogueFormat dialogueFormat,
+        @Setting(value = "false", doc = "Skip and count unusable rows instead of stopping.")
+        boolean skipBadRows,
         @Setting(files = true, aliases = "chat_template_path", doc = "Chat template: a built-in name, a .jinja"
-                + " file, or none for plain text; empty = the model's template.") String chatTemplate,
-        @Setting(doc = "System message for dialogues and prompts that have none.") String systemPrompt,
+                + " file, or none for plain text; empty = the model's template.")
+        String chatTemplate,
+        @Setting(doc = "System message for dialogues and prompts that have none.")
+        String systemPrompt,
         @Setting(value = "1024", min = 2, aliases = "max_seq_length", doc = "Maximum tokens per row; longer rows are"
-                + " truncated.") int maxLength,
-        @Setting(value = "keep_start", doc = "Part of a long row to keep.") Truncation truncationMode,
-        @Setting(doc = "Compute the loss only on the last reply. Default: true for prompt-completion data.") Optional<Boolean> completionOnlyLoss,
-        @Setting(doc = "Compute the loss only on assistant messages. Default: true for dialogues.") Optional<Boolean> assistantOnlyLoss,
+                + " truncated.")
+        int maxLength,
+        @Setting(value = "keep_start", doc = "Part of a long row to keep.")
+        Truncation truncationMode,
+        @Setting(doc = "Compute the loss only on the last reply. Default: true for prompt-completion data.")
+        Optional<Boolean> completionOnlyLoss,
+        @Setting(doc = "Compute the loss only on assistant messages. Default: true for dialogues.")
+        Optional<Boolean> assistantOnlyLoss,
         @Setting(value = "false", doc = "Pack several rows into one sequence of max_length tokens. Attention"
-                + " does not cross row boundaries.") boolean packing,
+                + " does not cross row boundaries.")
+        boolean packing,
         @Setting(value = "bfd", doc = "bfd = best fit, truncating long rows; bfd_split = best fit, splitting long rows;"
-                + " wrapped = concatenate all rows and cut every max_length tokens.") dev.hone.text.encode.Packing packingStrategy,
-        @Setting(value = "true", doc = "Shuffle the rows in each epoch.") boolean shuffleDataset,
+                + " wrapped = concatenate all rows and cut every max_length tokens.")
+        dev.hone.text.encode.Packing packingStrategy,
+        @Setting(value = "true", doc = "Shuffle the rows in each epoch.")
+        boolean shuffleDataset,
         @Setting(doc = "Columns, message fields or labels to write before each reply, such as quality, so that you can"
-                + " request them when generating. length is computed from the reply.") List<String> properties,
-        @Setting(value = "0.5", min = 0, below = 1, doc = "Probability of leaving out a property.") double propertyDropout) {
+                + " request them when generating. length is computed from the reply.")
+        List<String> properties,
+        @Setting(value = "0.5", min = 0, below = 1, doc = "Probability of leaving out a property.")
+        double propertyDropout) {
     public DataSettings {
         new Checks()
                 .require(evalData.isEmpty() || evalSplit == 0, "eval_split", evalSplit + " together with eval_data",

@@ -11,4 +11,5 @@ import dev.hone.config.SettingGroup;
  */
 @SettingGroup("Reference model")
 public record FrozenReference(
-        @Setting(names = Setting.Names.MODEL, doc = "Reference model. Default: the model before the first step.") Optional<Path> refModel) {}
+        @Setting(names = Setting.Names.MODEL, doc = "Reference model. Default: the model before the first step.")
+        Optional<Path> refModel) {}

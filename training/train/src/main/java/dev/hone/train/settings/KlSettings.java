@@ -9,12 +9,16 @@ import dev.hone.objective.advantage.KlController;
 public record KlSettings(
         @Setting(value = "0.05", min = 0, aliases = {
                 "init_kl_coef", "beta"}, doc = "Weight of the KL penalty in the rewards; 0 = no reference model"
-                        + " is loaded.") double klCoef,
+                        + " is loaded.")
+        double klCoef,
         @Setting(value = "0", min = 0, doc = "Target KL divergence from the reference model, in nats per completion, to"
-                + " which kl_coef adapts; 0 = constant kl_coef.") double klTarget,
+                + " which kl_coef adapts; 0 = constant kl_coef.")
+        double klTarget,
         @Setting(value = "10000", above = 0, doc = "Completions over which kl_coef changes by 20 %, if the KL"
-                + " divergence is at least 20 % off target.") double klHorizon,
+                + " divergence is at least 20 % off target.")
+        double klHorizon,
         @Setting(value = "0", min = 0, doc = "Above this KL divergence from the reference model, in nats per"
-                + " completion, the run restores its last good checkpoint and ends. 0 = no limit.") double klLimit) {
+                + " completion, the run restores its last good checkpoint and ends. 0 = no limit.")
+        double klLimit) {
     public KlController controller() { return new KlController(klCoef, klTarget, klHorizon); }
 }

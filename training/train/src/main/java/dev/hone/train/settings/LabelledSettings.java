@@ -20,16 +20,23 @@ public record LabelledSettings(
         @Setting(doc = "Columns by role, such as chosen=better_answer or prompt=context+question; other columns are"
                 + " detected. Roles: prompt, system, tools, history, chosen, rejected, margin, reference, completion,"
                 + " label, answers, scores, ranks, best, score, prefix, steps, labels, first, second, better, safer,"
-                + " first_better, first_safer, first_safe, second_safe.") Map<String, String> columns,
+                + " first_better, first_safer, first_safe, second_safe.")
+        Map<String, String> columns,
         @Setting(value = "false", doc = "Skip and count rows that exceed max_length even with a shortened prompt,"
-                + " instead of stopping. Completions are never truncated.") boolean skipLongRows,
+                + " instead of stopping. Completions are never truncated.")
+        boolean skipLongRows,
         @Setting(value = "max_random", doc = "Pair from a scored list: random = any two, max_min = best and worst,"
-                + " max_max = the best two, max_random = the best and any other.") PairOptions.Choice pairChoice,
-        @Setting(value = "42", doc = "Seed of the random choice of pairs.") long pairSeed,
-        @Setting(value = "0", doc = "Subtracted from a completion's score per character.") double lengthPenalty,
-        @Setting(value = "1", doc = "Margin of a pair from a scored list, per unit of score difference.") double marginScale,
+                + " max_max = the best two, max_random = the best and any other.")
+        PairOptions.Choice pairChoice,
+        @Setting(value = "42", doc = "Seed of the random choice of pairs.")
+        long pairSeed,
+        @Setting(value = "0", doc = "Subtracted from a completion's score per character.")
+        double lengthPenalty,
+        @Setting(value = "1", doc = "Margin of a pair from a scored list, per unit of score difference.")
+        double marginScale,
         @Setting(value = "\\n", doc = "Text after each step of a solution; its last token carries the label."
-                + " \\n is a line break, \\t a tab.") String stepSeparator) {
+                + " \\n is a line break, \\t a tab.")
+        String stepSeparator) {
     private static final String SEPARATOR = "\\n";
 
     public LabelledSettings {

@@ -13,12 +13,16 @@ import dev.hone.tensor.Device;
 @SettingGroup("Model")
 public record ModelSettings(
         @Setting(names = Setting.Names.MODEL, required = true, aliases = "model_name_or_path", doc = "Model folder in"
-                + " Hugging Face format, GGUF file, or adapter folder that names its base model.") Path model,
+                + " Hugging Face format, GGUF file, or adapter folder that names its base model.")
+        Path model,
         @Setting(value = "auto", aliases = "torch_dtype", doc = "Number type: auto = the fastest for the device; bf16"
-                + " also keeps trained weights in float32; fp64 is slow, for comparing runs.") ComputeDType dtype,
-        @Setting(value = "auto", doc = "Device: auto, cpu, cuda or cuda:N.") String device,
+                + " also keeps trained weights in float32; fp64 is slow, for comparing runs.")
+        ComputeDType dtype,
+        @Setting(value = "auto", doc = "Device: auto, cpu, cuda or cuda:N.")
+        String device,
         @Setting(value = "0", min = 0, doc = "CPU threads per operation, at most one per processor; 0 = the"
-                + " number of physical cores.") int threads) {
+                + " number of physical cores.")
+        int threads) {
     public ModelSettings { if (!device.equals("auto")) { Device.parse(device); } }
 
     /**

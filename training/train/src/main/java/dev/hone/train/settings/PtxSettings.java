@@ -11,8 +11,11 @@ import dev.hone.config.SettingGroup;
 @SettingGroup("Demonstrations in addition to rewards (PPO-ptx)")
 public record PtxSettings(
         @Setting(names = Setting.Names.DATASET, doc = "Demonstrations to train on in each step, in the format of hone"
-                + " sft.") List<String> ptxData,
-        @Setting(value = "1", above = 0, doc = "Weight of their loss, which is in nats per trained token.") double ptxCoef,
-        @Setting(value = "8", min = 1, doc = "Demonstrations per step.") int ptxBatchSize) {
+                + " sft.")
+        List<String> ptxData,
+        @Setting(value = "1", above = 0, doc = "Weight of their loss, which is in nats per trained token.")
+        double ptxCoef,
+        @Setting(value = "8", min = 1, doc = "Demonstrations per step.")
+        int ptxBatchSize) {
     public PtxSettings { ptxData = List.copyOf(ptxData); }
 }

@@ -7,6 +7,8 @@ import dev.hone.config.SettingGroup;
 /** The reference model for training on preferences. */
 @SettingGroup("Reference model")
 public record ReferenceSettings(
-        @Setting(names = Setting.Names.MODEL, doc = "Reference model. Default: the model before the first step.") Optional<Path> refModel,
+        @Setting(names = Setting.Names.MODEL, doc = "Reference model. Default: the model before the first step.")
+        Optional<Path> refModel,
         @Setting(doc = "Folder that caches reference log-probs for runs with the same reference model and rows."
-                + " Default: reference/ in --out.") Optional<Path> referenceCache) {}
+                + " Default: reference/ in --out.")
+        Optional<Path> referenceCache) {}

@@ -14,20 +14,28 @@ import dev.hone.reward.registry.RewardRules;
 @SettingGroup("Rewards")
 public record RewardSettings(
         @Setting(aliases = "reward_funcs", doc = "Reward functions with options and weights, such as"
-                + " numeric_match:2, length(target=50):0.1; docs/rewards.md lists them.") List<String> reward,
+                + " numeric_match:2, length(target=50):0.1; docs/rewards.md lists them.")
+        List<String> reward,
         @Setting(names = Setting.Names.MODEL, aliases = {
                 "reward_model_path",
-                "reward_model_name_or_path"}, doc = "Reward model, used in addition to reward.") Optional<Path> rewardModel,
+                "reward_model_name_or_path"}, doc = "Reward model, used in addition to reward.")
+        Optional<Path> rewardModel,
         @Setting(doc = "Weights of the reward model and the reward functions, in this order; they multiply the"
-                + " weights in reward. Empty = 1 each.") List<Double> rewardWeights,
-        @Setting(value = "10", above = 0, doc = "Maximum seconds per reward and completion.") double rewardTimeout,
+                + " weights in reward. Empty = 1 each.")
+        List<Double> rewardWeights,
+        @Setting(value = "10", above = 0, doc = "Maximum seconds per reward and completion.")
+        double rewardTimeout,
         @Setting(value = "leave_out", doc = "If only some rewards can score a completion, leave it out or add up these"
-                + " rewards.") MissingScores missingScores,
+                + " rewards.")
+        MissingScores missingScores,
         @Setting(value = "false", doc = "Divide rewards by the standard deviation of all rewards so far,"
-                + " without subtracting the mean (trlX's scale_reward: running).") boolean scaleRewardsRunning,
-        @Setting(names = Setting.Names.DATASET, doc = "Preference pairs that test the reward model before training.") List<String> gateData,
+                + " without subtracting the mean (trlX's scale_reward: running).")
+        boolean scaleRewardsRunning,
+        @Setting(names = Setting.Names.DATASET, doc = "Preference pairs that test the reward model before training.")
+        List<String> gateData,
         @Setting(value = "0.6", above = 0, max = 1, doc = "Training starts only if the reward model orders at least"
-                + " this share of gate_data correctly.") double gateAccuracy) {
+                + " this share of gate_data correctly.")
+        double gateAccuracy) {
     public RewardSettings {
         reward = List.copyOf(reward);
         rewardWeights = List.copyOf(rewardWeights);

@@ -9,46 +9,71 @@ import dev.hone.config.SettingGroup;
 @SettingGroup("Run")
 public record RunSettings(
         @Setting(required = true, aliases = "output_dir", doc = "Folder of the run: model, checkpoints, metrics"
-                + " and report.") Path out,
+                + " and report.")
+        Path out,
         @Setting(value = "false", aliases = "resume_from_checkpoint", doc = "Continue from the latest valid"
-                + " checkpoint in --out.") boolean resume,
+                + " checkpoint in --out.")
+        boolean resume,
         @Setting(value = "false", doc = "Resume even if settings or data have changed since the checkpoint, which"
-                + " changes the result.") boolean resumeAnyway,
+                + " changes the result.")
+        boolean resumeAnyway,
         @Setting(value = "false", aliases = "overwrite_output_dir", doc = "Delete an earlier run's files in --out and"
-                + " start again. Other files stay.") boolean overwrite,
+                + " start again. Other files stay.")
+        boolean overwrite,
         @Setting(value = "0", min = 0, doc = "Stop with a checkpoint after this step; below 1, a share of the run; 0 ="
-                + " never. The learning rate schedule is unchanged; continue with --resume and another stop_at.") double stopAt,
+                + " never. The learning rate schedule is unchanged; continue with --resume and another stop_at.")
+        double stopAt,
         @Setting(value = "steps", doc = "When to write checkpoints: every save_steps, after each epoch, or only at the"
-                + " end and on Ctrl-C (no). The best checkpoint is always written.") Rhythm saveStrategy,
+                + " end and on Ctrl-C (no). The best checkpoint is always written.")
+        Rhythm saveStrategy,
         @Setting(value = "500", min = 0, doc = "Steps between checkpoints; below 1, a share of the run; 0 ="
-                + " same as save_strategy no.") double saveSteps,
-        @Setting(value = "2", min = 1, doc = "Checkpoints to keep, in addition to the best one.") int saveTotalLimit,
-        @Setting(value = "fp32", doc = "Number type of the saved model.") SavedDType saveDtype,
-        @Setting(value = "5", min = 1e-6, doc = "Maximum size of a model file in GB.") double maxShardSize,
+                + " same as save_strategy no.")
+        double saveSteps,
+        @Setting(value = "2", min = 1, doc = "Checkpoints to keep, in addition to the best one.")
+        int saveTotalLimit,
+        @Setting(value = "fp32", doc = "Number type of the saved model.")
+        SavedDType saveDtype,
+        @Setting(value = "5", min = 1e-6, doc = "Maximum size of a model file in GB.")
+        double maxShardSize,
         @Setting(value = "steps", doc = "When to write mean metrics to metrics.jsonl: every logging_steps, after each"
-                + " epoch, or only at the first and last step (no).") Rhythm loggingStrategy,
+                + " epoch, or only at the first and last step (no).")
+        Rhythm loggingStrategy,
         @Setting(value = "10", above = 0, doc = "Steps between rows of metrics.jsonl; below 1, a share of the"
-                + " run.") double loggingSteps,
+                + " run.")
+        double loggingSteps,
         @Setting(aliases = "evaluation_strategy", doc = "When to evaluate. Default: every eval_steps if set, otherwise"
-                + " after each epoch.") Optional<Rhythm> evalStrategy,
+                + " after each epoch.")
+        Optional<Rhythm> evalStrategy,
         @Setting(value = "0", min = 0, doc = "Steps between evaluations; below 1, a share of the run; 0 ="
-                + " logging_steps.") double evalSteps,
-        @Setting(value = "true", doc = "Evaluate before the first step.") boolean evalOnStart,
+                + " logging_steps.")
+        double evalSteps,
+        @Setting(value = "true", doc = "Evaluate before the first step.")
+        boolean evalOnStart,
         @Setting(doc = "Metric that selects the best checkpoint, such as eval_reward. Default: eval_loss, or the reward"
-                + " if the policy generates completions.") Optional<String> metricForBestModel,
+                + " if the policy generates completions.")
+        Optional<String> metricForBestModel,
         @Setting(doc = "Whether higher values of metric_for_best_model are better. Default: true, unless its name"
-                + " ends with loss or perplexity, or is ter.") Optional<Boolean> greaterIsBetter,
+                + " ends with loss or perplexity, or is ter.")
+        Optional<Boolean> greaterIsBetter,
         @Setting(value = "0", min = 0, doc = "Stop after this many evaluations without a better"
-                + " metric_for_best_model; 0 = never.") int earlyStoppingPatience,
-        @Setting(value = "0", min = 0, doc = "Minimum improvement that counts as better.") double earlyStoppingThreshold,
-        @Setting(value = "true", doc = "Save the weights of the best evaluation, if any, instead of the last weights.") boolean loadBestModelAtEnd,
+                + " metric_for_best_model; 0 = never.")
+        int earlyStoppingPatience,
+        @Setting(value = "0", min = 0, doc = "Minimum improvement that counts as better.")
+        double earlyStoppingThreshold,
+        @Setting(value = "true", doc = "Save the weights of the best evaluation, if any, instead of the last weights.")
+        boolean loadBestModelAtEnd,
         @Setting(value = "3", min = 0, doc = "Number of prompts for which the report compares completions before and"
-                + " after training.") int samples,
-        @Setting(value = "true", doc = "Write TensorBoard event files.") boolean tensorboard,
+                + " after training.")
+        int samples,
+        @Setting(value = "true", doc = "Write TensorBoard event files.")
+        boolean tensorboard,
         @Setting(doc = "Experiment trackers: mlflow, wandb, trackio; all = every configured one; none = no TensorBoard"
-                + " files either.") List<String> reportTo,
-        @Setting(doc = "Project or experiment in the trackers. Default: hone, or the tracker's environment variable.") Optional<String> project,
-        @Setting(doc = "Run name in the trackers. Default: the name of --out.") Optional<String> runName) {
+                + " files either.")
+        List<String> reportTo,
+        @Setting(doc = "Project or experiment in the trackers. Default: hone, or the tracker's environment variable.")
+        Optional<String> project,
+        @Setting(doc = "Run name in the trackers. Default: the name of --out.")
+        Optional<String> runName) {
     public RunSettings {
         reportTo = List.copyOf(reportTo);
         new Checks().require(!(resume && overwrite), "overwrite", "true together with resume",

@@ -10,13 +10,19 @@ import dev.hone.reward.judge.HttpService;
 public record TeacherServer(
         @Setting(doc = "OpenAI-compatible API of the teacher, such as http://host:8000/v1, instead of teacher_model."
                 + " The teacher must have the student's tokenizer, and the server must return log-probs of prompts, as"
-                + " vLLM does.") String teacherUrl,
-        @Setting(doc = "Name of the teacher on the server.") String teacherName,
-        @Setting(doc = "Environment variable with the server's API key (bearer token); empty = no key.") String teacherTokenEnv,
-        @Setting(value = "60", above = 0, doc = "Seconds before a request is retried.") double teacherTimeout,
+                + " vLLM does.")
+        String teacherUrl,
+        @Setting(doc = "Name of the teacher on the server.")
+        String teacherName,
+        @Setting(doc = "Environment variable with the server's API key (bearer token); empty = no key.")
+        String teacherTokenEnv,
+        @Setting(value = "60", above = 0, doc = "Seconds before a request is retried.")
+        double teacherTimeout,
         @Setting(value = "5", min = 0, max = 100, doc = "Number of retries; the wait doubles each time. After"
-                + " the last one the run ends with a checkpoint.") int teacherRetries,
-        @Setting(value = "8", min = 1, doc = "Maximum number of parallel requests.") int teacherConcurrency) {
+                + " the last one the run ends with a checkpoint.")
+        int teacherRetries,
+        @Setting(value = "8", min = 1, doc = "Maximum number of parallel requests.")
+        int teacherConcurrency) {
     private static final int MOST_BYTES = 256 << 20;
 
     public TeacherServer {

@@ -15,29 +15,43 @@ import dev.hone.tensor.ComputeDType;
 public record TeacherSettings(
         @Setting(names = Setting.Names.MODEL, aliases = "teacher_model_name_or_path", doc = "Model or adapter of the"
                 + " teacher, which must have the student's tokenizer. Default: the initial model itself, with"
-                + " privileged_context in its prompt.") Optional<Path> teacherModel,
-        @Setting(value = "auto", doc = "Number type of the teacher; auto = same as the student.") ComputeDType teacherDtype,
-        @Setting(value = "none", doc = "Format of the teacher's weights; nf4, int8 and stored are as in quantisation.") Quantisation.Kind teacherQuantisation,
+                + " privileged_context in its prompt.")
+        Optional<Path> teacherModel,
+        @Setting(value = "auto", doc = "Number type of the teacher; auto = same as the student.")
+        ComputeDType teacherDtype,
+        @Setting(value = "none", doc = "Format of the teacher's weights; nf4, int8 and stored are as in quantisation.")
+        Quantisation.Kind teacherQuantisation,
         @Setting(value = "0", min = 0, doc = "Compare the teacher's k most probable tokens, and the rest as one class;"
                 + " 0 = all. The values are cached, so the teacher needs no memory during training; this requires"
                 + " lmbda 0 and seq_kd false. With teacher_url: tokens to request per position in addition to the"
-                + " actual one, for all completions.") int teacherTopK,
+                + " actual one, for all completions.")
+        int teacherTopK,
         @Setting(doc = "Folder that caches the values of teacher_top_k for runs with the same teacher and rows."
-                + " Default: reference/ in --out.") Optional<Path> teacherCache,
+                + " Default: reference/ in --out.")
+        Optional<Path> teacherCache,
         @Setting(value = "0.5", min = 0, max = 1, doc = "Share of the steps on the student's completions (on-policy);"
-                + " the other steps use the data's.") double lmbda,
+                + " the other steps use the data's.")
+        double lmbda,
         @Setting(value = "false", doc = "In the other steps, train on the teacher's completions (sequence-level"
-                + " distillation).") boolean seqKd,
-        @Setting(value = "0.9", above = 0, doc = "Sampling temperature.") double temperature,
+                + " distillation).")
+        boolean seqKd,
+        @Setting(value = "0.9", above = 0, doc = "Sampling temperature.")
+        double temperature,
         @Setting(value = "128", min = 1, aliases = "max_completion_length", doc = "Maximum tokens per generated"
-                + " completion.") int maxNewTokens,
-        @Setting(doc = "Column that only the teacher sees, such as a hint or the solution.") String privilegedContext,
+                + " completion.")
+        int maxNewTokens,
+        @Setting(doc = "Column that only the teacher sees, such as a hint or the solution.")
+        String privilegedContext,
         @Setting(value = TeacherSettings.PROMPT, doc = "The teacher's prompt, with {prompt} and {privileged_context};"
-                + " \\n is a line break.") String teacherPromptTemplate,
+                + " \\n is a line break.")
+        String teacherPromptTemplate,
         @Setting(value = "0", min = 0, max = 1, doc = "Without teacher_model: share of the student's weights in each"
-                + " update of the teacher; 0 = a fixed teacher.") double teacherUpdateRate,
-        @Setting(value = "1", min = 1, doc = "Steps between updates of the teacher.") int teacherSyncSteps,
-        @Setting(value = "1", min = 1, doc = "Steps that use the same generated completions.") int numIterations) {
+                + " update of the teacher; 0 = a fixed teacher.")
+        double teacherUpdateRate,
+        @Setting(value = "1", min = 1, doc = "Steps between updates of the teacher.")
+        int teacherSyncSteps,
+        @Setting(value = "1", min = 1, doc = "Steps that use the same generated completions.")
+        int numIterations) {
     static final String PROMPT = "{prompt}\\n\\n{privileged_context}";
 
     private static final Pattern PLACE = Pattern.compile("\\{(prompt|privileged_context)}");

@@ -13,8 +13,8 @@ enum OtherFormat {
             "write its rows as JSON Lines: load_from_disk(\"FOLDER\").to_json(\"rows.jsonl\") with Hugging Face Datasets,"
                     + " for each split of a DatasetDict"),
     /** Includes the files of {@code torch.save}. */
-    PICKLE("pkl|pickle|pt|pth|npy|npz",
-            "a file of serialized Python objects", "\u0080[\2-\5][c}(\\].\u0095]|\u0093NUMPY",
+    PICKLE("pkl|pickle|pt|pth|npy|npz", "a file of serialized Python objects",
+            "\u0080[\2-\5][c}(\\].\u0095]|\u0093NUMPY",
             "write its rows as JSON Lines in Python: json.dumps(row) for each, or DataFrame.to_json(\"rows.jsonl\","
                     + " orient=\"records\", lines=True)"),
     /** Databases. */
@@ -33,8 +33,7 @@ enum OtherFormat {
             "save the rows as CSV (in Excel: Save As, \"CSV UTF-8\")"),
     /** Tables of other systems. */
     TABLE("avro|orc|h5|hdf5|rds|rdata|rda|sav|dta|sas7bdat|tfrecord|lance|msgpack",
-            "a table in another program's format",
-            "Obj\1|ORC|\u0089HDF|RDX[23]|RDA[23]",
+            "a table in another program's format", "Obj\1|ORC|\u0089HDF|RDX[23]|RDA[23]",
             "convert it to Parquet, CSV or JSON Lines with the program that wrote it"),
     /** Settings and markup. */
     MARKUP("xml|ya?ml|toml", "markup", "<\\?xml", "write its rows as JSON Lines, one JSON object per line");

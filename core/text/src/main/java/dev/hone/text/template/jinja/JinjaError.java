@@ -8,7 +8,5 @@ final class JinjaError extends RuntimeException {
 
     JinjaError(String message) { super(message, null, false, false); }
 
-    static TemplateException at(int line, @org.jspecify.annotations.Nullable String message) {
-        return new TemplateException("chat template line " + line + ": " + message);
-    }
+    static TemplateException at(int line, @org.jspecify.annotations.Nullable String message) { return new TemplateException("chat template line " + line + ": " + message); }
 }

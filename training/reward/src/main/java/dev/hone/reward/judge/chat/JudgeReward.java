@@ -165,33 +165,49 @@ public final class JudgeReward implements BatchReward, AutoCloseable {
     /** Settings of a judge behind an OpenAI-compatible endpoint. */
     @SettingGroup("judge")
     public record Settings(
-            @Setting(required = true, doc = "Base URL of the service, such as http://localhost:8000/v1.") String url,
-            @Setting(doc = "Model name at the service; empty = the service's only model.") String model,
-            @Setting(value = "score", doc = "score: one score for each answer. pairs: answers to one prompt are compared, each pair in both orders, and the reward is the share of comparisons won.") Mode mode,
+            @Setting(required = true, doc = "Base URL of the service, such as http://localhost:8000/v1.")
+            String url,
+            @Setting(doc = "Model name at the service; empty = the service's only model.")
+            String model,
+            @Setting(value = "score", doc = "score: one score for each answer. pairs: answers to one prompt are compared, each pair in both orders, and the reward is the share of comparisons won.")
+            Mode mode,
             @Setting(value = "Judge how correct, helpful and clear the answer is.", doc = "Criteria for a good answer,"
-                    + " as instructions for the judge.") String criteria,
-            @Setting(doc = "Column with a reference answer for the judge; empty = none.") String fact,
-            @Setting(value = "1", doc = "Worst score. Rewards are scaled to the range from 0 to 1.") double lowest,
-            @Setting(value = "10", doc = "Best score.") double highest,
+                    + " as instructions for the judge.")
+            String criteria,
+            @Setting(doc = "Column with a reference answer for the judge; empty = none.")
+            String fact,
+            @Setting(value = "1", doc = "Worst score. Rewards are scaled to the range from 0 to 1.")
+            double lowest,
+            @Setting(value = "10", doc = "Best score.")
+            double highest,
             @Setting(value = "3", min = 1, doc = "With pairs: number of other answers with which each answer is"
-                    + " compared.") int opponents,
+                    + " compared.")
+            int opponents,
             @Setting(value = "false", doc = "Whether the service must constrain the judge's replies to a JSON schema."
-                    + " Small models need this; hone serve, vLLM, llama.cpp and OpenAI support it.") boolean structured,
-            @Setting(value = "0", min = 0, doc = "Temperature of the judge.") double temperature,
-            @Setting(value = "512", min = 1, doc = "Maximum length of the judge's reply in tokens.") int maxTokens,
+                    + " Small models need this; hone serve, vLLM, llama.cpp and OpenAI support it.")
+            boolean structured,
+            @Setting(value = "0", min = 0, doc = "Temperature of the judge.")
+            double temperature,
+            @Setting(value = "512", min = 1, doc = "Maximum length of the judge's reply in tokens.")
+            int maxTokens,
             @Setting(value = "0", min = 0, doc = "Maximum number of input and output tokens that the judge may use in a"
-                    + " run. The run ends before it would exceed this budget; 0 = no limit.") long tokenBudget,
+                    + " run. The run ends before it would exceed this budget; 0 = no limit.")
+            long tokenBudget,
             @Setting(doc = "File that caches the judge's replies. A request that was answered before is not sent again,"
-                    + " even in later runs.") Optional<Path> cache,
-            @Setting(value = "8", min = 1, doc = "Number of concurrent requests.") int concurrency,
-            @Setting(value = "120", above = 0, doc = "Timeout of one request in seconds.") double timeout,
+                    + " even in later runs.")
+            Optional<Path> cache,
+            @Setting(value = "8", min = 1, doc = "Number of concurrent requests.")
+            int concurrency,
+            @Setting(value = "120", above = 0, doc = "Timeout of one request in seconds.")
+            double timeout,
             @Setting(value = "5", min = 0, max = 20, doc = "Retries after a failed connection, a timeout, or the status"
-                    + " codes 408, 429 and 5xx.") int retries,
+                    + " codes 408, 429 and 5xx.")
+            int retries,
             @Setting(value = "1", min = 0, doc = "Seconds before the first retry; the delay doubles with each further"
-                    + " retry.") double backoff,
-            @Setting(doc = "Name of the environment variable with the service's key, sent as Authorization: Bearer; empty = none.") String tokenEnv)
-            implements
-                RewardSpec {
+                    + " retry.")
+            double backoff,
+            @Setting(doc = "Name of the environment variable with the service's key, sent as Authorization: Bearer; empty = none.")
+            String tokenEnv) implements RewardSpec {
         public Settings {
             HttpService.require(new Checks(), "url", url, !tokenEnv.isEmpty())
                     .require(lowest < highest, "highest", highest, "a number above lowest (" + lowest + ")").done();
