@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import module java.base;
 import dev.hone.model.ModelException;
 import dev.hone.serve.Json;
-import dev.hone.serve.Reply;
+import dev.hone.serve.Response;
 import dev.hone.serve.Route;
 import dev.hone.serve.ServerSettings;
 import dev.hone.serve.WebServer;
@@ -23,10 +23,10 @@ class RemoteChatTest {
     void printsStreamedRepliesAndRemembersThem() {
         List<JsonNode> asked = new CopyOnWriteArrayList<>();
         List<Route> routes = List.of(
-                Route.get("/v1/models", _ -> Reply.json(Map.of("data", List.of(Map.of("id", "m"))))),
+                Route.get("/v1/models", _ -> Response.json(Map.of("data", List.of(Map.of("id", "m"))))),
                 Route.post("/v1/chat/completions", request -> {
                     asked.add(request.json().json());
-                    return Reply.events(stream -> {
+                    return Response.events(stream -> {
                         for (String piece : List.of("It is ", "ä.")) {
                             stream.keepAlive();
                             stream.send(Map.of("choices", List.of(Map.of("delta", Map.of("content", piece)))));

@@ -33,19 +33,19 @@ final class LoginPage {
         return "'sha256-" + Base64.getEncoder().encodeToString(Access.digest(STYLE)) + "'";
     }
 
-    static Reply first() {
+    static Response first() {
         return page("Open the link that the server printed when it started, or enter the server's key.");
     }
 
-    static Reply refused() { return page("This key is wrong, or the link was used before. Enter the server's key."); }
+    static Response refused() { return page("This key is wrong, or the link was used before. Enter the server's key."); }
 
-    private static Reply page(String message) {
-        return Reply.bytes(401, "text/html; charset=utf-8",
+    private static Response page(String message) {
+        return Response.bytes(401, "text/html; charset=utf-8",
                 HTML.replace("{style}", STYLE).replace("{message}", message).getBytes(StandardCharsets.UTF_8));
     }
 
     /** Sets the cookie and redirects to the first page. */
-    static Reply done(String cookie) { return home().with("Set-Cookie", cookie); }
+    static Response done(String cookie) { return home().with("Set-Cookie", cookie); }
 
-    static Reply home() { return Reply.bytes(303, "text/plain", new byte[0]).with("Location", "/"); }
+    static Response home() { return Response.bytes(303, "text/plain", new byte[0]).with("Location", "/"); }
 }

@@ -15,7 +15,7 @@ public record Route(String method, String path, String contentType, long mostByt
     /** Handles a request. An {@link ApiException} determines the error response. */
     @FunctionalInterface
     public interface Handler {
-        Reply handle(Request request) throws IOException, InterruptedException;
+        Response handle(Request request) throws IOException, InterruptedException;
     }
 
     /** A GET route. It must have no side effects, since pages of other sites can cause such requests. */

@@ -104,7 +104,7 @@ public final class WebServer implements AutoCloseable {
     private void serve(HttpExchange exchange) throws IOException {
         int now = running.incrementAndGet();
         try {
-            Reply reply;
+            Response reply;
             try {
                 if (closing) { throw ApiException.of(503, "the server is being stopped"); }
                 if (now > settings.maxRequests()) {
@@ -113,13 +113,13 @@ public final class WebServer implements AutoCloseable {
                 }
                 reply = answer(exchange);
             } catch (ApiException refused) {
-                reply = Reply.of(refused);
+                reply = Response.of(refused);
             } catch (InterruptedException stopped) {
-                reply = Reply.of(ApiException.of(503, "the server is being stopped"));
+                reply = Response.of(ApiException.of(503, "the server is being stopped"));
             } catch (IOException gone) {
                 throw gone; // the client has disconnected
             } catch (Exception | StackOverflowError | OutOfMemoryError failure) {
-                reply = Reply.of(failed(exchange, failure));
+                reply = Response.of(failed(exchange, failure));
             }
             write(exchange, reply);
         } finally {
@@ -134,7 +134,7 @@ public final class WebServer implements AutoCloseable {
         return ApiException.of(500, "the server failed to answer this request; its log has the reason");
     }
 
-    private Reply answer(HttpExchange exchange) throws IOException, InterruptedException {
+    private Response answer(HttpExchange exchange) throws IOException, InterruptedException {
         Headers headers = exchange.getRequestHeaders();
         List<String> path = Paths.parts(exchange.getRequestURI().getRawPath());
         if (path.equals(Paths.parts(Access.LOGIN))) { return login(exchange, path); }
@@ -155,7 +155,7 @@ public final class WebServer implements AutoCloseable {
         return route.handler().handle(new Request(exchange, path, route.match(path).orElseThrow(), most));
     }
 
-    private Reply login(HttpExchange exchange, List<String> path) throws IOException {
+    private Response login(HttpExchange exchange, List<String> path) throws IOException {
         access.requireOwnPage(exchange.getRequestHeaders());
         Request request = new Request(exchange, path, Map.of(), MEGABYTE);
         Optional<String> key = Optional.empty();
@@ -192,7 +192,7 @@ public final class WebServer implements AutoCloseable {
         if (length.length() > 18 || Long.parseLong(length) > most) { throw BoundedInput.tooLarge(most); }
     }
 
-    private void write(HttpExchange exchange, Reply reply) throws IOException {
+    private void write(HttpExchange exchange, Response reply) throws IOException {
         Headers headers = exchange.getResponseHeaders();
         reply.headers().forEach(headers::set);
         headers.set("Content-Type", reply.type());

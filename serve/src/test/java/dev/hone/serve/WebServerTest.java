@@ -18,18 +18,18 @@ class WebServerTest {
     private final List<String> log = Collections.synchronizedList(new ArrayList<>());
     private final CountDownLatch released = new CountDownLatch(1);
     private final List<Route> routes = List.of(
-            Route.get("/v1/models/{id...}", request -> Reply.json(Map.of("id", request.part("id")))),
-            Route.get("/v1/files/{id}/content", request -> Reply.text("text/plain", "file " + request.part("id"))),
-            Route.get("/", _ -> Reply.text("text/html", "page")),
-            Route.post("/v1/echo", request -> Reply.json(Map.of("got", request.json().requiredText("text")))),
-            Route.post("/v1/small", request -> Reply.json(Map.of("length", request.body().readAllBytes().length)))
+            Route.get("/v1/models/{id...}", request -> Response.json(Map.of("id", request.part("id")))),
+            Route.get("/v1/files/{id}/content", request -> Response.text("text/plain", "file " + request.part("id"))),
+            Route.get("/", _ -> Response.text("text/html", "page")),
+            Route.post("/v1/echo", request -> Response.json(Map.of("got", request.json().requiredText("text")))),
+            Route.post("/v1/small", request -> Response.json(Map.of("length", request.body().readAllBytes().length)))
                     .taking("application/json", 10),
             Route.post("/v1/broken", _ -> {
                 throw new IllegalStateException("a bug");
             }),
             Route.get("/v1/slow", _ -> {
                 released.await();
-                return Reply.json(Map.of("slow", true));
+                return Response.json(Map.of("slow", true));
             }));
     private WebServer server = WebServer.start(ServerSettings.local(), Optional.empty(), routes, log::add);
 

@@ -5,8 +5,8 @@ import dev.hone.config.Checks;
 import dev.hone.serve.ApiException;
 import dev.hone.serve.Fields;
 import dev.hone.serve.Json;
-import dev.hone.serve.Reply;
 import dev.hone.serve.Request;
+import dev.hone.serve.Response;
 import dev.hone.serve.Route;
 import dev.hone.text.Message;
 
@@ -225,17 +225,17 @@ public final class Annotation implements AutoCloseable {
     }
 
     public List<Route> routes() {
-        return List.of(Route.get("/annotate/task", _ -> Reply.json(about())),
-                Route.get("/annotate/status", request -> Reply.json(status(annotator(request.query("annotator"))))),
-                Route.get("/annotate/latest", request -> Reply.json(latest(annotator(request.query("annotator"))))),
+        return List.of(Route.get("/annotate/task", _ -> Response.json(about())),
+                Route.get("/annotate/status", request -> Response.json(status(annotator(request.query("annotator"))))),
+                Route.get("/annotate/latest", request -> Response.json(latest(annotator(request.query("annotator"))))),
                 Route.post("/annotate/next", request -> {
                     Fields form = request.json();
-                    return Reply.json(next(annotator(form.text("annotator")), form.text("queue")));
+                    return Response.json(next(annotator(form.text("annotator")), form.text("queue")));
                 }),
                 Route.post("/annotate/judge", this::judge),
                 Route.post("/annotate/undo", request -> {
                     String annotator = annotator(request.json().text("annotator"));
-                    return Reply.json(annotations.undo(annotator).map(last -> view(annotations.require(last.item()),
+                    return Response.json(annotations.undo(annotator).map(last -> view(annotations.require(last.item()),
                             annotator, Optional.of(last))).orElseThrow(
                                     () -> ApiException.badRequest("there is nothing to undo")));
                 }));
@@ -301,7 +301,7 @@ public final class Annotation implements AutoCloseable {
                 Json.orNull(judgement.map(each -> each.view(item))));
     }
 
-    private Reply judge(Request request) throws IOException {
+    private Response judge(Request request) throws IOException {
         Fields form = request.json();
         String annotator = annotator(form.text("annotator"));
         Item item = annotations.require(form.requiredText("item"));
@@ -312,7 +312,7 @@ public final class Annotation implements AutoCloseable {
             notes.accept("warning: " + full.getMessage());
             throw ApiException.of(503, "the annotation could not be stored: " + full.getMessage());
         }
-        return Reply.json(next(annotator, form.text("queue")));
+        return Response.json(next(annotator, form.text("queue")));
     }
 
     /** Writes the rows for training and releases the folder. */

@@ -3,8 +3,8 @@ package dev.hone.serve.board;
 import module java.base;
 import dev.hone.serve.ApiException;
 import dev.hone.serve.Json;
-import dev.hone.serve.Reply;
 import dev.hone.serve.Request;
+import dev.hone.serve.Response;
 import dev.hone.serve.Route;
 import dev.hone.train.checkpoint.RunFiles;
 import tools.jackson.core.JacksonException;
@@ -34,10 +34,10 @@ public final class Board {
     }
 
     public List<Route> routes() {
-        List<Route> watching = List.of(Route.get("/board/runs", _ -> Reply.json(list())),
-                Route.get("/board/curves", request -> Reply.json(curves(run(request)))),
-                Route.get("/board/answers", request -> Reply.json(answers(run(request)))),
-                Route.get("/board/about", request -> Reply.json(about(run(request)))));
+        List<Route> watching = List.of(Route.get("/board/runs", _ -> Response.json(list())),
+                Route.get("/board/curves", request -> Response.json(curves(run(request)))),
+                Route.get("/board/answers", request -> Response.json(answers(run(request)))),
+                Route.get("/board/about", request -> Response.json(about(run(request)))));
         return Stream.concat(watching.stream(),
                 starter.stream().flatMap(each -> each.routes(finder::refresh).stream())).toList();
     }

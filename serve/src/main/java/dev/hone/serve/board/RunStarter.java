@@ -9,7 +9,7 @@ import dev.hone.serve.ApiException;
 import dev.hone.serve.Fields;
 import dev.hone.serve.JavaProcess;
 import dev.hone.serve.Json;
-import dev.hone.serve.Reply;
+import dev.hone.serve.Response;
 import dev.hone.serve.Route;
 import dev.hone.train.run.Recipes;
 import dev.hone.train.settings.JobSettings;
@@ -43,17 +43,17 @@ public final class RunStarter {
 
     List<Route> routes(Runnable refresh) {
         return List.of(
-                Route.get("/board/methods", _ -> Reply.json(methods().map(
+                Route.get("/board/methods", _ -> Response.json(methods().map(
                         entry -> Json.object("name", entry.name(), "summary", entry.summary())).toList())),
-                Route.get("/board/methods/{name}", request -> Reply.json(Json.MAPPER.readTree(
+                Route.get("/board/methods/{name}", request -> Response.json(Json.MAPPER.readTree(
                         Descriptions.jsonSchema(Methods.reader(method(request.part("name"))))))),
-                Route.post("/board/command", request -> Reply.json(command(request.json()))),
+                Route.post("/board/command", request -> Response.json(command(request.json()))),
                 Route.post("/board/start", request -> {
                     Map<String, Object> run = start(request.json());
                     refresh.run();
-                    return Reply.json(run);
+                    return Response.json(run);
                 }),
-                Route.post("/board/stop", request -> Reply.json(stop(request.json().requiredText("run")))));
+                Route.post("/board/stop", request -> Response.json(stop(request.json().requiredText("run")))));
     }
 
     private static Stream<Objectives.Entry> methods() {

@@ -2,8 +2,8 @@ package dev.hone.serve.files;
 
 import module java.base;
 import dev.hone.serve.ApiException;
-import dev.hone.serve.Reply;
 import dev.hone.serve.Request;
+import dev.hone.serve.Response;
 import dev.hone.serve.Route;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -25,17 +25,17 @@ public record FileRoutes(FileStore files, Uploads uploads, boolean plainResults)
         return List.of(
                 Route.post("/v1/files", this::create).taking(FORM, LARGEST + AROUND),
                 Route.get("/v1/files", this::list),
-                Route.get("/v1/files/{id}", request -> Reply.json(files.require(request.part("id")).json())),
+                Route.get("/v1/files/{id}", request -> Response.json(files.require(request.part("id")).json())),
                 Route.get("/v1/files/{id}/content", this::content),
                 Route.delete("/v1/files/{id}", this::delete),
-                Route.post("/v1/uploads", request -> Reply.json(uploads.create(request.json()))),
+                Route.post("/v1/uploads", request -> Response.json(uploads.create(request.json()))),
                 Route.post("/v1/uploads/{id}/parts", this::part).taking(FORM, LARGEST_PART + AROUND),
                 Route.post("/v1/uploads/{id}/complete",
-                        request -> Reply.json(uploads.complete(request.part("id"), request.json()))),
-                Route.post("/v1/uploads/{id}/cancel", request -> Reply.json(uploads.cancel(request.part("id")))));
+                        request -> Response.json(uploads.complete(request.part("id"), request.json()))),
+                Route.post("/v1/uploads/{id}/cancel", request -> Response.json(uploads.cancel(request.part("id")))));
     }
 
-    private Reply create(Request request) throws IOException {
+    private Response create(Request request) throws IOException {
         Multipart form = form(request);
         Map<String, String> fields = new HashMap<>();
         String name = "";
@@ -56,7 +56,7 @@ public record FileRoutes(FileStore files, Uploads uploads, boolean plainResults)
             OptionalLong lifetime = fields.containsKey("expires_after[seconds]")
                     ? FileRequest.lifetime(fields.getOrDefault("expires_after[seconds]", ""))
                     : OptionalLong.empty();
-            return Reply.json(content.get().keep(name.isEmpty() ? "upload.jsonl" : name, purpose, lifetime).json());
+            return Response.json(content.get().keep(name.isEmpty() ? "upload.jsonl" : name, purpose, lifetime).json());
         } finally {
             content.ifPresent(FileStore.Incoming::close);
         }
@@ -66,36 +66,36 @@ public record FileRoutes(FileStore files, Uploads uploads, boolean plainResults)
         return new Multipart(request.body(), request.header("Content-Type").orElse(""));
     }
 
-    private Reply list(Request request) {
+    private Response list(Request request) {
         ObjectNode list = files.list(request.query("purpose"), Page.Request.of(request::query, MOST, MOST))
                 .json(StoredFile::json);
         if (list.path("data").isEmpty()) { list.put("first_id", "").put("last_id", ""); } // OpenAI sends no null here
-        return Reply.json(list);
+        return Response.json(list);
     }
 
-    private Reply content(Request request) throws IOException {
+    private Response content(Request request) throws IOException {
         StoredFile file = files.require(request.part("id"));
         boolean plain = plainResults || request.query("format").equals(Optional.of("csv"));
         return file.purpose().equals(StoredFile.RESULTS) && !plain
-                ? Reply.bytes(200, "application/octet-stream",
+                ? Response.bytes(200, "application/octet-stream",
                         Base64.getEncoder().encode(Files.readAllBytes(files.content(file))))
-                : Reply.file("application/octet-stream", files.content(file));
+                : Response.file("application/octet-stream", files.content(file));
     }
 
-    private Reply delete(Request request) {
+    private Response delete(Request request) {
         StoredFile file = files.require(request.part("id"));
         files.delete(file);
-        return Reply.json(JsonNodeFactory.instance.objectNode().put("id", file.id()).put("object", "file")
+        return Response.json(JsonNodeFactory.instance.objectNode().put("id", file.id()).put("object", "file")
                 .put("deleted", true));
     }
 
-    private Reply part(Request request) throws IOException {
+    private Response part(Request request) throws IOException {
         Multipart form = form(request);
         for (Optional<Multipart.Part> part = form.next(); part.isPresent(); part = form.next()) {
             if (part.get().name().equals("data")) {
                 ObjectNode stored = uploads.part(request.part("id"), part.get().body());
                 form.next();
-                return Reply.json(stored);
+                return Response.json(stored);
             }
         }
         throw ApiException.badField("data", "the form has no part called data");

@@ -6,8 +6,8 @@ import dev.hone.reward.judge.grader.Grader;
 import dev.hone.reward.judge.grader.GraderInput;
 import dev.hone.serve.Fields;
 import dev.hone.serve.Json;
-import dev.hone.serve.Reply;
 import dev.hone.serve.Request;
+import dev.hone.serve.Response;
 import dev.hone.serve.Route;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -24,11 +24,11 @@ record GraderRoutes(FineTuning jobs) {
         return List.of(Route.post(GRADERS + "/validate", request -> {
             Fields body = request.json();
             jobs.grader(body.requiredObject("grader").json());
-            return Reply.json(Json.object("grader", body.requiredObject("grader").json()));
+            return Response.json(Json.object("grader", body.requiredObject("grader").json()));
         }), Route.post(GRADERS + "/run", this::run));
     }
 
-    private Reply run(Request request) throws IOException, InterruptedException {
+    private Response run(Request request) throws IOException, InterruptedException {
         Fields body = request.json();
         JsonNode given = body.requiredObject("grader").json();
         Grader grader = jobs.grader(given);
@@ -42,7 +42,7 @@ record GraderRoutes(FineTuning jobs) {
                 .put("type", grader.type()).put("execution_time", (System.nanoTime() - start) / 1e9);
         about.set("scores", Json.MAPPER.valueToTree(grade.parts()));
         about.putNull("token_usage").putNull("sampled_model_name").set("errors", errors(grade));
-        return Reply.json(answer);
+        return Response.json(answer);
     }
 
     /** Creates the error flags. Clients require all of them. */

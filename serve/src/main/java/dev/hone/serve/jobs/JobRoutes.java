@@ -3,8 +3,8 @@ package dev.hone.serve.jobs;
 import module java.base;
 import dev.hone.serve.ApiException;
 import dev.hone.serve.Json;
-import dev.hone.serve.Reply;
 import dev.hone.serve.Request;
+import dev.hone.serve.Response;
 import dev.hone.serve.Route;
 import dev.hone.serve.files.Page;
 import dev.hone.train.checkpoint.CheckpointFolder;
@@ -21,16 +21,16 @@ public record JobRoutes(FineTuning jobs) {
 
     public List<Route> routes() {
         List<Route> own = List.of(
-                Route.post(JOBS, request -> Reply.json(jobs.create(request.json(),
+                Route.post(JOBS, request -> Response.json(jobs.create(request.json(),
                         !request.header("X-Stainless-Retry-Count").orElse("0").equals("0")).json())),
                 Route.get(JOBS, this::list),
-                Route.get(JOBS + "/{id}", request -> Reply.json(jobs.require(request.part("id")).json())),
-                Route.post(JOBS + "/{id}/cancel", request -> Reply.json(jobs.cancel(request.part("id")).json())),
-                Route.post(JOBS + "/{id}/pause", request -> Reply.json(jobs.pause(request.part("id")).json())),
-                Route.post(JOBS + "/{id}/resume", request -> Reply.json(jobs.resume(request.part("id")).json())),
+                Route.get(JOBS + "/{id}", request -> Response.json(jobs.require(request.part("id")).json())),
+                Route.post(JOBS + "/{id}/cancel", request -> Response.json(jobs.cancel(request.part("id")).json())),
+                Route.post(JOBS + "/{id}/pause", request -> Response.json(jobs.pause(request.part("id")).json())),
+                Route.post(JOBS + "/{id}/resume", request -> Response.json(jobs.resume(request.part("id")).json())),
                 Route.get(JOBS + "/{id}/events", this::events),
                 Route.get(JOBS + "/{id}/checkpoints", this::checkpoints),
-                Route.get(PERMISSIONS, _ -> Reply.json(new Page<ObjectNode>(List.of(), false).json(each -> each))),
+                Route.get(PERMISSIONS, _ -> Response.json(new Page<ObjectNode>(List.of(), false).json(each -> each))),
                 Route.post(PERMISSIONS, _ -> {
                     throw noProjects();
                 }),
@@ -42,7 +42,7 @@ public record JobRoutes(FineTuning jobs) {
         return ApiException.badRequest("this server has no projects: its key gives access to all of its models");
     }
 
-    private Reply list(Request request) {
+    private Response list(Request request) {
         Map<String, String> wanted = new HashMap<>();
         boolean none = request.query("metadata").equals(Optional.of("null"));
         request.queries().forEach((name, value) -> {
@@ -50,18 +50,18 @@ public record JobRoutes(FineTuning jobs) {
                 wanted.put(name.substring("metadata[".length(), name.length() - 1), value);
             }
         });
-        return Reply.json(jobs.list(job -> (!none || job.request().metadata().isEmpty())
+        return Response.json(jobs.list(job -> (!none || job.request().metadata().isEmpty())
                 && job.request().metadata().entrySet().containsAll(wanted.entrySet()),
                 Page.Request.of(request::query, JOBS_PER_PAGE, MOST)).json(Job::json));
     }
 
-    private Reply events(Request request) {
+    private Response events(Request request) {
         Job job = jobs.require(request.part("id"));
-        return Reply.json(Page.of(job.events().all(), event -> event.path("id").stringValue(),
+        return Response.json(Page.of(job.events().all(), event -> event.path("id").stringValue(),
                 Page.Request.of(request::query, JOBS_PER_PAGE, MOST)).json(event -> event));
     }
 
-    private Reply checkpoints(Request request) {
+    private Response checkpoints(Request request) {
         Job job = jobs.require(request.part("id"));
         CheckpointFolder folder = new CheckpointFolder(job.run(), _ -> {});
         Path metrics = job.run().resolve("metrics.jsonl");
@@ -76,7 +76,7 @@ public record JobRoutes(FineTuning jobs) {
             history.ifPresent(rows -> JobMetrics.at(rows, step).forEach(measured::put));
             return checkpoint;
         }).toList();
-        return Reply.json(Page.of(all, checkpoint -> checkpoint.path("id").stringValue(),
+        return Response.json(Page.of(all, checkpoint -> checkpoint.path("id").stringValue(),
                 Page.Request.of(request::query, CHECKPOINTS_PER_PAGE, MOST)).json(checkpoint -> checkpoint));
     }
 

@@ -11,6 +11,7 @@ import dev.hone.serve.ApiException;
 import dev.hone.serve.EventStream;
 import dev.hone.serve.Json;
 import dev.hone.serve.Metrics;
+import dev.hone.serve.Response;
 import dev.hone.text.DataException;
 
 /** Sends replies as one object or as a stream of events. Keeps the connection alive while a client waits. */
@@ -55,7 +56,7 @@ final class Answering {
      *
      * @param events receives the events of all replies with the index of their request
      */
-    dev.hone.serve.Reply whole(List<Replies> requests, BiConsumer<Integer, Replies.Event> events, Supplier<Object> json)
+    Response whole(List<Replies> requests, BiConsumer<Integer, Replies.Event> events, Supplier<Object> json)
             throws InterruptedException {
         Progress progress = new Progress(requests, events);
         Instant quiet = Instant.now().plus(QUIET);
@@ -63,7 +64,7 @@ final class Answering {
             while (!progress.isDone() && Instant.now().isBefore(quiet)) {
                 progress.next(Duration.between(Instant.now(), quiet));
             }
-            if (progress.isDone()) { return dev.hone.serve.Reply.json(json.get()); }
+            if (progress.isDone()) { return Response.json(json.get()); }
         } catch (RuntimeException failure) {
             progress.close();
             throw failure(failure);
@@ -71,7 +72,7 @@ final class Answering {
             progress.close();
             throw stopped;
         }
-        return dev.hone.serve.Reply.slowJson(out -> {
+        return Response.slowJson(out -> {
             try (progress) {
                 while (!progress.isDone()) {
                     if (!progress.next(PATIENCE)) {

@@ -10,6 +10,7 @@ import dev.hone.serve.EventStream;
 import dev.hone.serve.Fields;
 import dev.hone.serve.Json;
 import dev.hone.serve.Metrics;
+import dev.hone.serve.Response;
 import tools.jackson.databind.node.NullNode;
 
 /** Answers chat requests in the format of OpenAI's API. */
@@ -48,7 +49,7 @@ public final class ChatRoute {
     }
 
     /** @param body of the request */
-    public dev.hone.serve.Reply answer(Fields body, Answerer model) throws InterruptedException {
+    public Response answer(Fields body, Answerer model) throws InterruptedException {
         ChatRequest chat = ChatBody.read(body, model.adapter);
         boolean streams = body.flag("stream").orElse(false);
         boolean usage = body.object("stream_options").flatMap(options -> options.flag("include_usage")).orElse(false);
@@ -57,7 +58,7 @@ public final class ChatRoute {
                 body.flag("logprobs").orElse(false), body.flag("return_token_ids").orElse(false));
         Replies replies = Answering.begun(() -> model.ask.apply(chat));
         if (streams) {
-            return dev.hone.serve.Reply
+            return Response
                     .events(stream -> stream(stream, model, head, chat.options().samples(), usage, replies));
         }
         Map<Integer, Reply> finished = new TreeMap<>();

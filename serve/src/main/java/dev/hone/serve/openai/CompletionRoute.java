@@ -11,6 +11,7 @@ import dev.hone.serve.EventStream;
 import dev.hone.serve.Fields;
 import dev.hone.serve.Json;
 import dev.hone.serve.Request;
+import dev.hone.serve.Response;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.NullNode;
 
@@ -44,7 +45,7 @@ final class CompletionRoute {
         }
     }
 
-    dev.hone.serve.Reply answer(Request request) throws IOException, InterruptedException {
+    Response answer(Request request) throws IOException, InterruptedException {
         Fields body = request.json();
         ServedModels.Served served = models.requested(body);
         if (body.text("suffix").filter(text -> !text.isEmpty()).isPresent()) {
@@ -74,7 +75,7 @@ final class CompletionRoute {
         if (body.flag("stream").orElse(false)) {
             boolean usage = body.object("stream_options").flatMap(options -> options.flag("include_usage"))
                     .orElse(false);
-            return dev.hone.serve.Reply.events(stream -> stream(stream, wanted, usage, replies));
+            return Response.events(stream -> stream(stream, wanted, usage, replies));
         }
         SortedMap<Integer, Object> choices = new TreeMap<>();
         Map<Integer, List<Token>> read = new HashMap<>();

@@ -6,7 +6,7 @@ import dev.hone.serve.ApiException;
 import dev.hone.serve.Fields;
 import dev.hone.serve.Json;
 import dev.hone.serve.Metrics;
-import dev.hone.serve.Reply;
+import dev.hone.serve.Response;
 import dev.hone.serve.Route;
 
 /** The routes of OpenAI's API that use a model, and the routes for health and monitoring. */
@@ -29,21 +29,21 @@ public final class OpenAiRoutes {
             return chat.answer(body, ChatRoute.Answerer.of(models.requested(body)));
         }),
                 Route.post("/v1/completions", completion::answer),
-                Route.get("/v1/models", _ -> Reply.json(Json.object("object", "list", "data",
+                Route.get("/v1/models", _ -> Response.json(Json.object("object", "list", "data",
                         models.names().stream().map(name -> model(name, models)).toList()))),
                 Route.get("/v1/models/{name...}", request -> {
                     if (!models.names().contains(request.part("name"))) { models.require(request.part("name")); }
-                    return Reply.json(model(request.part("name"), models));
+                    return Response.json(model(request.part("name"), models));
                 }),
                 Route.delete("/v1/models/{name...}", request -> {
                     models.delete(request.part("name"));
-                    return Reply.json(Json.object("id", request.part("name"), "object", "model", "deleted", true));
+                    return Response.json(Json.object("id", request.part("name"), "object", "model", "deleted", true));
                 }),
                 responses("/v1"),
                 Route.post("/tokenize", tokens::tokenize), Route.post("/detokenize", tokens::detokenize),
                 Route.get("/tokenizer_info", tokens::info),
-                Route.get("/health", _ -> Reply.json(Map.of("status", "ok"))),
-                Route.get("/metrics", _ -> Reply.text("text/plain; version=0.0.4", metrics.text())));
+                Route.get("/health", _ -> Response.json(Map.of("status", "ok"))),
+                Route.get("/metrics", _ -> Response.text("text/plain; version=0.0.4", metrics.text())));
     }
 
     /** Explains to clients of the responses API how to use chat completions. */

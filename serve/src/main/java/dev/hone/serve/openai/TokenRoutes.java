@@ -4,8 +4,8 @@ import module java.base;
 import dev.hone.rollout.chat.LocalModel;
 import dev.hone.serve.Fields;
 import dev.hone.serve.Json;
-import dev.hone.serve.Reply;
 import dev.hone.serve.Request;
+import dev.hone.serve.Response;
 import dev.hone.text.tokenizer.Vocabulary;
 import tools.jackson.databind.JsonNode;
 
@@ -22,7 +22,7 @@ final class TokenRoutes {
         return models.require(name.orElseGet(() -> models.names().first())).model();
     }
 
-    Reply tokenize(Request request) throws IOException {
+    Response tokenize(Request request) throws IOException {
         Fields body = request.json();
         LocalModel model = model(body.text("model"));
         int[] ids = body.has("messages")
@@ -30,21 +30,21 @@ final class TokenRoutes {
                 : body.flag("add_special_tokens").orElse(true)
                         ? model.tokenizer().encodeWithSpecialTokens(body.requiredText("prompt"))
                         : model.tokenizer().encode(body.requiredText("prompt"));
-        return Reply.json(Json.object("tokens", ids, "count", ids.length, "max_model_len", model.positions()));
+        return Response.json(Json.object("tokens", ids, "count", ids.length, "max_model_len", model.positions()));
     }
 
-    Reply detokenize(Request request) throws IOException {
+    Response detokenize(Request request) throws IOException {
         Fields body = request.json();
         List<JsonNode> ids = body.items("tokens");
         if (ids.size() > MOST_IDS || ids.stream().anyMatch(id -> !id.isInt())) {
             throw body.wrong("tokens", "a list of token ids");
         }
         int[] tokens = ids.stream().mapToInt(JsonNode::intValue).toArray();
-        return Reply.json(
+        return Response.json(
                 Json.object("prompt", Answering.begun(() -> model(body.text("model")).tokenizer().decode(tokens))));
     }
 
-    Reply info(Request request) {
+    Response info(Request request) {
         LocalModel model = model(request.query("model"));
         Vocabulary vocabulary = model.tokenizer().vocabulary();
         Map<String, Object> info = Json.object("tokenizer_class", "hone", "vocab_size", vocabulary.size(),
@@ -56,6 +56,6 @@ final class TokenRoutes {
         roles.forEach((role, id) -> info.put(role,
                 Json.orNull(id.isPresent() ? vocabulary.token(id.getAsInt()) : Optional.empty())));
         info.put("chat_template", Json.orNull(model.template().map(template -> template.source())));
-        return Reply.json(info);
+        return Response.json(info);
     }
 }

@@ -1,7 +1,7 @@
 package dev.hone.serve.pages;
 
 import module java.base;
-import dev.hone.serve.Reply;
+import dev.hone.serve.Response;
 import dev.hone.serve.Route;
 
 /** Serves the web pages. They use the same routes as other clients. */
@@ -37,7 +37,7 @@ public final class Pages {
             String file = entry.getValue();
             String type = Objects.requireNonNull(TYPES.get(file.substring(file.lastIndexOf('.') + 1)));
             String text = read(file);
-            return Route.get(entry.getKey(), _ -> Reply.text(type, text).with("Cache-Control", "no-cache"));
+            return Route.get(entry.getKey(), _ -> Response.text(type, text).with("Cache-Control", "no-cache"));
         }).toList();
     }
 

@@ -6,8 +6,8 @@ import dev.hone.serve.ApiException;
 import dev.hone.serve.Fields;
 import dev.hone.serve.Json;
 import dev.hone.serve.Metrics;
-import dev.hone.serve.Reply;
 import dev.hone.serve.Request;
+import dev.hone.serve.Response;
 import dev.hone.serve.Route;
 import dev.hone.serve.openai.ChatRoute;
 import dev.hone.serve.openai.OpenAiRoutes;
@@ -29,31 +29,31 @@ final class SessionRoutes {
 
     List<Route> routes() {
         return List.of(Route.post("/sessions", this::take),
-                Route.get(SESSION, request -> Reply.json(session(request).json())),
+                Route.get(SESSION, request -> Response.json(session(request).json())),
                 Route.post(SESSION + "/reward", this::reward), Route.post(SESSION + "/end", request -> {
                     session(request).end();
-                    return Reply.json(Map.of("id", request.part("id"), "status", "ended"));
+                    return Response.json(Map.of("id", request.part("id"), "status", "ended"));
                 }), Route.post(SESSION + "/v1/chat/completions", this::answer),
-                Route.get(SESSION + "/v1/models", request -> Reply.json(Json.object("object", "list", "data",
+                Route.get(SESSION + "/v1/models", request -> Response.json(Json.object("object", "list", "data",
                         List.of(Json.object("id", MODEL, "object", "model", "created", 0, "owned_by", "hone"))))),
-                OpenAiRoutes.responses(SESSION + "/v1"), Route.get("/health", _ -> Reply.json(Map.of("status", "ok"))));
+                OpenAiRoutes.responses(SESSION + "/v1"), Route.get("/health", _ -> Response.json(Map.of("status", "ok"))));
     }
 
     private Session session(Request request) { return sessions.require(request.part("id")); }
 
-    private Reply take(Request request) throws IOException, InterruptedException {
+    private Response take(Request request) throws IOException, InterruptedException {
         Optional<Integer> row = request.jsonOrEmpty().whole("row", 0, Integer.MAX_VALUE).map(Long::intValue);
         Session session = sessions.take(row, PATIENCE).orElseThrow(() -> ApiException.of(503, row.isPresent()
                 ? "row " + row.get() + " is not waiting for an agent: try again, or request any row"
                 : "no task is available while the policy is being updated: try again").code("no_task")
                 .with("Retry-After", "1"));
         AgentTask task = session.forAgent("http://" + request.header("Host").orElse(""));
-        return Reply.json(Json.object("id", session.id(), "base_url", task.baseUrl(), "api_key", task.apiKey(), "row",
+        return Response.json(Json.object("id", session.id(), "base_url", task.baseUrl(), "api_key", task.apiKey(), "row",
                 task.row(), "sample", task.sample(), "messages",
                 task.json(), "facts", task.facts()));
     }
 
-    private Reply reward(Request request) throws IOException {
+    private Response reward(Request request) throws IOException {
         Fields body = request.json();
         double reward = body.number("reward", -Double.MAX_VALUE, Double.MAX_VALUE)
                 .orElseThrow(() -> body.missing("reward"));
@@ -61,18 +61,18 @@ final class SessionRoutes {
         body.object("parts").ifPresent(given -> given.names().forEach(name -> parts.put(name,
                 given.number(name, -Double.MAX_VALUE, Double.MAX_VALUE).orElseThrow())));
         session(request).reward(Score.of(reward), parts);
-        return Reply.json(Json.object("id", request.part("id"), "status", "ended", "reward", reward));
+        return Response.json(Json.object("id", request.part("id"), "status", "ended", "reward", reward));
     }
 
-    private Reply answer(Request request) throws IOException, InterruptedException {
+    private Response answer(Request request) throws IOException, InterruptedException {
         Fields body = request.json();
         boolean trained = !request.header("X-Hone-Train").map(String::strip).filter("false"::equalsIgnoreCase)
                 .isPresent();
         boolean repeated = request.header("x-stainless-retry-count").map(String::strip)
                 .filter(count -> !count.equals("0")).isPresent();
         Session.Exchange exchange = session(request).new Exchange(body.json().toString(), trained, repeated);
-        Reply reply = chat.answer(body, exchange.answerer(body.text("model").orElse(MODEL)));
-        return new Reply(reply.status(), reply.type(), reply.headers(), reply.length(), out -> {
+        Response reply = chat.answer(body, exchange.answerer(body.text("model").orElse(MODEL)));
+        return new Response(reply.status(), reply.type(), reply.headers(), reply.length(), out -> {
             try {
                 reply.content().write(out);
             } catch (IOException gone) {

@@ -8,7 +8,7 @@ import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.ColorScheme;
-import dev.hone.serve.Reply;
+import dev.hone.serve.Response;
 import dev.hone.serve.Route;
 import dev.hone.serve.ServerSettings;
 import dev.hone.serve.WebServer;
@@ -106,13 +106,13 @@ class BoardPageTest {
                 {"data": [{"id": "%s", "status": "%s", "model": "%s", "created_at": 1, "fine_tuned_model": null,
                 "method": {"type": "supervised"}}]}""";
         AtomicReference<String> status = new AtomicReference<>("running");
-        Route jobs = Route.get("/v1/fine_tuning/jobs", _ -> Reply.text("application/json",
+        Route jobs = Route.get("/v1/fine_tuning/jobs", _ -> Response.text("application/json",
                 job.formatted("ftjob-12345678", status.get(), MARKUP)));
         Route pause = Route.post("/v1/fine_tuning/jobs/{id}/pause", _ -> {
             status.set("paused");
-            return Reply.json(Map.of());
+            return Response.json(Map.of());
         });
-        Route models = Route.get("/v1/models", _ -> Reply.json(Map.of("data", List.of(Map.of("id", "m")))));
+        Route models = Route.get("/v1/models", _ -> Response.json(Map.of("data", List.of(Map.of("id", "m")))));
         try (WebServer server = serve(Pages.routes(), new Board(folder, Optional.empty()), jobs, pause, models)) {
             Page page = browser.page(server, 1000, ColorScheme.LIGHT);
             browser.requireFaultless(page);

@@ -1,0 +1,68 @@
+package dev.hone.serve;
+
+import module java.base;
+
+/**
+ * A response.
+ *
+ * @param length in bytes; empty if it is unknown before the content is written
+ */
+public record Response(int status, String type, Map<String, String> headers, OptionalLong length, Content content) {
+    private static final String JSON = "application/json";
+
+    public Response { headers = Map.copyOf(headers); }
+
+    /** Writes the response body. */
+    @FunctionalInterface
+    public interface Content {
+        void write(OutputStream out) throws IOException;
+    }
+
+    /** Status 200 with a value as JSON: maps, lists, texts, numbers. */
+    public static Response json(Object value) { return json(200, value); }
+
+    public static Response json(int status, Object value) {
+        return bytes(status, JSON, Json.MAPPER.writeValueAsBytes(value));
+    }
+
+    public static Response text(String type, String text) {
+        return bytes(200, type + "; charset=utf-8", text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    public static Response bytes(int status, String type, byte[] body) {
+        return new Response(status, type, Map.of(), OptionalLong.of(body.length), out -> out.write(body));
+    }
+
+    /** Sends a file. The server must choose the path; it must never come from a request. */
+    public static Response file(String type, Path file) throws IOException {
+        return new Response(200, type, Map.of(), OptionalLong.of(Files.size(file)), out -> Files.copy(file, out));
+    }
+
+    /** Sends server-sent events. */
+    public static Response events(Events events) {
+        return new Response(200, "text/event-stream", Map.of("Cache-Control", "no-cache", "X-Accel-Buffering", "no"),
+                OptionalLong.empty(), out -> events.write(new EventStream(out)));
+    }
+
+    /** Sends JSON of unknown length. It may begin with white space, which keeps the connection alive. */
+    public static Response slowJson(Content content) {
+        return new Response(200, JSON, Map.of(), OptionalLong.empty(), content);
+    }
+
+    /** Writes the events of a response. */
+    @FunctionalInterface
+    public interface Events {
+        void write(EventStream stream) throws IOException;
+    }
+
+    static Response of(ApiException error) {
+        Response reply = json(error.status(), error.body());
+        return new Response(reply.status, reply.type, error.headers(), reply.length, reply.content);
+    }
+
+    public Response with(String header, String value) {
+        Map<String, String> more = new HashMap<>(headers);
+        more.put(header, value);
+        return new Response(status, type, more, length, content);
+    }
+}
