@@ -2,6 +2,7 @@ package dev.hone.serve;
 
 import module java.base;
 import com.sun.net.httpserver.Headers;
+import dev.hone.config.io.Sha256;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -129,10 +130,6 @@ final class Access {
     private static String hash(String token) { return HexFormat.of().formatHex(digest(token)); }
 
     static byte[] digest(String text) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException(impossible);
-        }
+        return Sha256.newDigest().digest(text.getBytes(StandardCharsets.UTF_8));
     }
 }

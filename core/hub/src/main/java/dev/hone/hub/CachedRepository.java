@@ -2,6 +2,7 @@ package dev.hone.hub;
 
 import module java.base;
 import dev.hone.config.Setting;
+import dev.hone.config.io.AtomicFiles;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -74,7 +75,7 @@ record CachedRepository(Path root) {
         Files.createDirectories(file.getParent());
         Path whole = Files.writeString(file.resolveSibling(file.getFileName() + "." + UUID.randomUUID() + ".tmp"),
                 text);
-        Files.move(whole, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        AtomicFiles.rename(whole, file);
     }
 
     /** Links a blob into a snapshot: by a symbolic link, or by a hard link if symbolic links are disabled or fail. */

@@ -2,6 +2,7 @@ package dev.hone.hub;
 
 import module java.base;
 import module java.net.http;
+import dev.hone.config.io.AtomicFiles;
 
 /**
  * Fetches files of one commit into the cache, several at once. Interrupted files are resumed.
@@ -181,7 +182,7 @@ record Download(HubClient client, CachedRepository cached, HubName name, String 
                 }
                 String found = digest(file, remote.digest());
                 if (found.equals(remote.digest())) {
-                    Files.move(file, blob, StandardCopyOption.ATOMIC_MOVE);
+                    AtomicFiles.rename(file, blob);
                     return;
                 }
                 part.truncate(0);

@@ -1,6 +1,7 @@
 package dev.hone.model;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.hub.Hub;
 import dev.hone.tensor.gguf.GgufFile;
 import tools.jackson.databind.json.JsonMapper;
@@ -57,7 +58,7 @@ public final class GgufFolder {
             HubFolder.write(made.resolve("generation_config.json"), generation);
             GgufTokenizer.write(gguf.metadata(), made);
             Files.writeString(made.resolve(SOURCE), file.toString());
-            Files.move(made, folder, StandardCopyOption.ATOMIC_MOVE);
+            AtomicFiles.rename(made, folder);
         } catch (FileSystemException e) {
             if (!Files.isDirectory(folder)) { throw e; } // else another process was faster
         } finally {

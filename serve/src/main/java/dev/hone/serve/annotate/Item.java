@@ -1,6 +1,7 @@
 package dev.hone.serve.annotate;
 
 import module java.base;
+import dev.hone.config.io.Sha256;
 import dev.hone.serve.Json;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
@@ -17,12 +18,7 @@ record Item(String id, List<Message> prompt, List<String> answers, String model)
 
     static Item of(List<Message> prompt, List<String> answers, String model) {
         byte[] content = Json.MAPPER.writeValueAsBytes(List.of(turns(prompt), answers));
-        try {
-            String hash = HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(content));
-            return new Item(hash.substring(0, DIGITS), List.copyOf(prompt), List.copyOf(answers), model);
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException(impossible);
-        }
+        return new Item(Sha256.hex(content).substring(0, DIGITS), List.copyOf(prompt), List.copyOf(answers), model);
     }
 
     static Item of(JsonNode row) {

@@ -2,8 +2,8 @@ package dev.hone.serve.annotate;
 
 import module java.base;
 import dev.hone.config.Checks;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.serve.Json;
-import dev.hone.train.checkpoint.RunFiles;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
@@ -28,11 +28,11 @@ final class SyncedLog implements AutoCloseable {
      * @throws dev.hone.config.ConfigException if another process writes to the file
      */
     static SyncedLog open(Path path, Consumer<JsonNode> rows, Consumer<String> notes) {
-        RunFiles.createFolder(RunFiles.folderOf(path));
+        AtomicFiles.createFolder(AtomicFiles.folderOf(path));
         try {
             SyncedLog log = new SyncedLog(path, new RandomAccessFile(path.toFile(), "rw"));
             try {
-                new Checks().require(log.lock(), "out", RunFiles.folderOf(path),
+                new Checks().require(log.lock(), "out", AtomicFiles.folderOf(path),
                         "a folder that no other hone annotate writes to",
                         "Use the page of the running command instead; it supports any number of annotators.").done();
                 log.read(rows, notes);
@@ -42,7 +42,7 @@ final class SyncedLog implements AutoCloseable {
                 throw refused;
             }
         } catch (IOException failure) {
-            throw RunFiles.unwritable(path, failure);
+            throw AtomicFiles.unwritable(path, failure);
         }
     }
 
@@ -83,7 +83,7 @@ final class SyncedLog implements AutoCloseable {
             file.getFD().sync();
             end += bytes.length;
         } catch (IOException failure) {
-            UncheckedIOException unwritable = RunFiles.unwritable(path, failure);
+            UncheckedIOException unwritable = AtomicFiles.unwritable(path, failure);
             try {
                 file.setLength(end);
             } catch (IOException second) {
@@ -97,7 +97,7 @@ final class SyncedLog implements AutoCloseable {
         try {
             file.close();
         } catch (IOException failure) {
-            throw RunFiles.unwritable(path, failure);
+            throw AtomicFiles.unwritable(path, failure);
         }
     }
 }

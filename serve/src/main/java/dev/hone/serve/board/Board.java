@@ -1,12 +1,12 @@
 package dev.hone.serve.board;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.serve.ApiException;
 import dev.hone.serve.Json;
 import dev.hone.serve.Request;
 import dev.hone.serve.Response;
 import dev.hone.serve.Route;
-import dev.hone.train.checkpoint.RunFiles;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
@@ -90,7 +90,7 @@ public final class Board {
     private static String log(ListedRun run) {
         Path root = run.folder().root();
         String own = ListedRun.tail(root.resolve(RunFinder.LOG), LOG_TAIL);
-        boolean job = own.isEmpty() && String.valueOf(RunFiles.folderOf(root).getFileName()).startsWith("ftjob-");
+        boolean job = own.isEmpty() && String.valueOf(AtomicFiles.folderOf(root).getFileName()).startsWith("ftjob-");
         return (job ? ListedRun.tail(root.resolveSibling("log.txt"), LOG_TAIL) : own).lines()
                 .filter(line -> !line.contains("incubator modules")).collect(Collectors.joining("\n"));
     }

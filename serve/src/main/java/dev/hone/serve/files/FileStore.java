@@ -1,8 +1,8 @@
 package dev.hone.serve.files;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.serve.ApiException;
-import dev.hone.train.checkpoint.RunFiles;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -29,8 +29,8 @@ public final class FileStore {
     public FileStore(Path folder, InstantSource clock, Consumer<String> warnings) {
         this.folder = folder;
         this.clock = clock;
-        RunFiles.createFolder(folder);
-        for (String name : RunFiles.names(folder)) {
+        AtomicFiles.createFolder(folder);
+        for (String name : AtomicFiles.names(folder)) {
             if (name.startsWith(ASIDE)) {
                 remove(folder.resolve(name));
             } else if (name.startsWith("file-")) {
@@ -65,10 +65,10 @@ public final class FileStore {
             StoredFile file = new StoredFile(Ids.next("file-"), filename, purpose, bytes, now,
                     lifetime.isPresent() ? OptionalLong.of(now + lifetime.getAsLong()) : OptionalLong.empty());
             try {
-                RunFiles.replace(aside.resolve(ABOUT), JSON.writeValueAsBytes(file.json()));
-                Files.move(aside, folder.resolve(file.id()), StandardCopyOption.ATOMIC_MOVE);
+                AtomicFiles.replace(aside.resolve(ABOUT), JSON.writeValueAsBytes(file.json()));
+                AtomicFiles.rename(aside, folder.resolve(file.id()));
             } catch (IOException failure) {
-                throw RunFiles.unwritable(folder, failure);
+                throw AtomicFiles.unwritable(folder, failure);
             }
             files.put(file.id(), file);
             return file;
@@ -168,9 +168,9 @@ public final class FileStore {
         if (files.remove(file.id()) == null) { return; }
         Path aside = folder.resolve(ASIDE + UUID.randomUUID());
         try {
-            Files.move(folder.resolve(file.id()), aside, StandardCopyOption.ATOMIC_MOVE);
+            AtomicFiles.rename(folder.resolve(file.id()), aside);
         } catch (IOException failure) {
-            throw RunFiles.unwritable(folder, failure);
+            throw AtomicFiles.unwritable(folder, failure);
         }
         remove(aside);
     }

@@ -1,8 +1,8 @@
 package dev.hone.serve.files;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.serve.ApiException;
-import dev.hone.train.checkpoint.RunFiles;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
@@ -101,7 +101,7 @@ public final class JsonLines {
                 return true;
             });
         } catch (IOException failure) {
-            throw RunFiles.unreadable(file, failure);
+            throw AtomicFiles.unreadable(file, failure);
         }
         if (!any[0]) {
             throw ApiException.badField("file", "the file is empty. Expected JSON Lines: one JSON object on each line")

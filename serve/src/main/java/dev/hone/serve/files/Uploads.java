@@ -1,9 +1,9 @@
 package dev.hone.serve.files;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.serve.ApiException;
 import dev.hone.serve.Fields;
-import dev.hone.train.checkpoint.RunFiles;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -25,7 +25,7 @@ public final class Uploads {
         this.folder = folder;
         this.files = files;
         this.clock = clock;
-        RunFiles.createFolder(folder);
+        AtomicFiles.createFolder(folder);
         expire();
     }
 
@@ -43,7 +43,7 @@ public final class Uploads {
                 .put("filename", name).put("purpose", FileRequest.purpose(body.requiredText("purpose")))
                 .put("status", "pending");
         upload.putNull("file");
-        RunFiles.createFolder(place(upload));
+        AtomicFiles.createFolder(place(upload));
         ObjectNode stored = upload.deepCopy();
         lifetime.ifPresent(seconds -> stored.put("lifetime", seconds));
         write(stored);
@@ -72,7 +72,7 @@ public final class Uploads {
     public synchronized ObjectNode complete(String id, Fields body) {
         ObjectNode upload = pending(id);
         List<Path> parts = new ArrayList<>();
-        List<String> there = RunFiles.names(place(upload));
+        List<String> there = AtomicFiles.names(place(upload));
         for (String each : body.texts("part_ids")) {
             if (!each.startsWith("part_") || !there.contains(each)) {
                 throw ApiException.badField("part_ids", "the upload has no part '" + each + "'");
@@ -141,13 +141,13 @@ public final class Uploads {
     private Path place(ObjectNode upload) { return folder.resolve(upload.path("id").stringValue()); }
 
     private void write(ObjectNode upload) {
-        RunFiles.replace(place(upload).resolve(ABOUT), JSON.writeValueAsBytes(upload));
+        AtomicFiles.replace(place(upload).resolve(ABOUT), JSON.writeValueAsBytes(upload));
     }
 
     /** Returns an upload that accepts parts. The id is compared with existing folders and never used as a path. */
     private ObjectNode pending(String id) {
         expire();
-        String known = RunFiles.names(folder).stream().filter(id::equals).findFirst()
+        String known = AtomicFiles.names(folder).stream().filter(id::equals).findFirst()
                 .orElseThrow(() -> FileStore.unknown("upload_id", "upload", id));
         ObjectNode upload = read(known).orElseThrow(() -> FileStore.unknown("upload_id", "upload", id));
         String status = upload.path("status").asString("");
@@ -169,7 +169,7 @@ public final class Uploads {
 
     private void expire() {
         long now = clock.instant().getEpochSecond();
-        for (String id : RunFiles.names(folder)) {
+        for (String id : AtomicFiles.names(folder)) {
             if (read(id).map(upload -> upload.path("expires_at").asLong(0) <= now).orElse(false)) {
                 FileStore.remove(folder.resolve(id));
             }

@@ -1,6 +1,7 @@
 package dev.hone.serve.jobs;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.reward.judge.grader.Grader;
 import dev.hone.reward.judge.grader.GraderException;
 import dev.hone.serve.ApiException;
@@ -9,7 +10,6 @@ import dev.hone.serve.files.FileStore;
 import dev.hone.serve.files.Ids;
 import dev.hone.serve.files.Page;
 import dev.hone.serve.files.StoredFile;
-import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.report.MetricRow;
 import dev.hone.train.report.RunHistory;
 import tools.jackson.databind.JsonNode;
@@ -60,8 +60,8 @@ public final class FineTuning implements AutoCloseable {
         this.files = files;
         this.clock = clock;
         this.log = log;
-        RunFiles.createFolder(folder);
-        for (String name : RunFiles.names(folder)) {
+        AtomicFiles.createFolder(folder);
+        for (String name : AtomicFiles.names(folder)) {
             if (name.startsWith(ASIDE)) {
                 FileStore.remove(folder.resolve(name));
             } else if (name.startsWith("ftjob-")) {
@@ -99,11 +99,11 @@ public final class FineTuning implements AutoCloseable {
             String id = Ids.next("ftjob-");
             Path aside = folder.resolve(ASIDE + id);
             try {
-                RunFiles.createFolder(aside);
+                AtomicFiles.createFolder(aside);
                 files.copy(training, aside.resolve(RunPlan.source(RunPlan.TRAINING)));
                 validation.ifPresent(file -> files.copy(file, aside.resolve(RunPlan.source(RunPlan.VALIDATION))));
                 Job.write(aside, id, body, request, displayName(base), clock.instant().getEpochSecond());
-                Files.move(aside, folder.resolve(id), StandardCopyOption.ATOMIC_MOVE);
+                AtomicFiles.rename(aside, folder.resolve(id));
             } catch (IOException | UncheckedIOException failure) {
                 FileStore.remove(aside);
                 throw failure instanceof IOException io ? FileStore.noRoom(io) : (UncheckedIOException) failure;

@@ -1,11 +1,11 @@
 package dev.hone.serve.jobs;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.serve.Fields;
 import dev.hone.serve.Json;
 import dev.hone.serve.files.Ids;
 import dev.hone.train.checkpoint.CheckpointFolder;
-import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.checkpoint.RunFolder;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -57,13 +57,13 @@ final class Job {
         state.set("metadata", Json.MAPPER.valueToTree(request.metadata()));
         state.put("user_provided_suffix", request.suffix().orElse(null));
         hyperparameters(state, request, Map.of());
-        RunFiles.replace(aside.resolve(REQUEST), Json.MAPPER.writeValueAsBytes(body.json()));
-        RunFiles.replace(aside.resolve(STATE), Json.MAPPER.writeValueAsBytes(state));
+        AtomicFiles.replace(aside.resolve(REQUEST), Json.MAPPER.writeValueAsBytes(body.json()));
+        AtomicFiles.replace(aside.resolve(STATE), Json.MAPPER.writeValueAsBytes(state));
     }
 
     static Job read(Path folder, InstantSource clock, Consumer<String> log) {
-        JobRequest request = JobRequest.of(Fields.parse(RunFiles.read(folder.resolve(REQUEST))));
-        JsonNode state = Json.MAPPER.readTree(RunFiles.read(folder.resolve(STATE)));
+        JobRequest request = JobRequest.of(Fields.parse(AtomicFiles.read(folder.resolve(REQUEST))));
+        JsonNode state = Json.MAPPER.readTree(AtomicFiles.read(folder.resolve(STATE)));
         Ids.seen(state.path("id").asString(""));
         return new Job(folder, request, (ObjectNode) state, clock, log);
     }
@@ -116,7 +116,7 @@ final class Job {
         ObjectNode next = state.deepCopy();
         change.accept(next);
         try {
-            RunFiles.replace(folder.resolve(STATE), Json.MAPPER.writeValueAsBytes(next));
+            AtomicFiles.replace(folder.resolve(STATE), Json.MAPPER.writeValueAsBytes(next));
         } catch (UncheckedIOException full) {
             log.accept("the state of the fine-tuning job " + id() + " was not stored: " + full.getMessage());
         }

@@ -1,10 +1,10 @@
 package dev.hone.serve.jobs;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.serve.Json;
 import dev.hone.serve.files.Ids;
 import dev.hone.serve.files.JsonLines;
-import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.report.AppendFile;
 import dev.hone.train.report.MetricRow;
 import tools.jackson.databind.node.ObjectNode;
@@ -84,7 +84,7 @@ final class JobEvents {
                 return true;
             });
         } catch (IOException failure) {
-            throw RunFiles.unreadable(file, failure);
+            throw AtomicFiles.unreadable(file, failure);
         }
         return all;
     }

@@ -1,11 +1,11 @@
 package dev.hone.serve.jobs;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.judge.grader.GraderReward;
 import dev.hone.serve.Json;
 import dev.hone.text.DataException;
-import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.loop.RunLoop;
 import dev.hone.train.run.Recipes;
 import dev.hone.train.run.RunSummary;
@@ -37,7 +37,7 @@ public final class JobProcess {
         static Optional<End> read(Path folder) {
             Path file = folder.resolve(FILE);
             if (!Files.exists(file)) { return Optional.empty(); }
-            JsonNode end = Json.MAPPER.readTree(RunFiles.read(file));
+            JsonNode end = Json.MAPPER.readTree(AtomicFiles.read(file));
             return Optional.of(new End(end.path("finished").booleanValue(), end.path("interrupted").booleanValue(),
                     end.path("error").stringValue(), end.path("data").booleanValue()));
         }
@@ -45,7 +45,7 @@ public final class JobProcess {
         static void clear(Path folder) throws IOException { Files.deleteIfExists(folder.resolve(FILE)); }
 
         void write(Path folder) {
-            RunFiles.replace(folder.resolve(FILE), Json.MAPPER.writeValueAsBytes(Map.of("finished", finished,
+            AtomicFiles.replace(folder.resolve(FILE), Json.MAPPER.writeValueAsBytes(Map.of("finished", finished,
                     "interrupted", interrupted, "error", error, "data", data)));
         }
     }

@@ -5,9 +5,9 @@ import dev.hone.config.Checks;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.ConfigWriter;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.serve.Json;
-import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.Methods;
 import dev.hone.train.settings.RolloutSettings;
@@ -183,11 +183,11 @@ record RunPlan(String method, Map<String, Object> settings, Optional<JsonNode> g
                 ConfigWriter.toMap(judges)));
         grader.ifPresent(each -> all.put("grader", each));
         schema.ifPresent(each -> all.put("schema", each));
-        RunFiles.replace(folder.resolve(FILE), Json.MAPPER.writeValueAsBytes(all));
+        AtomicFiles.replace(folder.resolve(FILE), Json.MAPPER.writeValueAsBytes(all));
     }
 
     static RunPlan read(Path folder) {
-        JsonNode plan = Json.MAPPER.readTree(RunFiles.read(folder.resolve(FILE)));
+        JsonNode plan = Json.MAPPER.readTree(AtomicFiles.read(folder.resolve(FILE)));
         return new RunPlan(plan.path("method").stringValue(), values(plan.path("settings")),
                 Optional.ofNullable(plan.get("grader")), Optional.ofNullable(plan.get("schema")),
                 ConfigReader.record(JudgeSettings.class, values(plan.path("judges"))));

@@ -1,9 +1,9 @@
 package dev.hone.serve.jobs;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.serve.JavaProcess;
 import dev.hone.serve.Json;
-import dev.hone.train.checkpoint.RunFiles;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -26,7 +26,7 @@ final class RunProcess implements JobRun {
     static JobRun start(Path folder) throws IOException {
         Process process = JavaProcess.start(JobProcess.class.getName(), List.of(folder.toString()),
                 folder.resolve(LOG));
-        RunFiles.replace(folder.resolve(FILE), Json.MAPPER.writeValueAsBytes(Map.of("pid", process.pid(), "started",
+        AtomicFiles.replace(folder.resolve(FILE), Json.MAPPER.writeValueAsBytes(Map.of("pid", process.pid(), "started",
                 started(process.toHandle()))));
         return new RunProcess(process, folder);
     }
@@ -39,7 +39,7 @@ final class RunProcess implements JobRun {
     static void awaitFormer(Path folder) {
         Path file = folder.resolve(FILE);
         if (!Files.exists(file)) { return; }
-        JsonNode former = Json.MAPPER.readTree(RunFiles.read(file));
+        JsonNode former = Json.MAPPER.readTree(AtomicFiles.read(file));
         ProcessHandle.of(former.path("pid").longValue())
                 .filter(process -> started(process).equals(former.path("started").asString("")))
                 .ifPresent(process -> process.onExit().join());
@@ -49,7 +49,7 @@ final class RunProcess implements JobRun {
     static List<String> warnings(Path folder) {
         Path file = folder.resolve(LOG);
         if (!Files.exists(file)) { return List.of(); }
-        return new String(RunFiles.read(file), StandardCharsets.UTF_8).lines()
+        return new String(AtomicFiles.read(file), StandardCharsets.UTF_8).lines()
                 .filter(line -> line.startsWith(WARNING)).map(line -> line.substring(WARNING.length())).toList();
     }
 

@@ -1,6 +1,7 @@
 package dev.hone.model.hub;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.GgufArchitecture;
 import dev.hone.model.GgufFolder;
@@ -134,7 +135,7 @@ public final class GgufExport {
                         + " mean difference of " + written.difference() + ", expected at most " + kind.bound + " for "
                         + kind + ". The file was removed; choose a type with more bits");
             }
-            Files.move(aside, out, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            AtomicFiles.rename(aside, out);
             return written;
         } catch (IOException e) {
             throw new ModelException(out + " cannot be written (" + e + "): choose a writable folder", e);

@@ -10,6 +10,8 @@ import static dev.hone.tensor.safetensors.SafetensorsFile.METADATA;
 import static dev.hone.tensor.safetensors.SafetensorsFile.SINGLE;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
+import dev.hone.config.io.Sha256;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.databind.json.JsonMapper;
@@ -176,7 +178,7 @@ public final class SafetensorsWriter {
 
     private static void removeOlder(Path index) {
         try {
-            if (Files.deleteIfExists(index)) { Staged.syncFolder(Staged.folder(index)); }
+            if (Files.deleteIfExists(index)) { AtomicFiles.syncFolder(Staged.folder(index)); }
         } catch (IOException e) {
             throw found("an older index that cannot be replaced (" + e + ")", "a folder to write to", index,
                     "Choose another folder.").because(e);
@@ -235,7 +237,7 @@ public final class SafetensorsWriter {
         private final Path temporary;
         private final long bytes;
         private final FileChannel channel;
-        private final MessageDigest digest = sha256();
+        private final MessageDigest digest = Sha256.newDigest();
         private final byte[] chunk;
         private final String sha256;
         private long position;
@@ -350,21 +352,12 @@ public final class SafetensorsWriter {
         /** Atomically moves the file to the target and replaces an existing one. */
         void commit() {
             try {
-                Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+                AtomicFiles.rename(temporary, file);
             } catch (IOException e) {
                 throw failure(e, file, "a file that can be moved to its final name");
             }
             committed = true;
-            syncFolder(folder(file));
-        }
-
-        /** Syncs a folder, so that renamed files survive a power failure. */
-        static void syncFolder(Path folder) {
-            try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
-                channel.force(true);
-            } catch (IOException ignored) {
-                // Windows cannot open folders, but journals renames
-            }
+            AtomicFiles.syncFolder(folder(file));
         }
 
         Written written() { return new Written(file, bytes, sha256); }
@@ -396,14 +389,6 @@ public final class SafetensorsWriter {
             }
             return found("a failure to write (" + message + ")", expected, where,
                     advice + " Existing files are unchanged.").because(e);
-        }
-
-        private static MessageDigest sha256() {
-            try {
-                return MessageDigest.getInstance("SHA-256");
-            } catch (NoSuchAlgorithmException e) {
-                throw new IllegalStateException("every Java platform has SHA-256", e);
-            }
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.hone.train.checkpoint;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
 
 /**
  * Reads the checkpoints of a run. It takes no lock and changes no files, so you can use it while the run is writing.
@@ -73,7 +74,7 @@ public record CheckpointFolder(Path folder, Consumer<String> warnings) {
     /** Writes the name of a checkpoint to the file {@code best}. */
     void point(long step) {
         RunFiles.replace(folder.resolve(BEST), (RunFiles.checkpoint(step) + "\n").getBytes(StandardCharsets.UTF_8));
-        RunFiles.syncFolder(folder);
+        AtomicFiles.syncFolder(folder);
     }
 
     private Optional<Checkpoint> newest(Predicate<Checkpoint> wanted) {

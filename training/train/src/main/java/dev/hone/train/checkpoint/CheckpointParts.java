@@ -1,6 +1,7 @@
 package dev.hone.train.checkpoint;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.tensor.collective.Collective;
 
 /**
@@ -51,7 +52,7 @@ record CheckpointParts(Collective ranks) {
             Checkpoint.Entry file = word.file.orElseThrow(() -> new CheckpointException(
                     "rank " + partRank + " could not write its part: " + word.failure));
             try {
-                Files.move(aside.resolve(file.name()), staging.resolve(file.name()), StandardCopyOption.ATOMIC_MOVE);
+                AtomicFiles.rename(aside.resolve(file.name()), staging.resolve(file.name()));
                 RunFiles.removeTree(aside);
             } catch (IOException e) {
                 throw RunFiles.unreadable(aside.resolve(file.name()), e);

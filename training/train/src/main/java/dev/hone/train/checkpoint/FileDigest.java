@@ -1,6 +1,7 @@
 package dev.hone.train.checkpoint;
 
 import module java.base;
+import dev.hone.config.io.Sha256;
 
 /**
  * Size and digest of a data file when the run read it.
@@ -27,13 +28,7 @@ public record FileDigest(String path, long bytes, String sha256) {
     }
 
     /** Returns the SHA-256 of a byte array in lower-case hexadecimal digits. */
-    public static String sha256(byte[] content) { return HexFormat.of().formatHex(newSha256().digest(content)); }
+    public static String sha256(byte[] content) { return Sha256.hex(content); }
 
-    public static MessageDigest newSha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("every Java platform has SHA-256", impossible);
-        }
-    }
+    public static MessageDigest newSha256() { return Sha256.newDigest(); }
 }

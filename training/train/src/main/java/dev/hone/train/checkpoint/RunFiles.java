@@ -1,6 +1,7 @@
 package dev.hone.train.checkpoint;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.model.hub.ModelFolder;
 
 /**
@@ -52,55 +53,22 @@ public final class RunFiles {
 
     /** Replaces a file atomically: readers see either the old or the new content. */
     public static void replace(Path path, byte[] content) {
-        Path target = path.toAbsolutePath();
-        createFolder(folderOf(target));
-        Path aside = target.resolveSibling(target.getFileName() + ".tmp");
-        try {
-            Files.write(aside, content);
-            install(aside, target);
-        } catch (IOException failure) {
-            try {
-                Files.deleteIfExists(aside);
-            } catch (IOException further) {
-                failure.addSuppressed(further);
-            }
-            throw unwritable(path, failure);
-        }
+        AtomicFiles.replace(path, content);
     }
 
     /** Syncs a complete temporary file and renames it to the target. */
     public static void install(Path aside, Path target) throws IOException {
-        sync(aside, StandardOpenOption.WRITE);
-        Files.move(aside, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        AtomicFiles.install(aside, target);
     }
 
     /** Writes and syncs a new file. */
     static void write(Path file, byte[] content) {
         try {
             Files.write(file, content, StandardOpenOption.CREATE_NEW);
-            sync(file, StandardOpenOption.WRITE);
+            AtomicFiles.sync(file);
         } catch (IOException failure) {
             throw unwritable(file, failure);
         }
-    }
-
-    private static void sync(Path path, OpenOption option) throws IOException {
-        try (FileChannel channel = FileChannel.open(path, option)) {
-            channel.force(true);
-        }
-    }
-
-    /** Syncs the folder's entries, so that they survive a power failure. */
-    static void syncFolder(Path folder) {
-        try {
-            sync(folder, StandardOpenOption.READ);
-        } catch (IOException ignored) {
-            // Windows cannot open folders, but it journals renames.
-        }
-    }
-
-    private static void rename(Path from, Path to) throws IOException {
-        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
     }
 
     /** Writes a folder under a temporary name and renames it, so that the target is always complete. */
@@ -109,7 +77,7 @@ public final class RunFiles {
         try {
             Files.createDirectory(staging);
             writer.accept(staging);
-            syncFolder(staging);
+            AtomicFiles.syncFolder(staging);
             install(staging, target, old(target));
         } catch (IOException | RuntimeException | Error e) {
             try {
@@ -127,14 +95,14 @@ public final class RunFiles {
      */
     private static void install(Path staging, Path target, Path former) throws IOException {
         boolean replaces = Files.exists(target);
-        if (replaces) { rename(target, former); }
+        if (replaces) { AtomicFiles.rename(target, former); }
         try {
-            rename(staging, target);
+            AtomicFiles.rename(staging, target);
         } catch (IOException e) {
-            if (replaces) { rename(former, target); }
+            if (replaces) { AtomicFiles.rename(former, target); }
             throw e;
         }
-        syncFolder(folderOf(target));
+        AtomicFiles.syncFolder(folderOf(target));
         try {
             if (replaces) { settle(former); }
         } catch (IOException ignored) {
@@ -151,12 +119,12 @@ public final class RunFiles {
         if (formerly.isPresent()) {
             Path target = aside.resolveSibling(formerly.get());
             if (!Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
-                rename(aside, target);
+                AtomicFiles.rename(aside, target);
                 return;
             }
             for (String name : names(aside)) {
                 if (!ModelFolder.isPart(name) && !Files.exists(target.resolve(name), LinkOption.NOFOLLOW_LINKS)) {
-                    rename(aside.resolve(name), target.resolve(name));
+                    AtomicFiles.rename(aside.resolve(name), target.resolve(name));
                 }
             }
         }
@@ -169,7 +137,7 @@ public final class RunFiles {
      */
     static void removeCheckpoint(Path folder) throws IOException {
         Path aside = temporary(folder);
-        rename(folder, aside);
+        AtomicFiles.rename(folder, aside);
         removeTree(aside);
     }
 
@@ -181,22 +149,12 @@ public final class RunFiles {
     }
 
     public static byte[] read(Path file) {
-        try {
-            return Files.readAllBytes(file);
-        } catch (IOException failure) {
-            throw unreadable(file, failure);
-        }
+        return AtomicFiles.read(file);
     }
 
     /** Returns the names of the files and folders in a folder. */
     public static List<String> names(Path folder) {
-        try (Stream<Path> children = Files.list(folder)) {
-            return children.map(child -> String.valueOf(child.getFileName())).toList();
-        } catch (IOException failure) {
-            throw unreadable(folder, failure);
-        } catch (UncheckedIOException failure) {
-            throw unreadable(folder, Objects.requireNonNull(failure.getCause()));
-        }
+        return AtomicFiles.names(folder);
     }
 
     /**
@@ -212,40 +170,18 @@ public final class RunFiles {
     }
 
     public static void createFolder(Path folder) {
-        try {
-            Files.createDirectories(folder);
-        } catch (IOException failure) {
-            throw unwritable(folder, failure);
-        }
+        AtomicFiles.createFolder(folder);
     }
 
     public static Path folderOf(Path path) {
-        Path parent = path.toAbsolutePath().getParent();
-        return parent == null ? path.toAbsolutePath() : parent;
+        return AtomicFiles.folderOf(path);
     }
 
     public static UncheckedIOException unwritable(Path path, IOException cause) {
-        String found = reason(cause);
-        return new UncheckedIOException("found that " + path + " cannot be written (" + found
-                + "), expected a file in a folder that this user may write to; "
-                + (found.toLowerCase(Locale.ROOT).contains("space")
-                        ? "free some space on that disk or give a folder on another one with --out"
-                        : "make the folder writable or give another one with --out"),
-                cause);
+        return AtomicFiles.unwritable(path, cause);
     }
 
     public static UncheckedIOException unreadable(Path path, IOException cause) {
-        return new UncheckedIOException("found that " + path + " cannot be read (" + reason(cause)
-                + "), expected a readable file; check the path and its permissions", cause);
-    }
-
-    private static String reason(IOException cause) {
-        return switch (cause) {
-            case AccessDeniedException denied -> "permission denied";
-            case NoSuchFileException missing -> "no such file or folder";
-            case FileAlreadyExistsException taken -> "a file has the name of the folder";
-            case FileSystemException system when system.getReason() != null -> system.getReason();
-            default -> String.valueOf(cause.getMessage());
-        };
+        return AtomicFiles.unreadable(path, cause);
     }
 }

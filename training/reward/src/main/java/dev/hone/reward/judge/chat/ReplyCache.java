@@ -1,6 +1,7 @@
 package dev.hone.reward.judge.chat;
 
 import module java.base;
+import dev.hone.config.io.Sha256;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -50,13 +51,9 @@ final class ReplyCache implements AutoCloseable {
     }
 
     private static String key(URI address, byte[] request) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            digest.update(address.toString().getBytes(StandardCharsets.UTF_8));
-            return HexFormat.of().formatHex(digest.digest(request));
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("every JDK has SHA-256", impossible);
-        }
+        MessageDigest digest = Sha256.newDigest();
+        digest.update(address.toString().getBytes(StandardCharsets.UTF_8));
+        return HexFormat.of().formatHex(digest.digest(request));
     }
 
     Optional<String> find(URI address, byte[] request) {

@@ -1,0 +1,5 @@
+/** Atomic writes and digests of files, for all modules. Not part of the public API. */
+@NullMarked
+package dev.hone.config.io;
+
+import org.jspecify.annotations.NullMarked;
