@@ -7,6 +7,7 @@ import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.head.RewardModel;
 import dev.hone.model.hub.Models;
+import dev.hone.rollout.ModelText;
 import dev.hone.tensor.Engine;
 import dev.hone.text.encode.EncodeOptions;
 import dev.hone.text.encode.ExampleEncoder;
@@ -16,8 +17,7 @@ import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.train.settings.ModelSettings;
 
 /** A model with its tokenizer and, if there is one, its chat template. */
-public record LoadedModel<M extends Model>(M model, Tokenizer tokenizer,
-        Optional<ChatTemplate> template) implements AutoCloseable {
+public record LoadedModel<M extends Model>(M model, ModelText text) implements AutoCloseable {
     /** @throws ModelException if the folder does not exist */
     public static void requireFolder(Path folder) {
         if (!Files.isDirectory(folder)) {
@@ -46,17 +46,20 @@ public record LoadedModel<M extends Model>(M model, Tokenizer tokenizer,
             Consumer<String> notes, Supplier<M> weights) {
         requireFolder(settings.model());
         HubConfig config = HubConfig.read(settings.model());
-        Tokenizer tokenizer = Tokenizer.load(settings.text());
-        Optional<ChatTemplate> template = ChatTemplate.of(settings.text(), tokenizer.vocabulary(), chatTemplate);
-        Decoder.requireFits(tokenizer.vocabulary(), config).ifPresent(warning -> notes.accept("warning: " + warning));
+        ModelText text = ModelText.open(settings.model(), chatTemplate);
+        Decoder.requireFits(text.tokenizer().vocabulary(), config).ifPresent(warning -> notes.accept("warning: " + warning));
         if (settings.threads() > 0) { Engine.threads(settings.threads()); }
         settings.dtype().note(settings.place()).ifPresent(notes);
-        return new LoadedModel<>(weights.get(), tokenizer, template);
+        return new LoadedModel<>(weights.get(), text);
     }
 
-    public PromptEncoder prompts() { return new PromptEncoder(tokenizer, template); }
+    public Tokenizer tokenizer() { return text.tokenizer(); }
 
-    public ExampleEncoder encoder(EncodeOptions options) { return ExampleEncoder.of(tokenizer, template, options); }
+    public Optional<ChatTemplate> template() { return text.template(); }
+
+    public PromptEncoder prompts() { return new PromptEncoder(tokenizer(), template()); }
+
+    public ExampleEncoder encoder(EncodeOptions options) { return ExampleEncoder.of(tokenizer(), template(), options); }
 
     public int positions() { return model.backbone().longest(); }
 

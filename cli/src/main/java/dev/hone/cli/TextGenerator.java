@@ -7,7 +7,6 @@ import dev.hone.config.SettingGroup;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.PrepackedWeights;
 import dev.hone.model.head.QValueHeads;
-import dev.hone.rollout.EndTokens;
 import dev.hone.rollout.GenerationConfig;
 import dev.hone.rollout.GenerationDefaults;
 import dev.hone.rollout.RolloutEngine;
@@ -85,12 +84,11 @@ public record TextGenerator(LoadedModel<Decoder> model, PromptEncoder prompts, G
         double beta = sampling.ilqlBeta().orElse(able ? USUAL_BETA : 0);
         new Checks().require(beta == 0 || able, "ilql_beta", beta, "no value, or 0, for " + files.model(),
                 "The model's folder has no " + QValueHeads.FILE + "; hone ilql trains models with Q heads.").done();
-        GenerationDefaults defaults = GenerationDefaults.read(files.text());
         LoadedModel<Decoder> model = LoadedModel.open(files, weights, chatTemplate, notes);
         try {
             PromptEncoder prompts = model.prompts().asking(sampling.properties(), model.template());
-            GenerationConfig config = among(choices, sampling.generation(defaults,
-                    EndTokens.of(defaults, model.tokenizer(), model.template()), samples), model.tokenizer());
+            GenerationConfig config = among(choices, sampling.generation(model.text().defaults(),
+                    model.text().endTokens(), samples), model.tokenizer());
             if (beta == 0) { return new TextGenerator(model, prompts, config, Optional.empty()); }
             QValueHeads heads = QValueHeads.forWriting(files.model(), model.model());
             AllowedTokens allowed = config.support();

@@ -7,9 +7,7 @@ import dev.hone.reward.RewardInput;
 import dev.hone.reward.RewardScores;
 import dev.hone.reward.Rewards;
 import dev.hone.reward.Score;
-import dev.hone.rollout.EndTokens;
 import dev.hone.rollout.GenerationConfig;
-import dev.hone.rollout.GenerationDefaults;
 import dev.hone.rollout.PromptTokens;
 import dev.hone.rollout.Rollout;
 import dev.hone.rollout.RolloutEngine;
@@ -46,8 +44,7 @@ record Responder(ModelSettings model, DataSettings data, ComparisonSettings sett
         List<Question> questions = text.training().stream()
                 .limit(settings.maxSamples() == 0 ? Long.MAX_VALUE : settings.maxSamples())
                 .map(prompt -> Question.of(prompt, answerField)).toList();
-        return new Asked(text, questions, StoppingCriteria
-                .at(EndTokens.of(GenerationDefaults.read(folder), text.tokenizer(), text.template())));
+        return new Asked(text, questions, StoppingCriteria.at(text.modelText().endTokens()));
     }
 
     /** The answers of a model with the evaluation's own sampling, and with each further decoding by name. */

@@ -1,12 +1,12 @@
 package dev.hone.rollout.chat;
 
 import module java.base;
-import dev.hone.model.AdapterFolder;
 import dev.hone.model.ModelException;
 import dev.hone.model.adapter.Adapter;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.rollout.EngineLoad;
 import dev.hone.rollout.GenerationDefaults;
+import dev.hone.rollout.ModelText;
 import dev.hone.rollout.RolloutEngine;
 import dev.hone.text.Message;
 import dev.hone.text.template.ChatTemplate;
@@ -31,10 +31,10 @@ public final class LocalModel implements AutoCloseable {
     private final Map<String, Adapter> adapters = new ConcurrentHashMap<>();
     private final EngineThread engine;
 
-    private LocalModel(Path folder, Tokenizer tokenizer, Optional<ChatTemplate> template, EngineThread engine) {
+    private LocalModel(Path folder, ModelText text, EngineThread engine) {
         this.folder = folder;
-        this.defaults = GenerationDefaults.read(AdapterFolder.text(folder));
-        this.protocol = new ChatProtocol(tokenizer, template, defaults, engine.engine().positions());
+        this.defaults = text.defaults();
+        this.protocol = new ChatProtocol(text.tokenizer(), text.template(), defaults, engine.engine().positions());
         this.engine = engine;
     }
 
@@ -45,14 +45,12 @@ public final class LocalModel implements AutoCloseable {
      * @param waiting maximum number of waiting requests; more are refused
      */
     public static LocalModel open(Path folder, Supplier<Decoder> weights, String chatTemplate, int waiting) {
-        Path text = AdapterFolder.text(folder);
-        Tokenizer tokenizer = Tokenizer.load(text);
-        Optional<ChatTemplate> template = ChatTemplate.of(text, tokenizer.vocabulary(), chatTemplate);
+        ModelText text = ModelText.open(folder, chatTemplate);
         EngineThread engine = EngineThread.start(weights, decoder -> new RolloutEngine(decoder,
                 RolloutEngine.EngineLimits.of(decoder.device()).serving(waiting),
-                Optional.of(tokenizer::decodeWithoutSpecialTokens)));
+                Optional.of(text.tokenizer()::decodeWithoutSpecialTokens)));
         try {
-            return new LocalModel(folder, tokenizer, template, engine);
+            return new LocalModel(folder, text, engine);
         } catch (RuntimeException refused) {
             engine.close();
             throw refused;

@@ -8,16 +8,14 @@ import dev.hone.eval.benchmark.Item.Choice;
 import dev.hone.eval.benchmark.Item.Written;
 import dev.hone.eval.benchmark.Likelihood.Found;
 import dev.hone.eval.benchmark.Likelihood.Request;
-import dev.hone.model.AdapterFolder;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.hub.Models;
 import dev.hone.reward.Score;
 import dev.hone.reward.code.CodeRunner;
 import dev.hone.reward.code.CodeSettings;
 import dev.hone.reward.code.ProgramLimits;
-import dev.hone.rollout.EndTokens;
 import dev.hone.rollout.GenerationConfig;
-import dev.hone.rollout.GenerationDefaults;
+import dev.hone.rollout.ModelText;
 import dev.hone.rollout.PromptTokens;
 import dev.hone.rollout.Rollout;
 import dev.hone.rollout.RolloutEngine;
@@ -133,9 +131,9 @@ public final class Benchmark {
     private Marks marks(Path folder, Suite suite, List<Item> items, List<String> descriptions, List<String> shots,
             Consumer<String> notes) {
         notes.accept(folder + " answers");
-        Path text = AdapterFolder.text(folder);
-        Tokenizer tokenizer = Tokenizer.load(text);
-        Optional<ChatTemplate> template = ChatTemplate.of(text, tokenizer.vocabulary(), settings.chatTemplate());
+        ModelText text = ModelText.open(folder, settings.chatTemplate());
+        Tokenizer tokenizer = text.tokenizer();
+        Optional<ChatTemplate> template = text.template();
         boolean chat = settings.chat().orElse(suite == Suite.IFEVAL && template.isPresent());
         new Checks().require(!chat || template.isPresent(), "chat", true, "false for " + folder,
                 "The model has no chat template; choose one with chat_template.").done();
@@ -148,8 +146,7 @@ public final class Benchmark {
             } else if (suite.chooses()) {
                 choose(suite, items, prompts, new Likelihood(policy, tokenizer), marks, settings.mutualInfo());
             } else {
-                Set<Integer> ends = EndTokens.of(GenerationDefaults.read(text), tokenizer, template);
-                write(suite, items, prompts, policy, tokenizer, ends, marks);
+                write(suite, items, prompts, policy, tokenizer, text.endTokens(), marks);
             }
         }
         return marks;

@@ -1,13 +1,11 @@
 package dev.hone.eval.judge;
 
 import module java.base;
-import dev.hone.model.AdapterFolder;
 import dev.hone.model.ModelException;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.hub.Models;
-import dev.hone.rollout.EndTokens;
 import dev.hone.rollout.GenerationConfig;
-import dev.hone.rollout.GenerationDefaults;
+import dev.hone.rollout.ModelText;
 import dev.hone.rollout.PromptTokens;
 import dev.hone.rollout.RolloutEngine;
 import dev.hone.rollout.StoppingCriteria;
@@ -15,7 +13,6 @@ import dev.hone.rollout.sampling.Sampling;
 import dev.hone.tensor.ComputeDType;
 import dev.hone.tensor.Device;
 import dev.hone.text.encode.PromptEncoder;
-import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.tokenizer.Tokenizer;
 
 /** A chat model in this process. Its answers are greedy. */
@@ -26,15 +23,14 @@ final class LocalJudge implements Judge {
     private final GenerationConfig greedy;
 
     LocalJudge(Path folder, int longest) {
-        Path text = AdapterFolder.text(folder);
-        tokenizer = Tokenizer.load(text);
-        Optional<ChatTemplate> template = ChatTemplate.of(text, tokenizer.vocabulary(), "");
-        if (template.isEmpty()) {
+        ModelText text = ModelText.open(folder, "");
+        tokenizer = text.tokenizer();
+        if (text.template().isEmpty()) {
             throw new ModelException(folder + " has no chat template: expected a chat model as judge");
         }
-        prompts = new PromptEncoder(tokenizer, template);
+        prompts = new PromptEncoder(tokenizer, text.template());
         greedy = new GenerationConfig(longest, 1, new Sampling(1, 1, 1, 0, 1, 0),
-                StoppingCriteria.at(EndTokens.of(GenerationDefaults.read(text), tokenizer, template)));
+                StoppingCriteria.at(text.endTokens()));
         model = Models.decoder(folder, ComputeDType.AUTO.on(Device.best()), Device.best());
     }
 

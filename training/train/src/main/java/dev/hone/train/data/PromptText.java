@@ -3,6 +3,7 @@ package dev.hone.train.data;
 import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.reward.RewardInput;
+import dev.hone.rollout.ModelText;
 import dev.hone.rollout.sampling.TokenText;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
@@ -20,20 +21,20 @@ import dev.hone.train.settings.DataSettings;
 /**
  * Training and evaluation prompts for RL methods.
  *
- * @param tokenizer of the policy
- * @param template chat template; empty for plain text
+ * @param modelText of the policy
  * @param evaluation held-out prompts
  * @param mixture of the training prompts, if an epoch does not have each prompt once
  */
-public record PromptText(Tokenizer tokenizer, Optional<ChatTemplate> template, List<PromptRow> training,
+public record PromptText(ModelText modelText, List<PromptRow> training,
         List<PromptRow> evaluation, Optional<Mixture> mixture, List<String> warnings) {
     /** Number of tokens at the end of a prompt in which open tags are detected. */
     private static final int OPENING = 24;
 
     /** Reads and encodes the prompts. */
     public static PromptText load(Path model, DataSettings data) {
-        Tokenizer tokenizer = Tokenizer.load(model);
-        Optional<ChatTemplate> template = ChatTemplate.of(model, tokenizer.vocabulary(), data.chatTemplate());
+        ModelText modelText = ModelText.open(model, data.chatTemplate());
+        Tokenizer tokenizer = modelText.tokenizer();
+        Optional<ChatTemplate> template = modelText.template();
         ExampleEncoder encoder = ExampleEncoder.of(tokenizer, template,
                 EncodeOptions.of(data.maxLength()).withSkipLongRows(data.skipBadRows()));
         List<String> warnings = new ArrayList<>();
@@ -46,7 +47,7 @@ public record PromptText(Tokenizer tokenizer, Optional<ChatTemplate> template, L
                         warnings));
         List<PromptRow> training = List.copyOf(whole.subList(0, whole.size() - held));
         DataWarnings.seen(samples(training), samples(evaluation)).ifPresent(warnings::add);
-        return new PromptText(tokenizer, template, training, List.copyOf(evaluation),
+        return new PromptText(modelText, training, List.copyOf(evaluation),
                 Mixture.of(data.parts(), samples(training)), List.copyOf(warnings));
     }
 
@@ -56,6 +57,10 @@ public record PromptText(Tokenizer tokenizer, Optional<ChatTemplate> template, L
     }
 
     private static List<Sample> samples(List<PromptRow> rows) { return rows.stream().map(PromptRow::prompt).toList(); }
+
+    public Tokenizer tokenizer() { return modelText.tokenizer(); }
+
+    public Optional<ChatTemplate> template() { return modelText.template(); }
 
     /** The order in which a run reads the training prompts. */
     public PromptOrder order(boolean shuffle, long seed) {
@@ -104,8 +109,8 @@ public record PromptText(Tokenizer tokenizer, Optional<ChatTemplate> template, L
 
     /** Decodes completions. An untrained policy can sample ids that the vocabulary does not have; they are ignored. */
     public TokenText words() {
-        int known = tokenizer.vocabulary().size();
-        return ids -> tokenizer.decodeWithoutSpecialTokens(Arrays.stream(ids).filter(id -> id < known).toArray());
+        int known = tokenizer().vocabulary().size();
+        return ids -> tokenizer().decodeWithoutSpecialTokens(Arrays.stream(ids).filter(id -> id < known).toArray());
     }
 
     /** A digest of the prompts and their fields. */

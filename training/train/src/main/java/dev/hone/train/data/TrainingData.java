@@ -2,6 +2,7 @@ package dev.hone.train.data;
 
 import module java.base;
 import dev.hone.model.family.Families;
+import dev.hone.rollout.ModelText;
 import dev.hone.text.DataException;
 import dev.hone.text.data.AnswerChoice;
 import dev.hone.text.data.DataKind;
@@ -24,8 +25,6 @@ import dev.hone.train.settings.LabelledSettings;
  * The encoded data of a run that trains on files.
  *
  * @param kind of training examples
- * @param tokenizer of the model
- * @param template chat template; empty if texts are joined without one
  * @param training examples to train on
  * @param order in which a run reads the examples, if they are not packed
  * @param evaluation held-out examples
@@ -33,7 +32,7 @@ import dev.hone.train.settings.LabelledSettings;
  * @param reportSamples samples for comparing completions before and after training; held-out samples if available
  * @param learned the tokens of demonstrations that have a loss
  */
-public record TrainingData(DataKind kind, Tokenizer tokenizer, Optional<ChatTemplate> template, EncodedDataset training,
+public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset training,
         SampleOrder order, Optional<EncodedDataset> evaluation, DataReport report, List<Sample> reportSamples,
         LossMode learned) {
     /**
@@ -77,11 +76,16 @@ public record TrainingData(DataKind kind, Tokenizer tokenizer, Optional<ChatTemp
         return load(kind, model, data, labelled, reads, Long.MAX_VALUE);
     }
 
+    public Tokenizer tokenizer() { return modelText.tokenizer(); }
+
+    public Optional<ChatTemplate> template() { return modelText.template(); }
+
     private static TrainingData load(DataKind kind, Path model, DataSettings data, LabelledSettings labelled,
             SampleOrder.Reads reads, long characters) {
         labelled.requireFor(kind, data);
-        Tokenizer tokenizer = Tokenizer.load(model);
-        Optional<ChatTemplate> template = ChatTemplate.of(model, tokenizer.vocabulary(), data.chatTemplate());
+        ModelText modelText = ModelText.open(model, data.chatTemplate());
+        Tokenizer tokenizer = modelText.tokenizer();
+        Optional<ChatTemplate> template = modelText.template();
         boolean demonstrations = kind == DataKind.DEMONSTRATIONS;
         ReadOptions reading = DataSettings.marked(
                 demonstrations ? data.readOptions() : labelled.readOptions(data, kind), template)
@@ -110,7 +114,7 @@ public record TrainingData(DataKind kind, Tokenizer tokenizer, Optional<ChatTemp
         Optional<Dataset> held = split.evaluation()
                 .map(samples -> held(() -> CallArguments
                         .fit(data.withInstructions(changed(samples, kind, labelled), template), template)));
-        return new TrainingData(kind, tokenizer, template, encoded.rows(), encoded.order(),
+        return new TrainingData(kind, modelText, encoded.rows(), encoded.order(),
                 held.map(samples -> held(() -> encoder.encode(samples, kind))), report,
                 held.orElse(training).samples(), demonstrations ? lossMode(data, split.training()) : LossMode.ALL);
     }

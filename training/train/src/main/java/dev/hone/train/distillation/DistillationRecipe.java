@@ -18,8 +18,6 @@ import dev.hone.objective.distillation.AlignedObjective.Joining;
 import dev.hone.objective.distillation.AlignedObjective;
 import dev.hone.objective.distillation.AnswerObjective;
 import dev.hone.objective.registry.Objectives;
-import dev.hone.rollout.EndTokens;
-import dev.hone.rollout.GenerationDefaults;
 import dev.hone.rollout.StoppingCriteria;
 import dev.hone.tensor.ComputeDType;
 import dev.hone.tensor.DType;
@@ -221,8 +219,7 @@ public final class DistillationRecipe extends OfflineRecipe<Decoder> {
     /** Batches with completions that student or teacher generate. */
     private BatchSource answered(EpochBatches given, Decoder student, Optional<ReferenceModel> teacher, StepPlan plan,
             Run run) {
-        StoppingCriteria stop = StoppingCriteria.at(EndTokens.of(GenerationDefaults.read(settings.model().text()),
-                data.tokenizer(), data.template()));
+        StoppingCriteria stop = StoppingCriteria.at(data.modelText().endTokens());
         ReferenceModel writer = ReferenceModel.itself(student);
         TeacherReturns returns = new TeacherReturns(writer, teacher, served,
                 Optional.of(objective).filter(AnswerObjective.class::isInstance).map(AnswerObjective.class::cast),

@@ -66,7 +66,7 @@ public abstract class OfflineRecipe<M extends Model> implements Recipe<M> {
     protected final Training.Samples samples(Decoder policy) { return samples(policy, LogitsProcessor.NONE); }
 
     final Training.Samples samples(Decoder policy, LogitsProcessor constraint) {
-        return new SampleTexts(data.tokenizer(), data.template()).from(data.reportSamples(), settings.run().samples())
+        return new SampleTexts(data.modelText()).from(data.reportSamples(), settings.run().samples())
                 .by(policy, constraint);
     }
 }

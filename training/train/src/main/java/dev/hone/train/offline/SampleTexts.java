@@ -2,9 +2,8 @@ package dev.hone.train.offline;
 
 import module java.base;
 import dev.hone.model.backbone.Decoder;
-import dev.hone.rollout.EndTokens;
 import dev.hone.rollout.GenerationConfig;
-import dev.hone.rollout.GenerationDefaults;
+import dev.hone.rollout.ModelText;
 import dev.hone.rollout.PromptTokens;
 import dev.hone.rollout.RolloutEngine;
 import dev.hone.rollout.StoppingCriteria;
@@ -25,14 +24,16 @@ public final class SampleTexts {
     private static final int NEW_TOKENS = 64;
     private static final int LONGEST_PROMPT = 256;
 
+    private final ModelText modelText;
     private final Tokenizer tokenizer;
     private final Optional<ChatTemplate> template;
     private final List<String> texts = new ArrayList<>();
     private final List<int[]> prompts = new ArrayList<>();
 
-    public SampleTexts(Tokenizer tokenizer, Optional<ChatTemplate> template) {
-        this.tokenizer = tokenizer;
-        this.template = template;
+    public SampleTexts(ModelText modelText) {
+        this.modelText = modelText;
+        this.tokenizer = modelText.tokenizer();
+        this.template = modelText.template();
     }
 
     /** Adds evenly spaced prompts from samples, except those too long to show. */
@@ -96,7 +97,7 @@ public final class SampleTexts {
     private List<String> answers(Decoder model, LogitsProcessor constraint) {
         if (prompts.isEmpty()) { return List.of(); }
         GenerationConfig generation = new GenerationConfig(NEW_TOKENS, 1, Sampling.GREEDY,
-                StoppingCriteria.at(EndTokens.of(GenerationDefaults.of(model.config()), tokenizer, template)))
+                StoppingCriteria.at(modelText.endTokens()))
                 .with(AllowedTokens.WHOLE.withConstraint(constraint));
         return new RolloutEngine(model).generate(PromptTokens.of(prompts), generation).stream()
                 .map(rollout -> tokenizer.decodeWithoutSpecialTokens(rollout.completionIds()).strip()).toList();

@@ -9,8 +9,6 @@ import dev.hone.model.backbone.Model;
 import dev.hone.model.hub.Models;
 import dev.hone.objective.advantage.Selection;
 import dev.hone.reward.NamedReward;
-import dev.hone.rollout.EndTokens;
-import dev.hone.rollout.GenerationDefaults;
 import dev.hone.rollout.StoppingCriteria;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
@@ -148,8 +146,7 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
     RolloutCollectors collectors(Run run, Decoder policy) {
         Judges judges = run.frozen(() -> Judges.open(settings, given,
                 new Models.Resident(policy, opening.weights())));
-        StoppingCriteria stop = new StoppingCriteria(EndTokens.of(GenerationDefaults.read(settings.model().text()),
-                text.tokenizer(), text.template()), rollouts.stopStrings());
+        StoppingCriteria stop = new StoppingCriteria(text.modelText().endTokens(), rollouts.stopStrings());
         episodes.ifPresent(each -> run.own(each.source()));
         return RolloutCollectors.of(run, rollouts, text.words(), stop, judges, settings.training().seed(), episodes);
     }
@@ -234,7 +231,7 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
     int samples() { return OnlinePlan.of(settings).samples(); }
 
     Training.Samples samples(Decoder policy) {
-        return new SampleTexts(text.tokenizer(), text.template())
+        return new SampleTexts(text.modelText())
                 .fromPrompts(text.evaluation().isEmpty() ? text.training() : text.evaluation(),
                         settings.run().samples())
                 .by(policy);

@@ -1,0 +1,31 @@
+package dev.hone.rollout;
+
+import module java.base;
+import dev.hone.model.AdapterFolder;
+import dev.hone.text.template.ChatTemplate;
+import dev.hone.text.tokenizer.Tokenizer;
+
+/**
+ * The text side of a model: its tokenizer, its chat template and its settings for generation.
+ *
+ * @param folder has the tokenizer's files; for an adapter without them, the folder of its base
+ * @param template empty for plain text
+ */
+public record ModelText(Path folder, Tokenizer tokenizer, Optional<ChatTemplate> template) {
+    /**
+     * Opens the text side of a model or an adapter. The weights are not read.
+     *
+     * @param template a built-in name, a .jinja file, {@code none}, or empty for the template of the model
+     */
+    public static ModelText open(Path model, String template) {
+        Path folder = AdapterFolder.text(model);
+        Tokenizer tokenizer = Tokenizer.load(folder);
+        return new ModelText(folder, tokenizer, ChatTemplate.of(folder, tokenizer.vocabulary(), template));
+    }
+
+    /** Reads {@code generation_config.json}, or {@code config.json} if the model has none. */
+    public GenerationDefaults defaults() { return GenerationDefaults.read(folder); }
+
+    /** The tokens that end a reply; see {@link EndTokens}. */
+    public Set<Integer> endTokens() { return EndTokens.of(defaults(), tokenizer, template); }
+}
