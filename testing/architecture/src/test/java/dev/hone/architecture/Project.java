@@ -19,6 +19,9 @@ final class Project {
                 .filter(folder -> Files.exists(folder.resolve("pom.xml"))).findFirst().orElseThrow();
     }
 
+    /** The packages whose classes programs may use. */
+    static List<String> publicPackages() { return read(Clone.path("packaging/compat/api/packages.txt")).lines().toList(); }
+
     /** Every main source of a module, sorted. */
     static List<Path> sources(String module) { return files(folder(module).resolve("src/main/java"), ".java"); }
 

@@ -11,6 +11,8 @@ class SizesTest {
     private static final int METHOD = 80;
     private static final int COLUMNS = 140;
     private static final int PACKAGE = 30;
+    /** Programs import the classes of a public package, so it cannot be split. */
+    private static final int PUBLIC_PACKAGE = 40;
     /** So deep stand the lines of a text block, which may be as long as they are read. */
     private static final String TEXT = " ".repeat(16);
 
@@ -22,7 +24,12 @@ class SizesTest {
         assertThat(SOURCES).hasSizeGreaterThan(200);
         Map<Path, Long> files = SOURCES.stream()
                 .collect(Collectors.groupingBy(source -> source.file().getParent(), Collectors.counting()));
-        assertThat(files.entrySet().stream().filter(each -> each.getValue() > PACKAGE)).isEmpty();
+        assertThat(files.entrySet().stream().filter(each -> each.getValue() > limit(each.getKey()))).isEmpty();
+    }
+
+    private static int limit(Path folder) {
+        String name = Project.name(folder).replaceFirst(".*/src/main/java/", "").replace('/', '.');
+        return Project.publicPackages().contains(name) ? PUBLIC_PACKAGE : PACKAGE;
     }
 
     @Test

@@ -29,6 +29,11 @@ import dev.hone.train.loop.Training;
 import dev.hone.train.offline.ChosenAlarm;
 import dev.hone.train.offline.CompletionReader;
 import dev.hone.train.offline.PairInputBuilder;
+import dev.hone.train.online.collect.Given;
+import dev.hone.train.online.collect.RolloutCollector;
+import dev.hone.train.online.collect.RolloutCollectors;
+import dev.hone.train.online.experience.ComparisonMaker;
+import dev.hone.train.online.experience.ExperienceMaker;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.RolloutSettings;
 

@@ -3,12 +3,10 @@ package dev.hone.train.online;
 import module java.base;
 import dev.hone.config.ConfigException;
 import dev.hone.config.Problem;
-import dev.hone.environment.EpisodeSource;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.hub.Models;
 import dev.hone.objective.advantage.Selection;
-import dev.hone.reward.NamedReward;
 import dev.hone.rollout.StoppingCriteria;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
@@ -30,6 +28,13 @@ import dev.hone.train.loop.Training;
 import dev.hone.train.offline.ModelOpening;
 import dev.hone.train.offline.ReferenceModel;
 import dev.hone.train.offline.SampleTexts;
+import dev.hone.train.online.collect.EpisodeStore;
+import dev.hone.train.online.collect.Given;
+import dev.hone.train.online.collect.Judges;
+import dev.hone.train.online.collect.OnlinePlan;
+import dev.hone.train.online.collect.RolloutCollector;
+import dev.hone.train.online.collect.RolloutCollectors;
+import dev.hone.train.online.experience.ExperienceMaker;
 import dev.hone.train.settings.CostSettings;
 import dev.hone.train.settings.FrozenReference;
 import dev.hone.train.settings.JobSettings;
@@ -44,32 +49,6 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
     final PromptText text;
     private final Given given;
     private final Optional<RolloutCollectors.Episodes> episodes;
-
-    /**
-     * Rewards and costs that the program adds to those in the settings.
-     *
-     * @param costs empty for methods without costs
-     * @param episodes plays episodes instead of the environment in the settings
-     */
-    public record Given(List<NamedReward> rewards, List<NamedReward> costs, Optional<EpisodeSource> episodes) {
-        public static final Given NOTHING = new Given(List.of(), List.of());
-
-        /** Without a source of episodes. */
-        public Given(List<NamedReward> rewards, List<NamedReward> costs) { this(rewards, costs, Optional.empty()); }
-
-        private boolean plays(JobSettings settings) {
-            return episodes.isPresent() || settings.find(RolloutSettings.Environment.class)
-                    .filter(each -> each.environment().isPresent()).isPresent();
-        }
-
-        /** Adds the reward of the environment, if there is one. */
-        private Given withEnvironment(JobSettings settings) {
-            if (!plays(settings)) { return this; }
-            boolean alone = rewards.isEmpty() && settings.own(RewardSettings.class).chosen().isEmpty();
-            return new Given(Stream.concat(rewards.stream(), Stream.of(Attempt.environmentReward(alone))).toList(),
-                    costs, episodes);
-        }
-    }
 
     /**
      * @param rollouts the settings with the defaults of the method

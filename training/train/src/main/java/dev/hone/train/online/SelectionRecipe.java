@@ -11,6 +11,9 @@ import dev.hone.train.loop.Run;
 import dev.hone.train.loop.StepPlan;
 import dev.hone.train.loop.TokenStep;
 import dev.hone.train.loop.Training;
+import dev.hone.train.online.collect.Given;
+import dev.hone.train.online.collect.RolloutCollector;
+import dev.hone.train.online.experience.SelectionMaker;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.RolloutSettings;
 

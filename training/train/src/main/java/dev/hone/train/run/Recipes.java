@@ -23,6 +23,7 @@ import dev.hone.train.online.OnlineRecipe;
 import dev.hone.train.online.OnlinePreferenceRecipe;
 import dev.hone.train.online.PolicyGradientRecipe;
 import dev.hone.train.online.SelectionRecipe;
+import dev.hone.train.online.collect.Given;
 import dev.hone.train.settings.CostSettings;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.RolloutSettings;
@@ -38,7 +39,7 @@ public final class Recipes {
      */
     public static void require(JobSettings settings) {
         if (settings.find(RolloutSettings.class).isPresent()) {
-            OnlineRecipe.require(settings, OnlineRecipe.Given.NOTHING);
+            OnlineRecipe.require(settings, Given.NOTHING);
         }
     }
 
@@ -75,7 +76,7 @@ public final class Recipes {
         }
         if (settings.find(RolloutSettings.class).isPresent()) {
             return new TrainingJob<>(settings,
-                    () -> online(settings, new OnlineRecipe.Given(rewards, costs, context.episodes())),
+                    () -> online(settings, new Given(rewards, costs, context.episodes())),
                     context);
         }
         if (context.episodes().isPresent()) {
@@ -103,7 +104,7 @@ public final class Recipes {
     }
 
     @SuppressWarnings("unchecked") // the class of the inputs is the objective's own type argument
-    private static Recipe<?> online(JobSettings settings, OnlineRecipe.Given given) {
+    private static Recipe<?> online(JobSettings settings, Given given) {
         Objective<?> objective = settings.objective();
         Class<?> inputs = Objectives.inputs(objective.getClass());
         if (inputs == RolloutInputs.class) {

@@ -22,6 +22,9 @@ import dev.hone.text.encode.Column;
 import dev.hone.text.encode.Example;
 import dev.hone.train.data.PromptRow;
 import dev.hone.train.offline.CompletionReader;
+import dev.hone.train.online.collect.RolloutGroup;
+import dev.hone.train.online.experience.AdvantageMaker;
+import dev.hone.train.online.experience.RolloutReader;
 
 /**
  * The answers of a step with the rewards that TRL's run gave them. TRL shuffles answers after it has judged them: which

@@ -26,6 +26,7 @@ import dev.hone.train.data.Batch;
 import dev.hone.train.loop.RecipeRuns;
 import dev.hone.train.loop.SequenceStep;
 import dev.hone.train.loop.TrainStep;
+import dev.hone.train.online.step.RolloutInputBuilder;
 import dev.hone.train.run.OnlineRuns;
 import dev.hone.train.run.SftJobTest;
 import org.junit.jupiter.api.Test;

@@ -19,7 +19,7 @@ import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.safetensors.SafetensorsFile;
 import dev.hone.train.loop.RecipeRuns;
-import dev.hone.train.online.LogProbCheck;
+import dev.hone.train.online.step.LogProbCheck;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -1,0 +1,95 @@
+package dev.hone.train.online.collect;
+
+import module java.base;
+import dev.hone.config.Checks;
+import dev.hone.config.ConfigReader;
+import dev.hone.model.backbone.Backbone;
+import dev.hone.model.head.RewardScorer;
+import dev.hone.model.head.ScoreMeaning;
+import dev.hone.model.hub.Models;
+import dev.hone.reward.NamedReward;
+import dev.hone.reward.Rewards;
+import dev.hone.reward.judge.ModelReward;
+import dev.hone.reward.registry.RewardRules;
+import dev.hone.text.data.DataKind;
+import dev.hone.text.data.file.DataFolder;
+import dev.hone.train.data.TrainingData;
+import dev.hone.train.loop.FrozenModels;
+import dev.hone.train.loop.Resources;
+import dev.hone.train.offline.RewardQuality;
+import dev.hone.train.settings.CostSettings;
+import dev.hone.train.settings.DataSettings;
+import dev.hone.train.settings.JobSettings;
+import dev.hone.train.settings.LabelledSettings;
+import dev.hone.train.settings.ModelRole;
+import dev.hone.train.settings.RewardSettings;
+
+/**
+ * The reward and cost functions of a run, from the settings and from the program.
+ *
+ * @param costs empty for methods without costs
+ * @param backbones of the reward models
+ */
+public record Judges(Rewards rewards, Optional<Rewards> costs, List<Backbone> backbones,
+        Resources resources) implements FrozenModels {
+    private static final int SCORED_TOGETHER = 2048;
+
+    /** @param resident the policy, whose frozen weights a reward model can share */
+    public static Judges open(JobSettings settings, Given given, Models.Resident resident) {
+        RewardSettings rewards = settings.own(RewardSettings.class);
+        return Resources.opening(resources -> {
+            List<NamedReward> named = open(rewards.chosen(), resources, resident);
+            if (!rewards.gateData().isEmpty()) { requireGate(rewards, named.getFirst()); }
+            List<NamedReward> costs = settings.find(CostSettings.class)
+                    .map(each -> open(each.chosen(), resources, resident)).orElse(List.of());
+            List<Backbone> models = Stream.concat(named.stream(), costs.stream()).map(NamedReward::function)
+                    .filter(ModelReward.class::isInstance)
+                    .map(each -> ((ModelReward) each).model().backbone()).toList();
+            return new Judges(rewards.rewards(joined(named, given.rewards())),
+                    settings.find(CostSettings.class).map(each -> rewards.rewards(joined(costs, given.costs()))),
+                    models, resources);
+        });
+    }
+
+    private static List<NamedReward> open(List<RewardRules.Chosen> chosen, Resources resources,
+            Models.Resident resident) {
+        List<AutoCloseable> opened = new ArrayList<>();
+        try {
+            return chosen.stream().map(each -> each.open(opened, Optional.of(resident))).toList();
+        } finally {
+            opened.forEach(resources::add);
+        }
+    }
+
+    private static List<NamedReward> joined(List<NamedReward> named, List<NamedReward> given) {
+        return Stream.concat(named.stream(), given.stream()).toList();
+    }
+
+    /** Whether the settings include a reward model that runs in this process. */
+    public static boolean readModels(JobSettings settings) {
+        return Stream.concat(settings.own(RewardSettings.class).chosen().stream(),
+                settings.find(CostSettings.class).stream().flatMap(each -> each.chosen().stream()))
+                .anyMatch(each -> each.settings() instanceof ModelReward.Settings);
+    }
+
+    /** Requires a minimum accuracy of the reward model on {@code gate_data} before a policy learns from it. */
+    private static void requireGate(RewardSettings settings, NamedReward first) {
+        List<String> data = settings.gateData();
+        Path folder = settings.rewardModel().orElseThrow();
+        DataSettings files = ConfigReader.of(DataSettings.class)
+                .bind(Map.of("data", DataFolder.forEvaluation(data)), "").get(DataSettings.class);
+        ModelReward reward = (ModelReward) first.function();
+        new Checks().require(reward.model().meaning().kind() != ScoreMeaning.Kind.STEPS, "gate_data", data,
+                "no value for " + folder, "This reward model scores solution steps and cannot compare two"
+                        + " completions.")
+                .done();
+        RewardQuality.of(new RewardScorer(reward.model(), SCORED_TOGETHER),
+                TrainingData.load(DataKind.PREFERENCES, folder, files, LabelledSettings.defaults()).training()
+                        .examples())
+                .requireAccuracy(settings.gateAccuracy(), folder, "gate_accuracy");
+    }
+
+    @Override public ModelRole role() { return ModelRole.REWARD; }
+
+    @Override public void close() { resources.close(); }
+}

@@ -1,0 +1,246 @@
+package dev.hone.train.online.collect;
+
+import module java.base;
+import dev.hone.environment.EpisodeSource;
+import dev.hone.environment.Policy;
+import dev.hone.environment.Task;
+import dev.hone.tensor.collective.Collective;
+import dev.hone.reward.RewardInput;
+import dev.hone.reward.RewardScores;
+import dev.hone.reward.Rewards;
+import dev.hone.reward.Score;
+import dev.hone.rollout.GenerationConfig;
+import dev.hone.rollout.PromptTokens;
+import dev.hone.rollout.Rollout;
+import dev.hone.rollout.StoppingCriteria;
+import dev.hone.rollout.sampling.AllowedTokens;
+import dev.hone.text.data.Passage;
+import dev.hone.train.data.Microbatches;
+import dev.hone.train.data.ModelPlacement;
+import dev.hone.train.data.PromptRow;
+import dev.hone.train.settings.ModelRole;
+import dev.hone.train.settings.RolloutSettings;
+
+/**
+ * Generates and scores completions.
+ *
+ * @param player plays episodes instead of single completions
+ * @param costs empty for methods without costs
+ * @param ranks that generate together
+ * @param judges the ranks that have the reward models
+ */
+public record RolloutCollector(Writer writer, Optional<Player> player, Drawing drawing, Rewards rewards,
+        Optional<Rewards> costs, Collective ranks, ModelPlacement judges) {
+    private static final String COST = "cost/";
+    private static final int REPEATED = 1_000_003;
+
+    /** Generates completions, ordered by prompt, then by sample. */
+    @FunctionalInterface
+    interface Writer {
+        List<Rollout> generate(List<PromptTokens> prompts, GenerationConfig generation);
+    }
+
+    /**
+     * Plays episodes with the policy.
+     *
+     * @param store for episodes that cannot be played again
+     */
+    record Player(EpisodeSource source, Policy policy, Optional<EpisodeStore> store) {
+        List<Attempt> play(List<Task> tasks, GenerationConfig generation) {
+            policy.engine().weightsChanged();
+            return source.play(tasks, policy, generation).stream()
+                    .map(episode -> Attempt.of(episode, policy.tokenizer())).toList();
+        }
+    }
+
+    /**
+     * How completions are sampled.
+     *
+     * @param seed of the run
+     * @param support the tokens that can be sampled; called before each generation with its index
+     */
+    record Drawing(RolloutSettings settings, StoppingCriteria stop, long seed, LongFunction<AllowedTokens> support) {
+        /** Allows the whole vocabulary. */
+        Drawing(RolloutSettings settings, StoppingCriteria stop, long seed) {
+            this(settings, stop, seed, generation -> AllowedTokens.WHOLE.withMinNewTokens(settings.minNewTokens()));
+        }
+
+        /** The generation settings. Each generation and each attempt has separate random draws. */
+        GenerationConfig generation(int samples, long generation, int attempt) {
+            return new GenerationConfig(settings.maxCompletionLength(), samples,
+                    settings.sampling(seed + 1_000_003 * generation + 7919L * attempt), stop)
+                    .with(support.apply(generation))
+                    .withShortestLimit(settings.shortestLimit().orElse(settings.maxCompletionLength()));
+        }
+    }
+
+    /**
+     * @param groups in the order of the prompts
+     * @param metrics of lengths and rewards, with TRL's names
+     * @param unusable number of missing scores, by reward and reason
+     */
+    public record Result(List<RolloutGroup> groups, Map<String, Double> metrics, Map<String, Map<String, Integer>> unusable) {}
+
+    /** Rewards and costs of some completions. */
+    private record Judged(RewardScores scores, List<RewardScores> costs) {
+        static final Judged NONE = new Judged(RewardScores.NONE, List.of());
+
+        /** The scores of all attempts. Those without a score were not judged. */
+        Judged among(List<Attempt> attempts) {
+            return attempts.stream().allMatch(attempt -> attempt.failure().isEmpty())
+                    ? this
+                    : new Judged(among(scores, attempts), costs.stream().map(each -> among(each, attempts)).toList());
+        }
+
+        private static RewardScores among(RewardScores scores, List<Attempt> attempts) {
+            Map<String, List<Score>> byName = new LinkedHashMap<>();
+            scores.byName().forEach((name, all) -> byName.put(name, among(all, attempts)));
+            byName.putIfAbsent(Attempt.ENVIRONMENT, among(Collections.nCopies(scores.totals().size(), Score.of(0)),
+                    attempts)); // its reasons are reported even if nothing was judged
+            return new RewardScores(byName, among(scores.totals(), attempts));
+        }
+
+        private static List<Score> among(List<Score> judged, List<Attempt> attempts) {
+            Iterator<Score> next = judged.iterator();
+            return attempts.stream().map(attempt -> attempt.failure().orElseGet(next::next)).toList();
+        }
+
+        Judged plus(Judged other) {
+            return new Judged(scores.plus(other.scores),
+                    costs.isEmpty()
+                            ? other.costs
+                            : other.costs.isEmpty() ? costs : List.of(costs.getFirst().plus(other.costs.getFirst())));
+        }
+    }
+
+    /** A copy with another source of completions. */
+    public RolloutCollector with(Writer other) {
+        return new RolloutCollector(other, player, drawing, rewards, costs, ranks, judges);
+    }
+
+    /**
+     * Generates and scores completions. Each rank completes a part of the prompts, and each rank with reward models
+     * scores a part of the completions. All ranks receive all results.
+     *
+     * @param samples completions per prompt
+     * @param generation index of the generation, which determines the random draws
+     * @param attempt number of earlier attempts at this generation
+     */
+    public Result collect(List<PromptRow> prompts, int samples, long generation, int attempt) {
+        Map<String, Double> times = new LinkedHashMap<>();
+        GenerationConfig config = drawing.generation(samples, generation, attempt); // updates masks on every rank
+        long begun = System.nanoTime();
+        List<Attempt> attempts = attempts(tasks(prompts), config, generation, attempt);
+        long ended = System.nanoTime();
+        Judged all = judged(prompts, attempts);
+        times.put("time/rollout", (ended - begun) / 1e9);
+        times.put("time/reward", (System.nanoTime() - ended) / 1e9);
+        RewardScores scores = all.scores();
+        Optional<RewardScores> caused = all.costs().stream().findFirst();
+        Map<String, Double> metrics = new LinkedHashMap<>(scores.metrics());
+        caused.ifPresent(each -> each.metrics()
+                .forEach((name, value) -> metrics.put(name.replaceFirst("^reward", "cost"), value)));
+        metrics.putAll(Rollout.lengths(
+                attempts.stream().filter(each -> !each.rows().isEmpty()).map(Attempt::whole).toList()));
+        metrics.putAll(means(attempts));
+        metrics.putAll(times);
+        Map<String, Map<String, Integer>> unusable = new LinkedHashMap<>(scores.unusable());
+        caused.ifPresent(each -> each.unusable().forEach((name, reasons) -> unusable.put(COST + name, reasons)));
+        return new Result(
+                groups(prompts, samples, attempts, caused.map(each -> with(scores, each)).orElse(scores),
+                        caused.map(RewardScores::totals).orElse(List.of())),
+                metrics, unusable);
+    }
+
+    /** The means of the metrics of episodes. */
+    private static Map<String, Double> means(List<Attempt> attempts) {
+        List<Map<String, Double>> all = attempts.stream().map(Attempt::metrics).filter(own -> !own.isEmpty()).toList();
+        Map<String, Double> sums = new LinkedHashMap<>();
+        all.forEach(own -> own.forEach((name, value) -> sums.merge(name, value, Double::sum)));
+        sums.replaceAll((name, sum) -> sum / all.size());
+        return sums;
+    }
+
+    /** The completions or episodes of all ranks. Evaluations, which have a negative generation, are not stored. */
+    private List<Attempt> attempts(List<Task> tasks, GenerationConfig config, long generation, int attempt) {
+        Optional<EpisodeStore> store = player.filter(each -> generation >= 0).flatMap(Player::store);
+        if (store.isPresent()) {
+            List<Attempt> known = gathered(
+                    ranks.isFirst() ? store.get().read(generation, attempt, tasks) : List.of());
+            if (!known.isEmpty()) { return known; }
+        }
+        // needed even without prompts: other ranks may generate together with this one
+        List<Task> own = ranks.share(tasks);
+        List<Attempt> all = gathered(player.map(each -> each.play(own, config)).orElseGet(
+                () -> writer
+                        .generate(own.stream().map(task -> new PromptTokens(task.index(), task.promptIds())).toList(),
+                                config)
+                        .stream().map(Attempt::of).toList()));
+        if (ranks.isFirst()) { store.ifPresent(each -> each.write(generation, attempt, tasks, all)); }
+        return all;
+    }
+
+    private List<Attempt> gathered(List<Attempt> own) { return Microbatches.joined(ranks, own, Attempt.class); }
+
+    private Judged judged(List<PromptRow> prompts, List<Attempt> attempts) {
+        int samples = attempts.size() / prompts.size();
+        return judges.reads(ModelRole.REWARD, Judged.class, () -> {
+            List<RewardInput> own = judges.peers().share(IntStream.range(0, prompts.size()).boxed().toList()).stream()
+                    .flatMap(place -> attempts.subList(place * samples, (place + 1) * samples).stream()
+                            .filter(attempt -> attempt.failure().isEmpty())
+                            .map(attempt -> attempt.input(prompts.get(place))))
+                    .toList();
+            List<Judged> judged = own.isEmpty() ? List.of() : List.of(judged(own));
+            return Microbatches.joined(judges.peers(), judged, Judged.class);
+        }).get().stream().reduce(Judged.NONE, Judged::plus).among(attempts);
+    }
+
+    /** Generations in the background take turns, because rewards are called by one thread at a time. */
+    private Judged judged(List<RewardInput> inputs) {
+        synchronized (rewards) {
+            return new Judged(rewards.score(inputs), costs.map(each -> each.score(inputs)).stream().toList());
+        }
+    }
+
+    /** Gives repeated prompts in a generation different random draws. */
+    private static List<Task> tasks(List<PromptRow> prompts) {
+        Map<Integer, Integer> seen = new HashMap<>();
+        return prompts.stream().map(prompt -> {
+            int before = seen.merge(prompt.index(), 1, Integer::sum) - 1;
+            return task(prompt, (prompt.index() + REPEATED * before) & Integer.MAX_VALUE);
+        }).toList();
+    }
+
+    public static Task task(PromptRow prompt, int index) {
+        return new Task(index, prompt.prompt().messages(),
+                prompt.prompt().prompt() instanceof Passage.Dialogue dialogue ? dialogue.tools() : List.of(),
+                prompt.ids(), prompt.prompt().fields());
+    }
+
+    /** The scores of all rewards and costs by name. A completion with an unknown cost has no total. */
+    private static RewardScores with(RewardScores scores, RewardScores costs) {
+        Map<String, List<Score>> byName = new LinkedHashMap<>(scores.byName());
+        costs.byName().forEach((name, all) -> byName.put(COST + name, all));
+        List<Score> totals = new ArrayList<>();
+        for (int i = 0; i < scores.totals().size(); i++) {
+            totals.add(costs.totals().get(i).usable() ? scores.totals().get(i) : Score.unusable("no cost"));
+        }
+        return new RewardScores(byName, totals);
+    }
+
+    private static List<RolloutGroup> groups(List<PromptRow> prompts, int samples, List<Attempt> attempts,
+            RewardScores scores, List<Score> costs) {
+        List<RolloutGroup> groups = new ArrayList<>();
+        for (int p = 0; p < prompts.size(); p++) {
+            int from = p * samples;
+            int to = from + samples;
+            Map<String, List<Score>> byName = new HashMap<>();
+            scores.byName().forEach((name, all) -> byName.put(name, all.subList(from, to)));
+            List<Attempt> own = attempts.subList(from, to);
+            groups.add(new RolloutGroup(prompts.get(p), own.stream().map(Attempt::whole).toList(),
+                    scores.totals().subList(from, to), costs.isEmpty() ? List.of() : costs.subList(from, to), byName,
+                    own));
+        }
+        return groups;
+    }
+}

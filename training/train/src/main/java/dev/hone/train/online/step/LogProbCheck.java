@@ -1,0 +1,57 @@
+package dev.hone.train.online.step;
+
+import module java.base;
+import dev.hone.model.ModelException;
+import dev.hone.tensor.DType;
+import dev.hone.train.data.Batch;
+import dev.hone.train.loop.StepCallback;
+import dev.hone.train.loop.TrainStep;
+
+/**
+ * Checks in the first step that sampler and trainer compute the same log-probs, and that the policy matches a reference
+ * with the same weights. If they differ, ratios and KL divergences are wrong.
+ */
+public final class LogProbCheck implements StepCallback {
+    public static final String DIFFERENCE = "sampling/sampling_logp_difference/mean";
+    private static final String RATIO = "val/ratio";
+    private static final String LENGTH = "completions/mean_length";
+    private static final double WIDE = 1e-3;
+    private static final double NARROW = 0.1;
+
+    private final double bound;
+    private final boolean sameReference;
+
+    /**
+     * @param dtype determines the largest allowed mean |Δ log π|, in nats
+     * @param sameReference whether the reference, if there is one, is the initial policy
+     */
+    public LogProbCheck(DType dtype, boolean sameReference) {
+        this.bound = dtype == DType.FLOAT32 || dtype == DType.FLOAT64 ? WIDE : NARROW;
+        this.sameReference = sameReference;
+    }
+
+    @Override public TrainStep.Result after(Batch batch, long step, TrainStep.Result result) {
+        if (step == 0) {
+            Map<String, Double> metrics = new HashMap<>(batch.metrics());
+            metrics.putAll(result.metrics().reported());
+            require("the sampler's log-probs differ from the trainer's by %.3g nats per token",
+                    metrics.getOrDefault(DIFFERENCE, Double.NaN));
+            require("the ratio of the policy to itself differs from 1 by %.3g", metrics.getOrDefault(RATIO, 1.0) - 1);
+            if (sameReference && metrics.containsKey(KlLimit.DISTANCE)) {
+                require("the policy differs from an identical reference model by %.3g nats per token",
+                        metrics.get(KlLimit.DISTANCE) / Math.max(1, metrics.getOrDefault(LENGTH, 1.0)));
+            }
+        }
+        return result;
+    }
+
+    /** Fails if the gap is too large or NaN. */
+    private void require(String messageFormat, double gap) {
+        if (!(Math.abs(gap) <= bound)) {
+            throw new ModelException(String.format(Locale.ROOT, messageFormat
+                    + " before the first step, expected at most %.3g: sampler, trainer and reference model do not"
+                    + " compute the same distribution. Try dtype fp32 without top_k, top_p and min_p. If the error"
+                    + " remains, it is a bug in Hone: please report it", gap, bound));
+        }
+    }
+}
