@@ -47,7 +47,8 @@ public record LoadedModel<M extends Model>(M model, ModelText text) implements A
         requireFolder(settings.model());
         HubConfig config = HubConfig.read(settings.model());
         ModelText text = ModelText.open(settings.model(), chatTemplate);
-        Decoder.requireFits(text.tokenizer().vocabulary(), config).ifPresent(warning -> notes.accept("warning: " + warning));
+        Decoder.requireFits(text.tokenizer().vocabulary(), config)
+                .ifPresent(warning -> notes.accept("warning: " + warning));
         if (settings.threads() > 0) { Engine.threads(settings.threads()); }
         settings.dtype().note(settings.place()).ifPresent(notes);
         return new LoadedModel<>(weights.get(), text);

@@ -129,7 +129,5 @@ final class Access {
 
     private static String hash(String token) { return HexFormat.of().formatHex(digest(token)); }
 
-    static byte[] digest(String text) {
-        return Sha256.newDigest().digest(text.getBytes(StandardCharsets.UTF_8));
-    }
+    static byte[] digest(String text) { return Sha256.newDigest().digest(text.getBytes(StandardCharsets.UTF_8)); }
 }

@@ -37,7 +37,9 @@ final class LoginPage {
         return page("Open the link that the server printed when it started, or enter the server's key.");
     }
 
-    static Response refused() { return page("This key is wrong, or the link was used before. Enter the server's key."); }
+    static Response refused() {
+        return page("This key is wrong, or the link was used before. Enter the server's key.");
+    }
 
     private static Response page(String message) {
         return Response.bytes(401, "text/html; charset=utf-8",

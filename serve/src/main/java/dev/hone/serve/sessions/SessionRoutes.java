@@ -36,7 +36,8 @@ final class SessionRoutes {
                 }), Route.post(SESSION + "/v1/chat/completions", this::answer),
                 Route.get(SESSION + "/v1/models", request -> Response.json(Json.object("object", "list", "data",
                         List.of(Json.object("id", MODEL, "object", "model", "created", 0, "owned_by", "hone"))))),
-                OpenAiRoutes.responses(SESSION + "/v1"), Route.get("/health", _ -> Response.json(Map.of("status", "ok"))));
+                OpenAiRoutes.responses(SESSION + "/v1"),
+                Route.get("/health", _ -> Response.json(Map.of("status", "ok"))));
     }
 
     private Session session(Request request) { return sessions.require(request.part("id")); }
@@ -48,9 +49,10 @@ final class SessionRoutes {
                 : "no task is available while the policy is being updated: try again").code("no_task")
                 .with("Retry-After", "1"));
         AgentTask task = session.forAgent("http://" + request.header("Host").orElse(""));
-        return Response.json(Json.object("id", session.id(), "base_url", task.baseUrl(), "api_key", task.apiKey(), "row",
-                task.row(), "sample", task.sample(), "messages",
-                task.json(), "facts", task.facts()));
+        return Response
+                .json(Json.object("id", session.id(), "base_url", task.baseUrl(), "api_key", task.apiKey(), "row",
+                        task.row(), "sample", task.sample(), "messages",
+                        task.json(), "facts", task.facts()));
     }
 
     private Response reward(Request request) throws IOException {

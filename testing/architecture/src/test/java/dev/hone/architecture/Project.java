@@ -20,7 +20,9 @@ final class Project {
     }
 
     /** The packages whose classes programs may use. */
-    static List<String> publicPackages() { return read(Clone.path("packaging/compat/api/packages.txt")).lines().toList(); }
+    static List<String> publicPackages() {
+        return read(Clone.path("packaging/compat/api/packages.txt")).lines().toList();
+    }
 
     /** Every main source of a module, sorted. */
     static List<Path> sources(String module) { return files(folder(module).resolve("src/main/java"), ".java"); }

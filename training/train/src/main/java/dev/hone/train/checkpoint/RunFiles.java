@@ -52,14 +52,10 @@ public final class RunFiles {
     }
 
     /** Replaces a file atomically: readers see either the old or the new content. */
-    public static void replace(Path path, byte[] content) {
-        AtomicFiles.replace(path, content);
-    }
+    public static void replace(Path path, byte[] content) { AtomicFiles.replace(path, content); }
 
     /** Syncs a complete temporary file and renames it to the target. */
-    public static void install(Path aside, Path target) throws IOException {
-        AtomicFiles.install(aside, target);
-    }
+    public static void install(Path aside, Path target) throws IOException { AtomicFiles.install(aside, target); }
 
     /** Writes and syncs a new file. */
     static void write(Path file, byte[] content) {
@@ -148,14 +144,10 @@ public final class RunFiles {
         }
     }
 
-    public static byte[] read(Path file) {
-        return AtomicFiles.read(file);
-    }
+    public static byte[] read(Path file) { return AtomicFiles.read(file); }
 
     /** Returns the names of the files and folders in a folder. */
-    public static List<String> names(Path folder) {
-        return AtomicFiles.names(folder);
-    }
+    public static List<String> names(Path folder) { return AtomicFiles.names(folder); }
 
     /**
      * Returns the free bytes on the folder's disk, or {@code Long.MAX_VALUE} if the file system does not report them.
@@ -169,13 +161,9 @@ public final class RunFiles {
         }
     }
 
-    public static void createFolder(Path folder) {
-        AtomicFiles.createFolder(folder);
-    }
+    public static void createFolder(Path folder) { AtomicFiles.createFolder(folder); }
 
-    public static Path folderOf(Path path) {
-        return AtomicFiles.folderOf(path);
-    }
+    public static Path folderOf(Path path) { return AtomicFiles.folderOf(path); }
 
     public static UncheckedIOException unwritable(Path path, IOException cause) {
         return AtomicFiles.unwritable(path, cause);

@@ -38,9 +38,7 @@ public final class Recipes {
      * @throws dev.hone.config.ConfigException with all problems
      */
     public static void require(JobSettings settings) {
-        if (settings.find(RolloutSettings.class).isPresent()) {
-            OnlineRecipe.require(settings, Given.NOTHING);
-        }
+        if (settings.find(RolloutSettings.class).isPresent()) { OnlineRecipe.require(settings, Given.NOTHING); }
     }
 
     /**

@@ -79,7 +79,8 @@ public record RolloutCollector(Writer writer, Optional<Player> player, Drawing d
      * @param metrics of lengths and rewards, with TRL's names
      * @param unusable number of missing scores, by reward and reason
      */
-    public record Result(List<RolloutGroup> groups, Map<String, Double> metrics, Map<String, Map<String, Integer>> unusable) {}
+    public record Result(List<RolloutGroup> groups, Map<String, Double> metrics,
+            Map<String, Map<String, Integer>> unusable) {}
 
     /** Rewards and costs of some completions. */
     private record Judged(RewardScores scores, List<RewardScores> costs) {

@@ -77,7 +77,8 @@ public record RolloutCollectors(RolloutSettings rollouts, TokenText text, Stoppi
     /** Separates the random draws of other models from the policy's. */
     private static final long OTHER = 0x5DEECE66DL;
 
-    public static RolloutCollectors of(Run run, RolloutSettings rollouts, TokenText text, StoppingCriteria stop, Judges judges,
+    public static RolloutCollectors of(Run run, RolloutSettings rollouts, TokenText text, StoppingCriteria stop,
+            Judges judges,
             long seed, Optional<Episodes> episodes) {
         int together = rollouts.tensorParallelSize();
         return new RolloutCollectors(rollouts, text, stop, judges, run.ranks(),

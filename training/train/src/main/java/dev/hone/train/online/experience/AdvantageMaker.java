@@ -67,7 +67,8 @@ public final class AdvantageMaker implements ExperienceMaker {
             boolean referenceInLoss, boolean scales, double costPrice, Optional<Lagrangian> costBound,
             OptimalValues expected, Asynchronous asynchronous) {
         /** For completions of the current policy. */
-        public Method(RewardShaping shaping, KlController kl, Advantage advantage, ValueBins bins, boolean referenceInLoss,
+        public Method(RewardShaping shaping, KlController kl, Advantage advantage, ValueBins bins,
+                boolean referenceInLoss,
                 boolean scales, double costPrice, Optional<Lagrangian> costBound, OptimalValues expected) {
             this(shaping, kl, advantage, bins, referenceInLoss, scales, costPrice, costBound, expected,
                     Asynchronous.OFF);

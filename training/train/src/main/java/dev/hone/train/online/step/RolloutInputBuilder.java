@@ -57,7 +57,8 @@ public record RolloutInputBuilder(ActorCritic model, ForwardOptions options, Rea
      * @param teacher for losses that compare whole distributions
      * @param importance weights of completions from other weights than the policy's
      */
-    public record Reading(double temperature, int limit, boolean entropy, ValueBins bins, Optional<HintedTeacher> teacher,
+    public record Reading(double temperature, int limit, boolean entropy, ValueBins bins,
+            Optional<HintedTeacher> teacher,
             ImportanceWeights importance) {
         /** Without a teacher and without importance weights. */
         public Reading(double temperature, int limit, boolean entropy, ValueBins bins) {
