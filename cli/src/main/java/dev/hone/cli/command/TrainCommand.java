@@ -8,9 +8,7 @@ import dev.hone.cli.StageCommand;
 import dev.hone.cli.Terminal;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
-import dev.hone.objective.IlqlInputs;
-import dev.hone.objective.PreferenceObjective;
-import dev.hone.objective.UnpairedObjective;
+import dev.hone.objective.registry.MethodKind;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.tensor.collective.LostPeerException;
@@ -30,29 +28,18 @@ public final class TrainCommand extends StageCommand {
     private final Objectives.Entry entry;
 
     public TrainCommand(Objectives.Entry entry) {
-        super(entry.name(), makes(entry), JobSettings.types(Methods.settings(entry)));
+        super(entry.name(), entry.kind() == MethodKind.REWARD_MODEL ? Makes.REWARD_MODEL : Makes.POLICY,
+                JobSettings.types(Methods.settings(entry)));
         this.entry = entry;
     }
 
-    /** Whether the data is plain demonstrations, not labels or rewards. */
-    private static boolean imitates(Objectives.Entry entry) {
-        return entry.name().equals(Objectives.DEMONSTRATIONS);
-    }
-
-    /** The type of the trained model: reward models are trained on data that scores answers. */
-    private static Makes makes(Objectives.Entry entry) {
-        boolean policy = imitates(entry) || !entry.extraSettings().isEmpty()
-                || PreferenceObjective.class.isAssignableFrom(entry.type())
-                || UnpairedObjective.class.isAssignableFrom(entry.type())
-                || Objectives.inputs(entry.type()) == IlqlInputs.class || Methods.learnsFromTeacher(entry);
-        return policy ? Makes.POLICY : Makes.REWARD_MODEL;
-    }
-
     @Override public Manual manual() {
-        return imitates(entry) || Methods.learnsFromTeacher(entry)
-                ? super.manual()
-                : Manual.of(entry.extraSettings().isEmpty() ? "labelled" : "rewarded", name(),
-                        Optional.of(entry.summary()));
+        return switch (entry.kind()) {
+            case DEMONSTRATIONS, DISTILLATION -> super.manual();
+            case PAIRS, LABELS, OFFLINE_RL, REWARD_MODEL -> Manual.of("labelled", name(), Optional.of(entry.summary()));
+            case POLICY_GRADIENT, SELECTION, ONLINE_PAIRS ->
+                Manual.of("rewarded", name(), Optional.of(entry.summary()));
+        };
     }
 
     @Override public ConfigReader reader() { return Methods.reader(entry); }

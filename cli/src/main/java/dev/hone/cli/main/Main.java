@@ -47,8 +47,7 @@ public final class Main {
     /** To add a command, add a class and an entry here. */
     public static final Commands COMMANDS = new Commands(Stream.of(
             Stream.of(new QuickstartCommand()),
-            Objectives.all().stream().map(TrainCommand::new),
-            Objectives.online().stream().filter(entry -> !entry.extraSettings().isEmpty()).map(TrainCommand::new),
+            Objectives.commands().stream().map(TrainCommand::new),
             Stream.of(new InferredCommand(), new LaunchCommand(Main.class.getName()), new GateCommand(),
                     new EvaluateCommand(), new BenchmarkCommand(),
                     new CompareCommand(),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import module java.base;
 import dev.hone.cli.Command;
 import dev.hone.config.ConfigReader;
+import dev.hone.objective.registry.Objectives;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -36,6 +37,19 @@ class MainTest {
         assertThat(help.out()).contains(command.manual().summary(), "Usage: hone " + name, "Examples:");
         ConfigReader.of(command.settings()).keys().forEach(key -> assertThat(help.out()).contains("  --" + key));
         assertThat(help.out().lines()).allSatisfy(line -> assertThat(line.length()).isLessThan(140));
+    }
+
+    /** A method without its entry under {@code methods} in manuals.yaml would show the names of the places. */
+    @ParameterizedTest
+    @MethodSource("commands")
+    void everyPlaceInTheHelpIsFilled(Command command) {
+        assertThat(command.manual().toString()).doesNotContain("{use}", "{data}", "{row}", "{flags}", "{name}");
+    }
+
+    @Test
+    void everyMethodHasItsCommand() {
+        assertThat(commands().map(command -> command.manual().name()))
+                .containsAll(Objectives.commands().stream().map(Objectives.Entry::name).toList());
     }
 
     /** An example that does not work is worse than none: each must be read without a mistake. */

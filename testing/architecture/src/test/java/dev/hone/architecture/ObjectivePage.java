@@ -29,8 +29,7 @@ final class ObjectivePage {
 
     /** Objectives on labelled data, then the objectives on rewards that have a command. */
     static List<Objectives.Entry> objectives() {
-        return Stream.concat(Objectives.all().stream(),
-                Objectives.online().stream().filter(entry -> !entry.extraSettings().isEmpty())).toList();
+        return Objectives.commands();
     }
 
     private static Stream<Class<? extends Record>> records(Objectives.Entry entry) {

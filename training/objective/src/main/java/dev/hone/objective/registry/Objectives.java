@@ -147,6 +147,9 @@ public final class Objectives {
             this(name, type, summary, List.of(extraSettings));
         }
 
+        /** How the method trains. Only methods on rewards have extra settings. */
+        public MethodKind kind() { return MethodKind.of(type, ONLINE.contains(this) || !extraSettings.isEmpty()); }
+
         /** Creates the objective with its defaults. */
         public Objective<?> make() { return make(Map.of()); }
 
@@ -156,6 +159,9 @@ public final class Objectives {
         }
     }
 
+    /** All methods; each has a command. */
+    public static List<Entry> commands() { return Stream.concat(ALL.stream(), ONLINE.stream()).toList(); }
+
     /** Objectives on labelled data. */
     public static List<Entry> all() { return ALL; }
 
@@ -164,7 +170,7 @@ public final class Objectives {
 
     /** Finds an objective on labelled data or on rewards. */
     public static Optional<Entry> find(String name) {
-        return Stream.concat(ALL.stream(), ONLINE.stream()).filter(entry -> entry.name().equals(name)).findFirst();
+        return commands().stream().filter(entry -> entry.name().equals(name)).findFirst();
     }
 
     /** The type of an objective's inputs, that is, the type argument of {@link Objective}. */

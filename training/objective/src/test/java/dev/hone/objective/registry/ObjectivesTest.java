@@ -104,7 +104,7 @@ class ObjectivesTest {
 
     @Test
     void aNameIsFoundAndHasItsOwnDefaults() {
-        assertThat(Stream.concat(Objectives.all().stream(), Objectives.online().stream()))
+        assertThat(Objectives.commands().stream())
                 .extracting(Objectives.Entry::name).doesNotHaveDuplicates();
         assertThat(Objectives.find("rloo").orElseThrow().make()).isEqualTo(new Rloo(0.2, Optional.empty()));
         assertThat(Objectives.find("reinforce++").orElseThrow().make())

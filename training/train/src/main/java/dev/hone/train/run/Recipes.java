@@ -4,13 +4,9 @@ import module java.base;
 import dev.hone.model.hub.Models;
 import dev.hone.objective.IlqlInputs;
 import dev.hone.objective.Objective;
-import dev.hone.objective.PreferenceObjective;
 import dev.hone.objective.RolloutInputs;
-import dev.hone.objective.AlignedInputs;
-import dev.hone.objective.TeacherInputs;
 import dev.hone.objective.TokenInputs;
-import dev.hone.objective.UnpairedObjective;
-import dev.hone.objective.registry.Objectives;
+import dev.hone.objective.registry.MethodKind;
 import dev.hone.reward.NamedReward;
 import dev.hone.train.checkpoint.CheckpointException;
 import dev.hone.train.loop.Recipe;
@@ -28,7 +24,7 @@ import dev.hone.train.settings.CostSettings;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.RolloutSettings;
 
-/** Creates the training job for an objective. The recipe follows from the objective's inputs. */
+/** Creates the training job for an objective. The recipe follows from the {@link MethodKind}. */
 public final class Recipes {
     private Recipes() {}
 
@@ -38,7 +34,7 @@ public final class Recipes {
      * @throws dev.hone.config.ConfigException with all problems
      */
     public static void require(JobSettings settings) {
-        if (settings.find(RolloutSettings.class).isPresent()) { OnlineRecipe.require(settings, Given.NOTHING); }
+        if (kind(settings).isOnline()) { OnlineRecipe.require(settings, Given.NOTHING); }
     }
 
     /**
@@ -72,44 +68,33 @@ public final class Recipes {
         if (!costs.isEmpty() && settings.find(CostSettings.class).isEmpty()) {
             throw new IllegalArgumentException("costs for a method that uses only rewards: expected none");
         }
-        if (settings.find(RolloutSettings.class).isPresent()) {
-            return new TrainingJob<>(settings,
-                    () -> online(settings, new Given(rewards, costs, context.episodes())),
-                    context);
-        }
-        if (context.episodes().isPresent()) {
+        boolean online = kind(settings).isOnline();
+        if (!online && context.episodes().isPresent()) {
             throw new IllegalArgumentException("an environment for an objective on labelled data: expected none");
         }
-        if (!rewards.isEmpty()) {
+        if (!online && !rewards.isEmpty()) {
             throw new IllegalArgumentException("rewards for an objective on labelled data: expected none");
         }
-        return new TrainingJob<>(settings, () -> offline(settings), context);
+        return new TrainingJob<>(settings, () -> recipe(settings, new Given(rewards, costs, context.episodes())),
+                context);
     }
 
-    /** Selects the recipe by the input type of the objective. */
-    @SuppressWarnings("unchecked") // the class of the inputs is the objective's own type argument
-    private static Recipe<?> offline(JobSettings settings) {
-        Objective<?> objective = settings.objective();
-        Class<?> inputs = Objectives.inputs(objective.getClass());
-        if (inputs == TokenInputs.class) { return new SftRecipe(settings, (Objective<TokenInputs>) objective); }
-        if (inputs == TeacherInputs.class || inputs == AlignedInputs.class) {
-            return new DistillationRecipe(settings, objective);
-        }
-        if (inputs == IlqlInputs.class) { return new OfflineRlRecipe(settings, (Objective<IlqlInputs>) objective); }
-        return objective instanceof PreferenceObjective || objective instanceof UnpairedObjective
-                ? new PreferenceRecipe(settings, objective)
-                : new RewardModelRecipe<>(settings, objective);
+    private static MethodKind kind(JobSettings settings) {
+        return MethodKind.of(settings.objective().getClass(), settings.find(RolloutSettings.class).isPresent());
     }
 
-    @SuppressWarnings("unchecked") // the class of the inputs is the objective's own type argument
-    private static Recipe<?> online(JobSettings settings, Given given) {
+    @SuppressWarnings("unchecked") // the kind follows from the objective's type argument
+    private static Recipe<?> recipe(JobSettings settings, Given given) {
         Objective<?> objective = settings.objective();
-        Class<?> inputs = Objectives.inputs(objective.getClass());
-        if (inputs == RolloutInputs.class) {
-            return new PolicyGradientRecipe(settings, (Objective<RolloutInputs>) objective, given);
-        }
-        return inputs == TokenInputs.class
-                ? new SelectionRecipe(settings, (Objective<TokenInputs>) objective, given)
-                : new OnlinePreferenceRecipe(settings, objective, given);
+        return switch (kind(settings)) {
+            case DEMONSTRATIONS -> new SftRecipe(settings, (Objective<TokenInputs>) objective);
+            case DISTILLATION -> new DistillationRecipe(settings, objective);
+            case PAIRS, LABELS -> new PreferenceRecipe(settings, objective);
+            case OFFLINE_RL -> new OfflineRlRecipe(settings, (Objective<IlqlInputs>) objective);
+            case REWARD_MODEL -> new RewardModelRecipe<>(settings, objective);
+            case POLICY_GRADIENT -> new PolicyGradientRecipe(settings, (Objective<RolloutInputs>) objective, given);
+            case SELECTION -> new SelectionRecipe(settings, (Objective<TokenInputs>) objective, given);
+            case ONLINE_PAIRS -> new OnlinePreferenceRecipe(settings, objective, given);
+        };
     }
 }

@@ -5,18 +5,12 @@ import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Dialect;
 import dev.hone.config.ForeignTool;
-import dev.hone.objective.IlqlInputs;
-import dev.hone.objective.PreferenceObjective;
-import dev.hone.objective.RolloutInputs;
-import dev.hone.objective.AlignedInputs;
 import dev.hone.objective.Need;
-import dev.hone.objective.TeacherInputs;
-import dev.hone.objective.TokenInputs;
-import dev.hone.objective.UnpairedObjective;
 import dev.hone.objective.advantage.Advantage.Gae;
 import dev.hone.objective.advantage.ReferenceSync;
 import dev.hone.objective.advantage.RewardShaping;
 import dev.hone.objective.policy.Lagrangian;
+import dev.hone.objective.registry.MethodKind;
 import dev.hone.objective.registry.Objectives;
 
 /** The settings of each training method. */
@@ -48,42 +42,31 @@ public final class Methods {
 
     /** The records of a method's settings, including the objective. */
     public static List<Class<? extends Record>> settings(Objectives.Entry entry) {
-        List<Class<? extends Record>> own = new ArrayList<>(ofMethod(entry));
-        boolean answers = !own.contains(ScoreSettings.class) && !own.contains(QHeadSettings.class);
-        if (answers) { own.add(ComparisonSettings.Questions.class); }
-        return own;
-    }
-
-    private static List<Class<? extends Record>> ofMethod(Objectives.Entry entry) {
-        if (!entry.extraSettings().isEmpty() || Objectives.inputs(entry.type()) == RolloutInputs.class) {
-            return online(entry);
-        }
-        if (Objectives.inputs(entry.type()) == TokenInputs.class) { return List.of(entry.type()); }
-        if (learnsFromTeacher(entry)) { return List.of(entry.type(), TeacherSettings.class, TeacherServer.class); }
-        List<Class<? extends Record>> own = new ArrayList<>(List.of(LabelledSettings.class, entry.type()));
-        if (PreferenceObjective.class.isAssignableFrom(entry.type())) {
-            own.addAll(List.of(ReferenceSettings.class, ReferenceSync.class));
-        } else if (UnpairedObjective.class.isAssignableFrom(entry.type())) {
-            own.add(ReferenceSettings.class);
-        } else if (Objectives.inputs(entry.type()) == IlqlInputs.class) {
-            own.add(QHeadSettings.class);
-        } else {
-            own.add(ScoreSettings.class);
-        }
-        return own;
+        Class<? extends Record> objective = entry.type();
+        Class<? extends Record> questions = ComparisonSettings.Questions.class;
+        return switch (entry.kind()) {
+            case DEMONSTRATIONS -> List.of(objective, questions);
+            case DISTILLATION -> List.of(objective, TeacherSettings.class, TeacherServer.class, questions);
+            case PAIRS ->
+                List.of(LabelledSettings.class, objective, ReferenceSettings.class, ReferenceSync.class, questions);
+            case LABELS -> List.of(LabelledSettings.class, objective, ReferenceSettings.class, questions);
+            case OFFLINE_RL -> List.of(LabelledSettings.class, objective, QHeadSettings.class);
+            case REWARD_MODEL -> List.of(LabelledSettings.class, objective, ScoreSettings.class);
+            case POLICY_GRADIENT, SELECTION, ONLINE_PAIRS -> online(entry);
+        };
     }
 
     /** Whether the method learns from the predictions of a teacher. */
     public static boolean learnsFromTeacher(Objectives.Entry entry) {
-        return List.of(TeacherInputs.class, AlignedInputs.class).contains(Objectives.inputs(entry.type()));
+        return entry.kind() == MethodKind.DISTILLATION;
     }
 
     private static List<Class<? extends Record>> online(Objectives.Entry entry) {
         List<Class<? extends Record>> own = new ArrayList<>(List.of(entry.type(), RolloutSettings.class,
                 RewardSettings.class, RolloutSettings.Environment.class));
         own.addAll(entry.extraSettings());
-        if (Objectives.inputs(entry.type()) != TokenInputs.class) { own.add(FrozenReference.class); }
-        if (Objectives.inputs(entry.type()) == RolloutInputs.class) {
+        if (entry.kind() != MethodKind.SELECTION) { own.add(FrozenReference.class); }
+        if (entry.kind() == MethodKind.POLICY_GRADIENT) {
             own.addAll(List.of(PtxSettings.class, RolloutSettings.Asynchronous.class));
         }
         if (entry.extraSettings().contains(RewardShaping.class)) { own.add(KlSettings.class); }
@@ -91,6 +74,7 @@ public final class Methods {
             own.add(CriticSettings.class);
         }
         if (entry.extraSettings().contains(Lagrangian.class)) { own.add(CostSettings.class); }
+        own.add(ComparisonSettings.Questions.class);
         return own;
     }
 
@@ -113,7 +97,7 @@ public final class Methods {
     private static JobSettings settings(String objective, Function<ConfigReader, Config> values) {
         Objectives.Entry entry = Objectives.find(objective).orElseThrow(
                 () -> new IllegalArgumentException("no objective is called " + objective + ", expected one of "
-                        + Objectives.all().stream().map(Objectives.Entry::name).collect(Collectors.joining(", "))));
+                        + Objectives.commands().stream().map(Objectives.Entry::name).collect(Collectors.joining(", "))));
         return JobSettings.of(values.apply(reader(entry)), settings(entry));
     }
 }

@@ -33,7 +33,7 @@ class RecordedRunsTest {
     Path folder;
 
     static Stream<String> runs() {
-        return Stream.concat(Stream.concat(Objectives.all().stream(), Objectives.online().stream())
+        return Stream.concat(Objectives.commands().stream()
                 .map(Objectives.Entry::name),
                 Stream.of("sft --packing true --max_length 64", "sft --train_mode lora --lora_dropout 0.1",
                         "sft --disable_dropout true --train_mode lora", "sft --neftune_noise_alpha 5",

@@ -44,7 +44,7 @@ class MethodDefaultsTest {
     @Test
     void thePageNamesAllMethods() throws IOException {
         assertThat(rows().map(Map.Entry::getKey)).containsExactlyInAnyOrderElementsOf(
-                Stream.concat(Objectives.all().stream(), Objectives.online().stream()).map(Objectives.Entry::name)
+                Objectives.commands().stream().map(Objectives.Entry::name)
                         .toList());
     }
 
