@@ -2,7 +2,7 @@ package dev.hone.train.loop;
 
 import module java.base;
 
-/** Closes several resources together, in reverse order. Closing is expected to succeed because it only frees memory. */
+/** Closes several resources together, in reverse order. A failure of one does not keep the others open. */
 public final class Resources implements AutoCloseable {
     private final Deque<AutoCloseable> open = new ArrayDeque<>();
 
@@ -11,7 +11,21 @@ public final class Resources implements AutoCloseable {
         return resource;
     }
 
-    @Override public void close() { while (!open.isEmpty()) { close(open.pop()); } }
+    @Override public void close() {
+        RuntimeException failure = null;
+        while (!open.isEmpty()) {
+            try {
+                close(open.pop());
+            } catch (RuntimeException e) {
+                if (failure == null) {
+                    failure = e;
+                } else {
+                    failure.addSuppressed(e);
+                }
+            }
+        }
+        if (failure != null) { throw failure; }
+    }
 
     public static void close(List<AutoCloseable> resources) { resources.reversed().forEach(Resources::close); }
 

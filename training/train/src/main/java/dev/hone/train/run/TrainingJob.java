@@ -26,6 +26,7 @@ import dev.hone.train.loop.Evaluations;
 import dev.hone.train.loop.Evaluator;
 import dev.hone.train.loop.QuestionEvaluators;
 import dev.hone.train.loop.Recipe;
+import dev.hone.train.loop.Resources;
 import dev.hone.train.loop.RunLoop;
 import dev.hone.train.loop.Trainer;
 import dev.hone.train.loop.Training;
@@ -218,52 +219,49 @@ public final class TrainingJob<M extends Model> {
         double length = ranks.size() > 1 ? RankStart.length(policy.parameters()) : 0;
         models.spread(shards, policy);
         RunManifest manifest = manifest(recipe.reading().schema());
-        try (Optimizer optimizer = settings.learning().optimizer(chosen.trainees(optimizerMemory(), shards))) {
+        try (Resources resources = new Resources()) {
+            Optimizer optimizer = resources
+                    .add(settings.learning().optimizer(chosen.trainees(optimizerMemory(), shards)));
             Optional<StepInBackward> inBackward = Optional.of(optimizer).filter(each -> training.optimFusedBackward())
                     .map(StepInBackward::new);
             JobRun.Learner learner = new JobRun.Learner(policy, optimizer, shards, chosen.frozenLayers(), length,
                     inBackward.<Consumer<List<Parameter>>>map(steps -> steps).orElse(gradients),
                     training.dropout(recipe.dropout()));
-            try (JobRun run = new JobRun(settings, ranks, listener, models, learner, resumption,
-                    () -> {
-                        if (ranks.isFirst()) { manifest.write(folder.manifest()); }
-                    })) {
-                Training prepared = recipe.prepare(run, policy);
-                long total = run.identity().totalSteps();
-                List<String> before = ranks.isFirst() ? prepared.samples().completions().get() : List.of();
-                try (Checkpointing checkpointing = new Checkpointing(policy, optimizer, store,
-                        RunStart.companions(settings.model(), policy, run.identity().at(date)),
-                        Map.of("pass", prepared, "source", prepared.batches()),
-                        done -> draws.ifPresent(each -> each.after(done, optimizer)))) {
-                    long from = resumption.step();
-                    Optional<CheckpointState> resumed = begin(recipe, policy, models, resumption, checkpointing,
-                            optimizer);
-                    double bytes = shards.split() ? ranks.sum(checkpointing.bytes())[0] : checkpointing.bytes();
-                    if (ranks.isFirst()) {
-                        RunStart.requireRoom(settings, folder, (long) bytes, SavedModel.bytes(settings, policy),
-                                total - from);
-                        listener.add(RunListeners.files(folder, resumed, settings.run(),
-                                settings.find(RolloutSettings.class).filter(RolloutSettings::logCompletions)
-                                        .isPresent(),
-                                listener::message));
-                    }
-                    Trainer trainer = new Trainer(policy.parameters(), prepared.step(), prepared.callbacks(), optimizer,
-                            plan(total, gradients), inBackward, draws, run.routerLoss());
-                    tryLongest(prepared.batches(), from, total, trainer, gradients);
-                    listener.started(manifest, total);
-                    Steps steps = steps(trainer, prepared, checkpointing, resumed, run,
-                            evaluation(recipe, policy, prepared));
-                    optimizer.finished(true);
-                    try {
-                        return ranks.isFirst()
-                                ? finish(recipe, policy, optimizer, steps, prepared, before, manifest)
-                                : followed(steps);
-                    } finally {
-                        shards.meet(); // the first rank reads the parts of the other ranks
-                    }
-                }
-            }
+
+            JobRun run = resources.add(new JobRun(settings, ranks, listener, models, learner, resumption, () -> {
+                if (ranks.isFirst()) { manifest.write(folder.manifest()); }
+            }));
+            Training prepared = recipe.prepare(run, policy);
+            long total = run.identity().totalSteps();
+            List<String> before = ranks.isFirst() ? prepared.samples().completions().get() : List.of();
+
+            Checkpointing checkpointing = resources.add(new Checkpointing(policy, optimizer, store,
+                    RunStart.companions(settings.model(), policy, run.identity().at(date)),
+                    Map.of("pass", prepared, "source", prepared.batches()),
+                    done -> draws.ifPresent(each -> each.after(done, optimizer))));
+            Optional<CheckpointState> resumed = restore(recipe, policy, models, resumption, checkpointing, optimizer);
+            double bytes = shards.split() ? ranks.sum(checkpointing.bytes())[0] : checkpointing.bytes();
+            if (ranks.isFirst()) { openFiles(policy, resumed, (long) bytes, total - resumption.step()); }
+
+            Trainer trainer = new Trainer(policy.parameters(), prepared.step(), prepared.callbacks(), optimizer,
+                    plan(total, gradients), inBackward, draws, run.routerLoss());
+            tryLongest(prepared.batches(), resumption.step(), total, trainer, gradients);
+            listener.started(manifest, total);
+            Steps steps = steps(trainer, prepared, checkpointing, resumed, run, evaluation(recipe, policy, prepared));
+
+            optimizer.finished(true);
+            resources.add(shards::meet); // the first rank reads the parts of the other ranks until it has finished
+            return ranks.isFirst()
+                    ? finish(recipe, policy, optimizer, steps, prepared, before, manifest)
+                    : followed(steps);
         }
+    }
+
+    /** Checks that the disk has room for the run, and opens its files of metrics and completions. */
+    private void openFiles(M policy, Optional<CheckpointState> resumed, long checkpointBytes, long steps) {
+        RunStart.requireRoom(settings, folder, checkpointBytes, SavedModel.bytes(settings, policy), steps);
+        boolean completions = settings.find(RolloutSettings.class).filter(RolloutSettings::logCompletions).isPresent();
+        listener.add(RunListeners.files(folder, resumed, settings.run(), completions, listener::message));
     }
 
     private OptimizerMemory optimizerMemory() {
@@ -273,7 +271,7 @@ public final class TrainingJob<M extends Model> {
                 : OptimizerMemory.HOST;
     }
 
-    private Optional<CheckpointState> begin(Recipe<M> recipe, M policy, RunModels models, Resumption resumption,
+    private Optional<CheckpointState> restore(Recipe<M> recipe, M policy, RunModels models, Resumption resumption,
             Checkpointing checkpointing, Optimizer optimizer) {
         Optional<CheckpointState> resumed = resumption.restore(checkpointing);
         if (resumed.isEmpty() && policy.adapter().isPresent()) {
