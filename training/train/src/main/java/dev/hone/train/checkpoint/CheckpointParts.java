@@ -10,10 +10,10 @@ import dev.hone.tensor.collective.Collective;
  */
 record CheckpointParts(Collective ranks) {
     static final CheckpointParts NONE = new CheckpointParts(Collective.ALONE);
-    private static final Duration LOOK = Duration.ofMillis(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     /** Message from a rank to the first rank: the temporary folder and either the written file or the error. */
-    record Word(String folder, Optional<Checkpoint.Entry> file, String failure) {}
+    record PartReport(String folder, Optional<Checkpoint.Entry> file, String failure) {}
 
     /** File name of a rank's part in a checkpoint. */
     static String name(int rank) { return "optimizer-rank-" + rank + ".safetensors"; }
@@ -28,17 +28,17 @@ record CheckpointParts(Collective ranks) {
      */
     Path give(long save, Path target, Function<Path, Checkpoint.Entry> writer) {
         Path aside = RunFiles.temporary(target);
-        Word word;
+        PartReport report;
         try {
             Files.createDirectory(aside);
-            word = new Word(String.valueOf(aside.getFileName()),
+            report = new PartReport(String.valueOf(aside.getFileName()),
                     Optional.of(writer.apply(aside.resolve(name(ranks.rank())))),
                     "");
         } catch (IOException | RuntimeException e) {
-            word = new Word(String.valueOf(aside.getFileName()), Optional.empty(),
+            report = new PartReport(String.valueOf(aside.getFileName()), Optional.empty(),
                     CheckpointStore.describeFailure(aside, e));
         }
-        ranks.publish(key(save, ranks.rank()), CheckpointJson.bytes(word));
+        ranks.publish(key(save, ranks.rank()), CheckpointJson.bytes(report));
         return aside;
     }
 
@@ -47,10 +47,10 @@ record CheckpointParts(Collective ranks) {
         List<Checkpoint.Entry> files = new ArrayList<>();
         for (int rank = 1; rank < ranks.size(); rank++) {
             int partRank = rank;
-            Word word = CheckpointJson.read(awaitMessage(key(save, rank)), Word.class, staging);
-            Path aside = staging.resolveSibling(word.folder);
-            Checkpoint.Entry file = word.file.orElseThrow(() -> new CheckpointException(
-                    "rank " + partRank + " could not write its part: " + word.failure));
+            PartReport report = CheckpointJson.read(awaitMessage(key(save, rank)), PartReport.class, staging);
+            Path aside = staging.resolveSibling(report.folder);
+            Checkpoint.Entry file = report.file.orElseThrow(() -> new CheckpointException(
+                    "rank " + partRank + " could not write its part: " + report.failure));
             try {
                 AtomicFiles.rename(aside.resolve(file.name()), staging.resolve(file.name()));
                 RunFiles.removeTree(aside);
@@ -64,9 +64,9 @@ record CheckpointParts(Collective ranks) {
 
     private byte[] awaitMessage(String key) {
         while (true) {
-            Optional<byte[]> word = ranks.published(key);
-            if (word.isPresent()) { return word.get(); }
-            LockSupport.parkNanos(LOOK.toNanos());
+            Optional<byte[]> message = ranks.published(key);
+            if (message.isPresent()) { return message.get(); }
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }
     }
 }
