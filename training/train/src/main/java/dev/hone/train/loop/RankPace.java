@@ -9,7 +9,9 @@ final class RankPace {
     private static final double NOTABLE = 1.3;
 
     private final Collective ranks;
-    private long begun = System.nanoTime();
+    private final LongSupplier nanoTime;
+    private final DoubleSupplier secondsWaited;
+    private long begun;
     private double waited;
     private int laps;
     private int slowest;
@@ -17,9 +19,18 @@ final class RankPace {
     private double waiting;
     private final Set<Integer> reported = new HashSet<>();
 
-    RankPace(Collective ranks) {
+    RankPace(Collective ranks) { this(ranks, System::nanoTime, ranks::waited); }
+
+    /**
+     * @param nanoTime a monotonic clock
+     * @param secondsWaited returns how long this rank has waited for others so far
+     */
+    RankPace(Collective ranks, LongSupplier nanoTime, DoubleSupplier secondsWaited) {
         this.ranks = ranks;
-        this.waited = ranks.waited();
+        this.nanoTime = nanoTime;
+        this.secondsWaited = secondsWaited;
+        this.begun = nanoTime.getAsLong();
+        this.waited = secondsWaited.getAsDouble();
     }
 
     /**
@@ -29,12 +40,12 @@ final class RankPace {
      */
     Map<String, Double> lap() {
         if (ranks.size() == 1) { return Map.of(); }
-        double seconds = (System.nanoTime() - begun) / 1e9;
+        double seconds = (nanoTime.getAsLong() - begun) / 1e9;
         double[] own = new double[ranks.size()];
-        own[ranks.rank()] = Math.max(0, seconds - (ranks.waited() - waited));
+        own[ranks.rank()] = Math.max(0, seconds - (secondsWaited.getAsDouble() - waited));
         double[] work = ranks.sum(own);
-        begun = System.nanoTime();
-        waited = ranks.waited();
+        begun = nanoTime.getAsLong();
+        waited = secondsWaited.getAsDouble();
         laps++;
         slowest = IntStream.range(0, work.length).reduce((a, b) -> work[b] > work[a] ? b : a).orElseThrow();
         double[] sorted = Arrays.stream(work).sorted().toArray();

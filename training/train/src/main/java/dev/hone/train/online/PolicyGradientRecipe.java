@@ -79,7 +79,7 @@ import dev.hone.train.settings.RolloutSettings.Asynchronous;
 
 /** Trains a policy with rewards for its completions. */
 public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
-    private static final double COMPARED = 0.9;
+    private static final double MIXTURE_TEMPERATURE = 0.9;
     private static final RewardShaping PLAIN = new RewardShaping(KlEstimator.K1, Optional.empty(), List.of(),
             Optional.empty());
 
@@ -90,7 +90,8 @@ public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
     /** @param given rewards and costs defined by the program */
     public PolicyGradientRecipe(JobSettings settings, Objective<RolloutInputs> objective, Given given) {
         RolloutSettings chosen = settings.own(RolloutSettings.class);
-        super(settings, settings.find(MixturePolicy.class).isPresent() ? chosen.usually(COMPARED) : chosen, given);
+        boolean mixes = settings.find(MixturePolicy.class).isPresent();
+        super(settings, mixes ? chosen.usually(MIXTURE_TEMPERATURE) : chosen, given);
         this.objective = objective;
         this.demonstrations = demonstrations(settings);
         this.asynchronous = settings.own(Asynchronous.class);

@@ -8,45 +8,43 @@ import dev.hone.tensor.collective.RankThreads;
 import org.junit.jupiter.api.Test;
 
 class RankPaceTest {
-    /** Seconds of work in a step. */
-    private static final double USUAL = 0.05;
+    /** Seconds of an interval: the working time of the slowest rank. */
+    private static final long LAP = 4;
 
     private record Seen(Map<String, Double> metrics, Optional<String> first, Optional<String> news,
             Optional<String> again) {}
 
-    private static Seen steps(Collective ranks, double work) throws InterruptedException {
-        RankPace pace = new RankPace(ranks);
-        lap(ranks, pace, work);
+    /** Three intervals, in each of which this rank works for some seconds and waits for the rest. */
+    private static Seen steps(Collective ranks, double work) {
+        AtomicLong laps = new AtomicLong();
+        RankPace pace = new RankPace(ranks, () -> Duration.ofSeconds(laps.get() * LAP).toNanos(),
+                () -> laps.get() * (LAP - work));
+        laps.incrementAndGet();
+        pace.lap();
         Optional<String> first = pace.news();
-        Map<String, Double> metrics = lap(ranks, pace, work);
+        laps.incrementAndGet();
+        Map<String, Double> metrics = pace.lap();
         Optional<String> news = pace.news();
-        lap(ranks, pace, work);
+        laps.incrementAndGet();
+        pace.lap();
         return new Seen(metrics, first, news, pace.news());
-    }
-
-    private static Map<String, Double> lap(Collective ranks, RankPace pace, double work) throws InterruptedException {
-        for (int i = 0; i < 4; i++) {
-            Thread.sleep(Math.round(1000 * work));
-            ranks.sum(1);
-        }
-        return pace.lap();
     }
 
     @Test
     void theSlowOneIsNamedOnce() throws Exception {
-        List<Seen> seen = RankThreads.run(3, ranks -> steps(ranks, ranks.rank() == 1 ? 4 * USUAL : USUAL));
+        List<Seen> seen = RankThreads.run(3, ranks -> steps(ranks, ranks.rank() == 1 ? LAP : 1));
         assertThat(seen).allSatisfy(each -> {
             assertThat(each.metrics().get("ranks/slowest")).isEqualTo(1);
-            assertThat(each.metrics().get("ranks/slowdown")).isBetween(2.0, 5.0); // 4, less what the machine adds to all
-            assertThat(each.metrics().get("ranks/waiting")).isBetween(0.25, 0.6); // two of three wait for 3 parts of 4
+            assertThat(each.metrics().get("ranks/slowdown")).isEqualTo(4);
+            assertThat(each.metrics().get("ranks/waiting")).isEqualTo(0.5); // two of three wait for 3 parts of 4
             assertThat(each.first()).isEmpty();
-            assertThat(each.news()).hasValueSatisfying(news -> assertThat(news).startsWith("rank 1 takes "));
+            assertThat(each.news()).hasValueSatisfying(news -> assertThat(news).startsWith("rank 1 takes 4.0 times"));
             assertThat(each.again()).isEmpty();
         });
     }
 
     @Test
-    void oneAloneHasNobodyToWaitFor() throws Exception {
+    void oneAloneHasNobodyToWaitFor() {
         assertThat(steps(Collective.ALONE, 0)).isEqualTo(new Seen(Map.of(), Optional.empty(), Optional.empty(),
                 Optional.empty()));
     }
