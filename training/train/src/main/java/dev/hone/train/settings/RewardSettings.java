@@ -20,6 +20,8 @@ public record RewardSettings(
                 "reward_model_path",
                 "reward_model_name_or_path"}, doc = "Reward model, used in addition to reward.")
         Optional<Path> rewardModel,
+        @Setting(doc = "Label whose logit is the reward, if reward_model is a classifier, such as POSITIVE.")
+        Optional<String> rewardLabel,
         @Setting(doc = "Weights of the reward model and the reward functions, in this order; they multiply the"
                 + " weights in reward. Empty = 1 each.")
         List<Double> rewardWeights,
@@ -41,12 +43,15 @@ public record RewardSettings(
         rewardWeights = List.copyOf(rewardWeights);
         gateData = List.copyOf(gateData);
         new Checks().require(gateData.isEmpty() || rewardModel.isPresent(), "gate_data", gateData,
-                "no value without reward_model", "gate_data tests a reward model.").done();
+                "no value without reward_model", "gate_data tests a reward model.")
+                .require(rewardLabel.isEmpty() || rewardModel.isPresent(), "reward_label", rewardLabel,
+                        "no value without reward_model", "reward_label selects a label of a classifier.")
+                .done();
     }
 
     /** Parses the rewards without opening them, so that errors are reported before a model is loaded. */
     public List<RewardRules.Chosen> chosen() {
-        List<RewardRules.Chosen> all = chosen(rewardModel, reward);
+        List<RewardRules.Chosen> all = chosen(rewardModel, rewardLabel, reward);
         if (rewardWeights.isEmpty()) { return all; }
         new Checks().require(rewardWeights.size() == all.size(), "reward_weights", rewardWeights,
                 "one number for each of the " + all.size() + " rewards").done();
@@ -55,8 +60,14 @@ public record RewardSettings(
 
     /** Parses an optional reward model and a list of reward functions. */
     public static List<RewardRules.Chosen> chosen(Optional<Path> model, List<String> rules) {
+        return chosen(model, Optional.empty(), rules);
+    }
+
+    private static List<RewardRules.Chosen> chosen(Optional<Path> model, Optional<String> label, List<String> rules) {
         List<RewardRules.Chosen> all = new ArrayList<>();
-        model.ifPresent(folder -> all.addAll(RewardRules.parse(List.of("model(path=\"" + folder + "\")"))));
+        String options = label.map(name -> ", label=\"" + name + "\"").orElse("");
+        model.ifPresent(folder -> all.addAll(
+                RewardRules.parse(List.of("model(path=\"" + folder + "\"" + options + ")"))));
         if (!rules.isEmpty()) { all.addAll(RewardRules.parse(rules)); }
         return all;
     }
