@@ -72,7 +72,7 @@ record ScoreSettings(
 
     /** The same columns for labelled data. */
     DataSettings asData() {
-        return new DataSettings(data, List.of(), 0, datasetTextField, messagesField, promptField, completionField,
+        return new DataSettings(data, List.of(), 0, datasetTextField, messagesField, promptField, completionField, 0,
                 dialogueFormat, skipBadRows, chatTemplate, "", Math.max(2, maxLength), Truncation.KEEP_START,
                 Optional.empty(), Optional.empty(), false, Packing.BFD, false, List.of(), 0);
     }
