@@ -90,7 +90,8 @@ public record PromptText(ModelText modelText, List<PromptRow> training,
 
     private static List<PromptRow> rows(List<String> files, DataSettings data, ExampleEncoder encoder,
             Tokenizer tokenizer, Optional<ChatTemplate> template, List<String> warnings) {
-        Dataset given = Dataset.read(files, DataSettings.marked(data.promptOptions(), template));
+        Dataset given = TextOpenings.of(Dataset.read(files, DataSettings.marked(data.promptOptions(), template)),
+                data.promptTokens(), tokenizer);
         Dataset read = CallArguments.fit(data.withInstructions(given, template), template);
         warnings.addAll(read.schema().warnings());
         EncodedDataset encoded = encoder.encode(read, DataKind.PROMPTS);

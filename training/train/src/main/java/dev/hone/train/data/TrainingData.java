@@ -1,6 +1,7 @@
 package dev.hone.train.data;
 
 import module java.base;
+import dev.hone.config.Checks;
 import dev.hone.model.family.Families;
 import dev.hone.rollout.ModelText;
 import dev.hone.text.DataException;
@@ -83,6 +84,8 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
     private static TrainingData load(DataKind kind, Path model, DataSettings data, LabelledSettings labelled,
             SampleOrder.Reads reads, long characters) {
         labelled.requireFor(kind, data);
+        new Checks().require(data.promptTokens() == 0, "prompt_tokens", data.promptTokens(), "0",
+                "It applies where the model generates completions: in RL methods and in hone evaluate.").done();
         ModelText modelText = ModelText.open(model, data.chatTemplate());
         Tokenizer tokenizer = modelText.tokenizer();
         Optional<ChatTemplate> template = modelText.template();

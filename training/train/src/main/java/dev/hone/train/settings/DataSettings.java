@@ -37,6 +37,9 @@ public record DataSettings(
         String promptField,
         @Setting(doc = "Column with completions; empty = detected.")
         String completionField,
+        @Setting(value = "0", min = 0, doc = "Use the first tokens of each text as the prompt, which the model"
+                + " continues; 0 = whole prompts.")
+        int promptTokens,
         @Setting(value = "auto", doc = "Turn markers in a text column: hh (\\n\\nHuman: …), hashes (###Human: …), none,"
                 + " or auto to detect them if there is a chat template.")
         DialogueFormat dialogueFormat,
@@ -161,7 +164,7 @@ public record DataSettings(
     /** The same settings for other files. */
     public DataSettings with(List<String> files) {
         return new DataSettings(files, evalData, evalSplit, datasetTextField, messagesField, promptField,
-                completionField, dialogueFormat, skipBadRows, chatTemplate, systemPrompt, maxLength, truncationMode,
+                completionField, promptTokens, dialogueFormat, skipBadRows, chatTemplate, systemPrompt, maxLength, truncationMode,
                 completionOnlyLoss, assistantOnlyLoss, packing, packingStrategy, shuffleDataset, properties,
                 propertyDropout);
     }
@@ -171,7 +174,7 @@ public record DataSettings(
      * maximum length.
      */
     public DataSettings demonstrations(List<String> files) {
-        return new DataSettings(files, List.of(), 0, "", "", "", "", dialogueFormat, skipBadRows, chatTemplate,
+        return new DataSettings(files, List.of(), 0, "", "", "", "", 0, dialogueFormat, skipBadRows, chatTemplate,
                 systemPrompt, maxLength,
                 Truncation.KEEP_START, Optional.empty(), Optional.empty(), false, packingStrategy, shuffleDataset,
                 List.of(), 0);
