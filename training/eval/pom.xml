@@ -18,6 +18,7 @@
   <dependencies>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-train</artifactId></dependency>
     <dependency><groupId>com.cybozu.labs</groupId><artifactId>langdetect</artifactId></dependency>
+    <dependency><groupId>org.hipparchus</groupId><artifactId>hipparchus-core</artifactId></dependency>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-testkit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-tensor</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>

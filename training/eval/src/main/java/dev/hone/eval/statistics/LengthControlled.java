@@ -1,6 +1,9 @@
 package dev.hone.eval.statistics;
 
 import module java.base;
+import org.hipparchus.linear.ArrayRealVector;
+import org.hipparchus.linear.LUDecomposition;
+import org.hipparchus.linear.MatrixUtils;
 
 /**
  * A win rate that does not reward long answers (Dubois et al. 2024, arXiv 2404.04475). A logistic regression separates
@@ -71,7 +74,8 @@ public record LengthControlled(double winRate, List<Double> weights) {
                     }
                 }
             }
-            double[] step = LinearSystem.solve(curvature, gradient);
+            double[] step = new LUDecomposition(MatrixUtils.createRealMatrix(curvature), 0).getSolver()
+                    .solve(new ArrayRealVector(gradient)).toArray();
             double longest = Arrays.stream(step).map(Math::abs).max().orElse(0);
             for (int k = 0; k < columns; k++) { weights[k] += step[k] / Math.max(1, longest / 2); }
             if (longest < 1e-12) { break; }

@@ -2,6 +2,9 @@ package dev.hone.eval.statistics;
 
 import module java.base;
 import dev.hone.train.offline.RewardQuality.Interval;
+import org.hipparchus.linear.ArrayRealVector;
+import org.hipparchus.linear.LUDecomposition;
+import org.hipparchus.linear.MatrixUtils;
 
 /**
  * Bradley-Terry ratings of several models from pairwise comparisons, on the Elo scale: a model with 400 more points
@@ -130,7 +133,8 @@ public record Ratings(Map<String, Double> ratings, Map<String, Interval> interva
                     curvature[i][j] -= games * expected * (1 - expected);
                 }
             }
-            double[] step = LinearSystem.solve(curvature, gradient);
+            double[] step = new LUDecomposition(MatrixUtils.createRealMatrix(curvature), 0).getSolver()
+                    .solve(new ArrayRealVector(gradient)).toArray();
             double longest = Arrays.stream(step).map(Math::abs).max().orElse(0);
             for (int i = 0; i < models; i++) { strength[i] += step[i] / Math.max(1, longest / 2); }
             if (longest < 1e-10) { break; }
