@@ -116,6 +116,7 @@ final class Binder {
     /** @param complete whether every source could be read; if not, missing keys are not reported */
     Config bind(boolean complete) {
         given.values().removeIf(raw -> raw.value() instanceof Value.Nothing);
+        keys.all().stream().filter(key -> !key.setting().others().isEmpty()).forEach(this::passOthers);
         Keys usual = keys.with(defaults.of(name -> Optional.ofNullable(given.get(name))
                 .map(raw -> raw.value() instanceof Value.Scalar scalar
                         ? ValueType.fromHome(scalar.text())
@@ -127,6 +128,20 @@ final class Binder {
         keys.all().stream().filter(key -> given.containsKey(key.name()))
                 .forEach(key -> origins.put(key.name(), where(key)));
         return new Config(records, notes, later, origins);
+    }
+
+    /** Moves the entries of a list that are no constants of its enum to the key in {@link Setting#others}. */
+    private void passOthers(KeySpec key) {
+        Raw raw = given.get(key.name());
+        if (raw == null || !(raw.value() instanceof Value.Scalar || raw.value() instanceof Value.Items)) { return; }
+        Map<Boolean, List<Value>> known = ValueType.entries(raw.value(), "").stream()
+                .collect(Collectors.partitioningBy(key.type()::accepts));
+        List<Value> others = new ArrayList<>(known.getOrDefault(false, List.of()));
+        if (others.isEmpty()) { return; }
+        String receiver = key.setting().others();
+        Optional.ofNullable(given.get(receiver)).ifPresent(own -> others.addAll(ValueType.entries(own.value(), "")));
+        given.put(key.name(), new Raw(key.name(), new Value.Items(known.getOrDefault(true, List.of())), raw.where()));
+        given.put(receiver, new Raw(receiver, new Value.Items(others), raw.where()));
     }
 
     private void read(KeySpec key, boolean complete) {

@@ -92,7 +92,7 @@ public final class ConfigReader {
 
     /**
      * Reads plain values, as {@link ConfigWriter#toMap} and JSON parsers return them: Boolean, Number, String, List,
-     * Map.
+     * Map. Programs can also give paths, enum constants, durations and other collections.
      *
      * @param where source of the values for error messages; can be empty
      */

@@ -28,20 +28,27 @@ public final class Descriptions {
         for (Keys.Group group : keys.groups()) {
             text.append(text.isEmpty() ? "" : "\n").append(group.heading()).append(":\n");
             for (KeySpec key : group.keys()) {
-                String remark = key.required()
-                        ? "(required)"
-                        : key.optional() && key.usual().isEmpty()
-                                ? "(optional)"
-                                : "(default: " + key.defaultText() + ")";
                 String flag = flag(key);
-                String lines = String.join("\n" + " ".repeat(indent),
-                        wrap(key.sentence() + " " + remark, total - indent));
+                String lines = String.join("\n" + " ".repeat(indent), wrap(description(key), total - indent));
                 text.append(flag).append(flag.length() + 2 <= indent
                         ? " ".repeat(indent - flag.length())
                         : "\n" + " ".repeat(indent)).append(lines).append('\n');
             }
         }
         return text.toString();
+    }
+
+    /** The help text of each setting of a reader, by key: its meaning, its range and its default. */
+    public static Map<String, String> byKey(ConfigReader reader) {
+        Map<String, String> texts = new LinkedHashMap<>();
+        reader.described().all().forEach(key -> texts.put(key.name(), description(key)));
+        return texts;
+    }
+
+    private static String description(KeySpec key) {
+        if (key.required()) { return key.sentence() + " (required)"; }
+        return key.sentence()
+                + (key.optional() && key.usual().isEmpty() ? " (optional)" : " (default: " + key.defaultText() + ")");
     }
 
     private static String flag(KeySpec key) {

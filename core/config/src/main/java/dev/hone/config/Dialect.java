@@ -242,6 +242,7 @@ public final class Dialect {
                 values.stream().map(each -> text(each)).collect(Collectors.joining(","));
             case Value.Entries entries -> String.join(",", entries.values().keySet());
             case Value.Nothing nothing -> "";
+            case Value.Time time -> text(time.seconds());
             case Value.Foreign(String name) -> name;
         };
         return text.isBlank() ? NOTHING : text;

@@ -46,6 +46,9 @@ record KeySpec(String name, ValueType type, boolean optional, Setting setting, S
 
     boolean required() { return setting.required(); }
 
+    /** Whether the value is a time in seconds; see {@link Setting}. */
+    private boolean isSeconds() { return name.endsWith("timeout") || name.endsWith("seconds"); }
+
     List<String> aliases() { return List.of(setting.aliases()); }
 
     /** The default value; empty for a required key. */
@@ -66,6 +69,7 @@ record KeySpec(String name, ValueType type, boolean optional, Setting setting, S
             Value value = raw.value() instanceof Value.Items(List<Value> only) && only.size() == 1 && !type.many()
                     ? only.getFirst()
                     : raw.value();
+            if (value instanceof Value.Time time && isSeconds()) { value = time.seconds(); }
             if (required() && value instanceof Value.Scalar scalar && scalar.text().isBlank()) {
                 throw ValueType.refuse("an empty text", type.expected() + " that is not empty", "");
             }

@@ -7,7 +7,8 @@ import module java.base;
  * YAML key {@code learning_rate} and the flag {@code --learning_rate}. Types: int, long, double, boolean, String, Path,
  * an enum (constants in lower case), a List of these, {@code Map<String, String>}, and Optional of any of them.
  * Creating the reader fails for invalid declarations, such as a default outside its range or a number without a
- * default.
+ * default. A number whose key ends with {@code timeout} or {@code seconds} is a time in seconds; programs can give it
+ * as a {@link Duration}.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.RECORD_COMPONENT)
@@ -54,4 +55,10 @@ public @interface Setting {
 
     /** Other accepted keys with the same meaning, such as an older name or another tool's name. */
     String[] aliases() default {};
+
+    /**
+     * For a list of enum constants: the key of a list of texts that receives all other entries, such as the names of
+     * plug-ins. Empty if other entries are mistakes.
+     */
+    String others() default "";
 }

@@ -22,19 +22,30 @@ sealed interface Value {
     /** YAML's null, which is the same as a missing key. */
     record Nothing() implements Value {}
 
+    /** A {@link Duration}, which only settings in seconds accept. */
+    record Time(Duration duration) implements Value {
+        Value seconds() { return of(duration.getSeconds() + duration.getNano() / 1e9); }
+    }
+
     /** A value that no setting accepts. */
     record Foreign(String name) implements Value {}
 
     static Value loose(String text) { return new Scalar(Kind.LOOSE, text); }
 
-    /** Converts values from JSON parsers: null, Boolean, Number, String, List and Map. */
+    /**
+     * Converts values from JSON parsers (null, Boolean, Number, String, List, Map) and from programs (paths, addresses,
+     * enum constants, durations, collections and Optionals).
+     */
     static Value of(@Nullable Object plain) {
         return switch (plain) {
             case null -> new Nothing();
             case Boolean truth -> new Scalar(Kind.TRUTH, truth.toString());
             case Number number -> new Scalar(Kind.NUMBER, number.toString());
-            case String text -> new Scalar(Kind.TEXT, text);
-            case List<?> list -> new Items(list.stream().map(each -> of(each)).toList());
+            case CharSequence _, Path _, File _, URI _ -> new Scalar(Kind.TEXT, plain.toString());
+            case Enum<?> constant -> new Scalar(Kind.TEXT, Show.choice(constant));
+            case Duration duration -> new Time(duration);
+            case Optional<?> optional -> of(optional.orElse(null));
+            case Collection<?> list -> new Items(list.stream().map(each -> of(each)).toList());
             case Map<?, ?> map -> {
                 Map<String, Value> values = new LinkedHashMap<>();
                 map.forEach((key, each) -> values.put(String.valueOf(key), of(each)));
@@ -55,6 +66,7 @@ sealed interface Value {
             case Entries entries ->
                 "a section with the keys " + Show.shorten(String.join(", ", entries.values().keySet()));
             case Nothing() -> "nothing";
+            case Time(Duration duration) -> "the duration " + duration;
             case Foreign(String name) -> Show.shorten(name);
         };
     }

@@ -90,6 +90,16 @@ record ValueType(String label, String expected, String accepted, boolean many, M
         return entry.get("enum") instanceof List<?> names ? names.stream().map(Object::toString).toList() : List.of();
     }
 
+    /** Whether a value is valid for this type. */
+    boolean accepts(Value value) {
+        try {
+            var _ = reader.apply(value);
+            return true;
+        } catch (ConfigException refused) {
+            return false;
+        }
+    }
+
     /** Whether the flag needs no value, which then means true. */
     boolean isTruth() { return equals(TRUTH); }
 
@@ -218,7 +228,7 @@ record ValueType(String label, String expected, String accepted, boolean many, M
                 }, value -> ((List<?>) value).stream().map(each -> element.writer.apply(each)).toList());
     }
 
-    private static List<Value> entries(Value value, String expected) {
+    static List<Value> entries(Value value, String expected) {
         return switch (value) {
             case Value.Items(List<Value> values) -> values;
             case Value.Scalar(Value.Kind kind, String text) when kind == Value.Kind.LOOSE ->

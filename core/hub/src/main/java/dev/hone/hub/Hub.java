@@ -5,6 +5,7 @@ import module java.net.http;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Setting;
+import dev.hone.config.io.Log;
 
 /**
  * Finds models and data sets by their Hugging Face names: {@code org/name}, {@code org/name@revision},
@@ -61,7 +62,7 @@ public final class Hub {
     public static Path model(String name) {
         return MODELS.compute(name, (same, known) -> known != null && Files.exists(known)
                 ? known
-                : Path.of(here(System.err::println).places(Setting.Names.MODEL, same).getFirst()));
+                : Path.of(here(Log::message).places(Setting.Names.MODEL, same).getFirst()));
     }
 
     /** Returns the cache folder for files that Hone derives from models, next to the cache of the hub's files. */
@@ -69,7 +70,7 @@ public final class Hub {
 
     /** Returns the files of a data set, given as a path or as a name on the hub. */
     public static List<String> data(String name) {
-        return here(System.err::println).places(Setting.Names.DATASET, name);
+        return here(Log::message).places(Setting.Names.DATASET, name);
     }
 
     /**

@@ -4,11 +4,14 @@ import module java.base;
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Nearest;
+import dev.hone.config.Plugins;
 import dev.hone.config.Problem;
 import dev.hone.config.SettingGroup;
+import dev.hone.config.io.Log;
 import dev.hone.model.hub.Models;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.RewardFunction;
+import dev.hone.reward.RewardPlugin;
 import dev.hone.reward.RewardSpec;
 import dev.hone.reward.RewardText;
 import dev.hone.reward.code.CodeRewards;
@@ -36,7 +39,7 @@ import dev.hone.reward.rule.StepRules;
  * length(target=50):0.1}. A selection has the form {@code NAME} or {@code NAME(key=value, …)}, optionally with {@code
  * :WEIGHT}. The first setting needs no key: {@code compiles(java)}. Values with commas or parentheses need quotes, lists
  * need square brackets. {@code as=NAME} sets another name for logs, which is required for a second reward of the same
- * type.
+ * type. A {@link RewardPlugin} is selected in the same way.
  */
 public final class RewardRules {
     /** The settings of each reward by its name, in the order of the documentation. */
@@ -82,7 +85,7 @@ public final class RewardRules {
          * @param policy a model in memory that outlives the reward
          */
         public NamedReward open(List<AutoCloseable> owned, Optional<Models.Resident> policy) {
-            Record here = Models.names(System.err::println).resolve(settings);
+            Record here = Models.names(Log::message).resolve(settings);
             RewardFunction function = here instanceof RewardSpec spec
                     ? policy.map(spec::open).orElseGet(spec::open)
                     : (RewardFunction) here;
@@ -93,6 +96,14 @@ public final class RewardRules {
         public Chosen times(double factor) { return new Chosen(name, settings, weight * factor); }
     }
 
+    /** A reward from a plug-in. */
+    private record Plugged(RewardFunction function) implements RewardSpec {
+        @Override public RewardFunction open() { return function; }
+    }
+
+    /** The reward plug-ins on the class path, by name. */
+    public static SortedMap<String, RewardPlugin> plugins() { return Plugins.load(RewardPlugin.class, KINDS.keySet()); }
+
     /**
      * Parses selections. A selection can be split over several texts, because list settings are split at commas.
      *
@@ -101,8 +112,10 @@ public final class RewardRules {
     public static List<Chosen> parse(List<String> texts) {
         List<Problem> problems = new ArrayList<>();
         List<Chosen> chosen = new ArrayList<>();
+        Map<String, RewardPlugin> plugins = plugins();
         for (RewardText.Part part : RewardText.read(String.join(",", texts), problems)) {
-            choose(part, problems).ifPresent(chosen::add);
+            RewardPlugin plugin = plugins.get(part.name());
+            (plugin == null ? choose(part, problems) : choose(plugin, part, problems)).ifPresent(chosen::add);
         }
         Set<String> names = new HashSet<>();
         for (Chosen each : chosen) {
@@ -118,11 +131,29 @@ public final class RewardRules {
         return List.copyOf(chosen);
     }
 
+    private static Optional<Chosen> choose(RewardPlugin plugin, RewardText.Part part, List<Problem> problems) {
+        Map<String, String> options = new LinkedHashMap<>(part.settings());
+        String name = Objects.requireNonNullElse(options.remove("as"), part.name());
+        if (options.containsKey(RewardText.FIRST)) {
+            problems.add(new Problem("reward", options.get(RewardText.FIRST), "key=value", part.where(),
+                    "Each option of a plug-in needs its key."));
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(new Chosen(name, new Plugged(plugin.with(options)), part.weight()));
+        } catch (IllegalArgumentException refused) {
+            problems.add(new Problem(part.name(), "the options " + options,
+                    "options of the plug-in in " + Plugins.jar(plugin.getClass()), part.where(),
+                    refused.getMessage() + "."));
+            return Optional.empty();
+        }
+    }
+
     private static Optional<Chosen> choose(RewardText.Part part, List<Problem> problems) {
         Class<? extends Record> type = KINDS.get(part.name());
         if (type == null) {
             problems.add(new Problem("reward", part.name(), "the name of a reward", part.where(),
-                    Nearest.of(part.name(), List.copyOf(KINDS.keySet()))
+                    Nearest.of(part.name(), names())
                             .map(near -> "Did you mean " + near + "? ").orElse("") + known()));
             return Optional.empty();
         }
@@ -151,5 +182,9 @@ public final class RewardRules {
 
     private static String snakeCase(String name) { return name.replaceAll("([A-Z])", "_$1").toLowerCase(Locale.ROOT); }
 
-    private static String known() { return "There are " + String.join(", ", KINDS.keySet()) + "."; }
+    private static List<String> names() {
+        return Stream.concat(KINDS.keySet().stream(), plugins().keySet().stream()).toList();
+    }
+
+    private static String known() { return "There are " + String.join(", ", names()) + "."; }
 }
