@@ -44,10 +44,22 @@ final class Helpers {
         return true;
     }
 
+    /** Ends the helpers, unless a loop is using them. The next loop starts new ones. */
+    static void release() {
+        if (!BUSY.compareAndSet(false, true)) { return; }
+        try {
+            THREADS.forEach(Helper::end);
+            THREADS.clear();
+        } finally {
+            BUSY.set(false);
+        }
+    }
+
     private static final class Helper {
         private final int number;
         private final Thread thread;
         private volatile boolean asleep;
+        private volatile boolean ended;
 
         Helper(int number) {
             this.number = number;
@@ -56,9 +68,19 @@ final class Helpers {
 
         void wake() { if (asleep) { LockSupport.unpark(thread); } }
 
+        void end() {
+            ended = true;
+            LockSupport.unpark(thread);
+            try {
+                thread.join();
+            } catch (InterruptedException hurry) {
+                Thread.currentThread().interrupt(); // the helper ends anyway
+            }
+        }
+
         private void work() {
             long last = 0;
-            while (true) { last = help(await(last)); }
+            while (!ended) { last = help(await(last)); }
         }
 
         private long help(Work work) {
@@ -70,11 +92,11 @@ final class Helpers {
         private Work await(long last) {
             long begun = System.nanoTime();
             Work found = current;
-            for (int i = 1; found.number <= last; i++) {
+            for (int i = 1; found.number <= last && !ended; i++) {
                 Thread.onSpinWait();
                 if (i % CHECKS == 0 && System.nanoTime() - begun > ALERT_NANOS) {
                     asleep = true;
-                    if (current.number <= last) { LockSupport.park(this); }
+                    if (current.number <= last && !ended) { LockSupport.park(this); }
                     asleep = false;
                 }
                 found = current;

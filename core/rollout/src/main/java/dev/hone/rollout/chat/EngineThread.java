@@ -13,6 +13,7 @@ final class EngineThread implements AutoCloseable {
     private final CompletableFuture<RolloutEngine> opened = new CompletableFuture<>();
     private final Queue<Consumer<Decoder>> tasks = new ConcurrentLinkedQueue<>();
     private final Set<CompletableFuture<Rollout>> running = ConcurrentHashMap.newKeySet();
+    private final Set<CompletableFuture<?>> calls = ConcurrentHashMap.newKeySet();
     private final Thread thread;
     private volatile boolean closing;
 
@@ -29,6 +30,11 @@ final class EngineThread implements AutoCloseable {
 
     /** Waits until the model is open. */
     RolloutEngine engine() { return await(opened); }
+
+    /** @throws CancellationException after {@link #close} */
+    void requireOpen() { if (closing) { throw closed(); } }
+
+    private static CancellationException closed() { return new CancellationException("the model is closed"); }
 
     /** Waits for a result, or throws the exception of the engine's thread. */
     private static <T> T await(CompletableFuture<T> result) {
@@ -59,12 +65,14 @@ final class EngineThread implements AutoCloseable {
         } catch (Throwable failure) {
             opened.completeExceptionally(failure);
         } finally {
+            closing = true;
             running.forEach(future -> future.cancel(true));
+            calls.forEach(call -> call.completeExceptionally(new CompletionException(closed())));
         }
     }
 
     CompletableFuture<Rollout> submit(Request request, TokenListener listener) {
-        if (closing) { throw new CancellationException("the model is closed"); }
+        requireOpen();
         CompletableFuture<Rollout> future = engine().submit(request, listener);
         running.add(future);
         future.whenComplete((rollout, failure) -> running.remove(future));
@@ -72,7 +80,11 @@ final class EngineThread implements AutoCloseable {
         return future;
     }
 
-    /** Runs a task with the model between two steps and waits for the result. */
+    /**
+     * Runs a task with the model between two steps and waits for the result.
+     *
+     * @throws CancellationException if the model is closed before the task starts
+     */
     <T> T call(Function<Decoder, T> task) {
         CompletableFuture<T> result = new CompletableFuture<>();
         tasks.add(model -> {
@@ -82,7 +94,13 @@ final class EngineThread implements AutoCloseable {
                 result.completeExceptionally(failure);
             }
         });
-        return await(result);
+        calls.add(result);
+        try {
+            requireOpen(); // otherwise the thread sees the call when it ends
+            return await(result);
+        } finally {
+            calls.remove(result);
+        }
     }
 
     @Override public void close() {

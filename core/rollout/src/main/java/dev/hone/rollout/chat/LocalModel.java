@@ -8,6 +8,7 @@ import dev.hone.rollout.EngineLoad;
 import dev.hone.rollout.GenerationDefaults;
 import dev.hone.rollout.ModelText;
 import dev.hone.rollout.RolloutEngine;
+import dev.hone.tensor.HelperThreads;
 import dev.hone.text.Message;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.tokenizer.Tokenizer;
@@ -82,6 +83,7 @@ public final class LocalModel implements AutoCloseable {
      * @throws ModelException if the adapter belongs to another model
      */
     public void addAdapter(String name, Path adapter) {
+        engine.requireOpen();
         Adapter.requireMergeable(Adapter.spec(adapter));
         adapters.put(name, engine.call(model -> {
             Optional<Adapter> before = Adapter.of(model);
@@ -152,6 +154,12 @@ public final class LocalModel implements AutoCloseable {
      */
     public void freeMemory() { engine.call(model -> true); }
 
-    /** Cancels unfinished requests and frees the model. */
-    @Override public void close() { engine.close(); }
+    /**
+     * Cancels unfinished requests and frees the model. Afterwards, all methods that need the weights throw a {@link
+     * CancellationException}, which is an {@link IllegalStateException}.
+     */
+    @Override public void close() {
+        engine.close();
+        HelperThreads.release();
+    }
 }

@@ -1,0 +1,9 @@
+package dev.hone.tensor;
+
+/** The Java threads that help with short loops. They start on demand and wait for more work between loops. */
+public final class HelperThreads {
+    private HelperThreads() {}
+
+    /** Ends these threads, unless another thread is computing with them. They start again if they are needed. */
+    public static void release() { Helpers.release(); }
+}
