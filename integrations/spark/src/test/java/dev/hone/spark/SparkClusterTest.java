@@ -14,6 +14,7 @@ import dev.hone.train.report.RunHistory;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -78,12 +79,13 @@ class SparkClusterTest {
         settings("alone", steps).forEach((key, value) -> words.addAll(List.of("--" + key, value.toString())));
         assertThat(Main.run(words, InputStream.nullInputStream(), System.out, System.err)).isZero();
 
-        Thread killer = Thread.ofVirtual().start(() -> {
-            while (!Files.exists(folder.resolve("together", "checkpoint-2"))) { LockSupport.parkNanos(5_000_000); }
+        CompletableFuture<Void> killer = CompletableFuture.runAsync(() -> {
+            Awaitility.await().atMost(Duration.ofMinutes(4)).pollInterval(Duration.ofMillis(5))
+                    .until(() -> Files.exists(folder.resolve("together", "checkpoint-2")));
             executors().flatMap(ProcessHandle::children).findFirst().ifPresent(ProcessHandle::destroyForcibly);
         });
         SparkModel model = new SparkTrainer("sft", settings("together", steps), 2).fit(numbers(24));
-        killer.join();
+        killer.get(1, TimeUnit.MINUTES);
 
         assertThat(Path.of(model.model()).resolve("config.json")).exists();
         assertThat(losses("together")).hasSize(steps).containsExactly(losses("alone"), within(1e-4));
