@@ -57,8 +57,7 @@ public final class RunStarter {
     }
 
     private static Stream<Objectives.Entry> methods() {
-        return Stream.concat(Objectives.all().stream(),
-                Objectives.online().stream().filter(entry -> !entry.extraSettings().isEmpty()));
+        return Objectives.commands().stream();
     }
 
     private static Objectives.Entry method(String name) {
