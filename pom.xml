@@ -245,7 +245,11 @@
           <forkCount>${hone.forks}</forkCount>
           <failIfNoTests>false</failIfNoTests>
           <properties>
-            <configurationParameters>junit.jupiter.extensions.autodetection.enabled = true</configurationParameters>
+            <configurationParameters>
+              junit.jupiter.extensions.autodetection.enabled = true
+              junit.jupiter.execution.timeout.default = 5 m
+              junit.jupiter.execution.timeout.mode = disabled_on_debug
+            </configurationParameters>
           </properties>
           <trimStackTrace>false</trimStackTrace>
           <!-- No test asks the hub about a name; those about the hub have a server of their own. -->
@@ -377,6 +381,22 @@
       </activation>
       <properties><hone.inSuite>${session.request.selectedProjects.empty}</hone.inSuite></properties>
       <modules><module>testing/suite</module></modules>
+    </profile>
+    <profile>
+      <!-- ./mvnw verify leaves out the tag slow. A class that -Dtest names runs with any tag. -->
+      <id>quick</id>
+      <activation><property><name>!test</name></property></activation>
+      <properties><excludedGroups>slow</excludedGroups></properties>
+    </profile>
+    <profile>
+      <!-- ./mvnw verify -Pslow: the tests that ./mvnw verify leaves out, without its static checks. -->
+      <id>slow</id>
+      <properties>
+        <groups>slow</groups>
+        <excludedGroups/>
+        <spotless.check.skip>true</spotless.check.skip>
+        <japicmp.skip>true</japicmp.skip>
+      </properties>
     </profile>
     <profile>
       <!-- ./mvnw -Pcoverage,-suite verify: which lines the tests run, in target/site/jacoco. -->
