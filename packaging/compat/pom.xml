@@ -16,56 +16,10 @@
   <dependencies>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-cli</artifactId></dependency>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-testkit</artifactId><scope>test</scope></dependency>
-    <!-- It is built first, because japicmp reads its jar. -->
-    <dependency><groupId>dev.hone</groupId><artifactId>hone-junit</artifactId><version>${project.version}</version><scope>test</scope></dependency>
   </dependencies>
 
   <build>
     <plugins>
-      <plugin>
-        <groupId>com.github.siom79.japicmp</groupId>
-        <artifactId>japicmp-maven-plugin</artifactId>
-        <version>${japicmp.version}</version>
-        <executions>
-          <execution>
-            <id>public-api</id>
-            <phase>verify</phase>
-            <goals><goal>cmp</goal></goals>
-          </execution>
-        </executions>
-        <configuration>
-          <!-- The public classes of the last version, without method bodies (CONTRIBUTING.md, "Public API"). -->
-          <oldVersion><file><path>${project.basedir}/api/baseline.jar</path></file></oldVersion>
-          <!-- All modules together: a class may move to another one, or leave its old name here. -->
-          <newVersions>
-            <configurationFile><path>${project.basedir}/../../core/config/target/hone-config-${project.version}.jar</path></configurationFile>
-            <configurationFile><path>${project.basedir}/../../core/hub/target/hone-hub-${project.version}.jar</path></configurationFile>
-            <configurationFile><path>${project.basedir}/../../core/text/target/hone-text-${project.version}.jar</path></configurationFile>
-            <configurationFile><path>${project.basedir}/../../core/tensor/target/hone-tensor-${project.version}.jar</path></configurationFile>
-            <configurationFile><path>${project.basedir}/../../training/objective/target/hone-objective-${project.version}.jar</path></configurationFile>
-            <configurationFile><path>${project.basedir}/../../core/model/target/hone-model-${project.version}.jar</path></configurationFile>
-            <configurationFile><path>${project.basedir}/../../core/rollout/target/hone-rollout-${project.version}.jar</path></configurationFile>
-            <configurationFile><path>${project.basedir}/../../training/reward/target/hone-reward-${project.version}.jar</path></configurationFile>
-            <configurationFile><path>${project.basedir}/../../training/train/target/hone-train-${project.version}.jar</path></configurationFile>
-            <configurationFile><path>${project.basedir}/../../training/environment/target/hone-environment-${project.version}.jar</path></configurationFile>
-            <configurationFile><path>${project.basedir}/../../training/eval/target/hone-eval-${project.version}.jar</path></configurationFile>
-            <configurationFile><path>${project.basedir}/../../training/tracker/target/hone-tracker-${project.version}.jar</path></configurationFile>
-            <configurationFile><path>${project.basedir}/../../serve/target/hone-serve-${project.version}.jar</path></configurationFile>
-            <configurationFile><path>${project.basedir}/../../integrations/junit/target/hone-junit-${project.version}.jar</path></configurationFile>
-            <configurationFile><path>${project.basedir}/../../cli/target/hone-cli-${project.version}.jar</path></configurationFile>
-            <configurationFile><path>${project.build.directory}/hone-compat-${project.version}.jar</path></configurationFile>
-          </newVersions>
-          <parameter>
-            <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
-            <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
-            <ignoreMissingClasses>true</ignoreMissingClasses>
-            <onlyBinaryIncompatible>true</onlyBinaryIncompatible>
-            <skipXmlReport>true</skipXmlReport>
-            <skipHtmlReport>true</skipHtmlReport>
-            <skipMarkdownReport>true</skipMarkdownReport>
-          </parameter>
-        </configuration>
-      </plugin>
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
@@ -75,4 +29,77 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- As in the parent: a build that only wants to start Hone needs neither the check nor the integrations. -->
+      <id>checks</id>
+      <activation><property><name>!hone.start</name></property></activation>
+      <!-- They are built first, because japicmp reads their jars. -->
+      <dependencies>
+        <dependency>
+          <groupId>dev.hone</groupId><artifactId>hone-junit</artifactId><version>${project.version}</version><scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+        <dependency>
+          <groupId>dev.hone</groupId><artifactId>hone-langchain4j</artifactId><version>${project.version}</version><scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+        <dependency>
+          <groupId>dev.hone</groupId><artifactId>hone-spark</artifactId><version>${project.version}</version><scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>com.github.siom79.japicmp</groupId>
+            <artifactId>japicmp-maven-plugin</artifactId>
+            <version>${japicmp.version}</version>
+            <executions>
+              <execution>
+                <id>public-api</id>
+                <phase>verify</phase>
+                <goals><goal>cmp</goal></goals>
+              </execution>
+            </executions>
+            <configuration>
+              <!-- The public classes of the last version, without method bodies (CONTRIBUTING.md, "Public API"). -->
+              <oldVersion><file><path>${project.basedir}/api/baseline.jar</path></file></oldVersion>
+              <!-- All modules together: a class may move to another one, or leave its old name here. -->
+              <newVersions>
+                <configurationFile><path>${project.basedir}/../../core/config/target/hone-config-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>${project.basedir}/../../core/hub/target/hone-hub-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>${project.basedir}/../../core/text/target/hone-text-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>${project.basedir}/../../core/tensor/target/hone-tensor-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>${project.basedir}/../../training/objective/target/hone-objective-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>${project.basedir}/../../core/model/target/hone-model-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>${project.basedir}/../../core/rollout/target/hone-rollout-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>${project.basedir}/../../training/reward/target/hone-reward-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>${project.basedir}/../../training/train/target/hone-train-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>${project.basedir}/../../training/environment/target/hone-environment-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>${project.basedir}/../../training/eval/target/hone-eval-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>${project.basedir}/../../training/tracker/target/hone-tracker-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>${project.basedir}/../../serve/target/hone-serve-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>${project.basedir}/../../integrations/junit/target/hone-junit-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>${project.basedir}/../../integrations/langchain4j/target/hone-langchain4j-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>${project.basedir}/../../integrations/spark/target/hone-spark-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>${project.basedir}/../../cli/target/hone-cli-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>${project.build.directory}/hone-compat-${project.version}.jar</path></configurationFile>
+              </newVersions>
+              <parameter>
+                <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
+                <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+                <ignoreMissingClasses>true</ignoreMissingClasses>
+                <onlyBinaryIncompatible>true</onlyBinaryIncompatible>
+                <skipXmlReport>true</skipXmlReport>
+                <skipHtmlReport>true</skipHtmlReport>
+                <skipMarkdownReport>true</skipMarkdownReport>
+              </parameter>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

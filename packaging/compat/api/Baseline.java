@@ -7,16 +7,16 @@ import java.lang.classfile.CodeModel;
 import java.lang.classfile.FieldModel;
 import java.lang.classfile.MethodModel;
 import java.lang.classfile.MethodTransform;
-import java.lang.classfile.attribute.RecordAttribute;
 import java.lang.classfile.attribute.SourceFileAttribute;
 import java.lang.reflect.AccessFlag;
 
 /**
- * Writes the public API of a build as a jar of classes without method bodies, which later builds are compared with. It holds
- * the packages of {@code packages.txt} and the supertypes of their classes. To write it after {@code ./mvnw package}:
+ * Writes the public API of a build as a jar of classes without method bodies, which later builds are compared with. It
+ * holds the packages of {@code packages.txt}, the types of {@code internal-types.txt}, and their supertypes. To write
+ * it after {@code ./mvnw package}:
  *
  * <pre>
- * java packaging/compat/api/Baseline.java packaging/compat/api/packages.txt packaging/compat/api/baseline.jar MODULE/target/classes …
+ * java packaging/compat/api/Baseline.java packaging/compat/api MODULE/target/classes …
  * </pre>
  *
  * <p>Constructors of records with settings are left out. Such records gain a component with each new setting, and programs
@@ -30,15 +30,15 @@ final class Baseline {
     private Baseline() {}
 
     public static void main(String[] args) throws IOException {
-        if (args.length < 3) {
-            System.err
-                    .println("Found " + args.length + " arguments, expected the list of packages, the jar to write, and"
-                            + " folders of classes.");
+        if (args.length < 2) {
+            System.err.println("Found " + args.length + " arguments, expected the folder api and folders of classes.");
             System.exit(2);
         }
-        Set<String> packages = Set.copyOf(Files.readAllLines(Path.of(args[0])));
+        Set<String> packages = Set.copyOf(Files.readAllLines(Path.of(args[0], "packages.txt")));
+        Set<String> types = Set.copyOf(Files.readAllLines(Path.of(args[0], "internal-types.txt")));
+        Path baseline = Path.of(args[0], "baseline.jar");
         Map<String, ClassModel> all = new HashMap<>();
-        for (String folder : List.of(args).subList(2, args.length)) {
+        for (String folder : List.of(args).subList(1, args.length)) {
             try (Stream<Path> files = Files.walk(Path.of(folder))) {
                 for (Path file : files.filter(path -> path.toString().endsWith(".class")).toList()) {
                     ClassModel model = FORMAT.parse(file);
@@ -49,16 +49,17 @@ final class Baseline {
         SortedMap<String, ClassModel> api = new TreeMap<>();
         all.forEach((name, model) -> {
             String owner = name.substring(0, Math.max(0, name.lastIndexOf('/'))).replace('/', '.');
-            if (packages.contains(owner) && isVisible(model)) { add(model, all, api); }
+            boolean listed = packages.contains(owner) || types.contains(name.replace('/', '.'));
+            if (listed && isVisible(model)) { add(model, all, api); }
         });
-        try (ZipOutputStream jar = new ZipOutputStream(Files.newOutputStream(Path.of(args[1])))) {
+        try (ZipOutputStream jar = new ZipOutputStream(Files.newOutputStream(baseline))) {
             jar.setLevel(Deflater.BEST_COMPRESSION);
             for (Map.Entry<String, ClassModel> type : api.entrySet()) {
                 jar.putNextEntry(new ZipEntry(type.getKey() + ".class").setLastModifiedTime(TIME));
                 jar.write(signatures(type.getValue()));
             }
         }
-        System.out.println(api.size() + " classes in " + args[1]);
+        System.out.println(api.size() + " classes in " + baseline);
     }
 
     /** Adds a type with its supertypes, whose members it inherits. */

@@ -34,7 +34,7 @@ class ArrowsTest {
             Map.entry("serve", upTo("tracker")),
             Map.entry("cli", upTo("cli")));
 
-    private static final JavaClasses CLASSES = read();
+    static final JavaClasses CLASSES = read();
 
     private static JavaClasses read() {
         // the rules ask for the names of foreign classes, so those need not be read
