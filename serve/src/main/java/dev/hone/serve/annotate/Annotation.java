@@ -225,15 +225,18 @@ public final class Annotation implements AutoCloseable {
     }
 
     public List<Route> routes() {
-        return List.of(Route.get("/annotate/task", _ -> Response.json(about())),
-                Route.get("/annotate/status", request -> Response.json(status(annotator(request.query("annotator"))))),
-                Route.get("/annotate/latest", request -> Response.json(latest(annotator(request.query("annotator"))))),
-                Route.post("/annotate/next", request -> {
+        return List.of(Route.get("/annotate/task", "Describes the task and its guidelines.",
+                        _ -> Response.json(about())),
+                Route.get("/annotate/status", "Returns the progress of `?annotator=`.",
+                        request -> Response.json(status(annotator(request.query("annotator"))))),
+                Route.get("/annotate/latest", "Returns the latest annotations of `?annotator=`.",
+                        request -> Response.json(latest(annotator(request.query("annotator"))))),
+                Route.post("/annotate/next", "Returns the next record for an annotator.", request -> {
                     Fields form = request.json();
                     return Response.json(next(annotator(form.text("annotator")), form.text("queue")));
                 }),
-                Route.post("/annotate/judge", this::judge),
-                Route.post("/annotate/undo", request -> {
+                Route.post("/annotate/judge", "Stores an annotation.", this::judge),
+                Route.post("/annotate/undo", "Takes an annotation back.", request -> {
                     String annotator = annotator(request.json().text("annotator"));
                     return Response.json(annotations.undo(annotator).map(last -> view(annotations.require(last.item()),
                             annotator, Optional.of(last))).orElseThrow(

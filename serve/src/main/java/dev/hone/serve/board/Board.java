@@ -34,10 +34,14 @@ public final class Board {
     }
 
     public List<Route> routes() {
-        List<Route> watching = List.of(Route.get("/board/runs", _ -> Response.json(list())),
-                Route.get("/board/curves", request -> Response.json(curves(run(request)))),
-                Route.get("/board/answers", request -> Response.json(answers(run(request)))),
-                Route.get("/board/about", request -> Response.json(about(run(request)))));
+        List<Route> watching = List.of(Route.get("/board/runs", "Lists the runs with their states.",
+                        _ -> Response.json(list())),
+                Route.get("/board/curves", "Returns the metrics and warnings of `?run=`.",
+                        request -> Response.json(curves(run(request)))),
+                Route.get("/board/answers", "Returns the latest completions of `?run=`.",
+                        request -> Response.json(answers(run(request)))),
+                Route.get("/board/about", "Returns the settings and the log of `?run=`.",
+                        request -> Response.json(about(run(request)))));
         return Stream.concat(watching.stream(),
                 starter.stream().flatMap(each -> each.routes(finder::refresh).stream())).toList();
     }

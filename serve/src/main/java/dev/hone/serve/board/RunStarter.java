@@ -43,17 +43,20 @@ public final class RunStarter {
 
     List<Route> routes(Runnable refresh) {
         return List.of(
-                Route.get("/board/methods", _ -> Response.json(methods().map(
+                Route.get("/board/methods", "Lists the training methods.", _ -> Response.json(methods().map(
                         entry -> Json.object("name", entry.name(), "summary", entry.summary())).toList())),
-                Route.get("/board/methods/{name}", request -> Response.json(Json.MAPPER.readTree(
+                Route.get("/board/methods/{name}", "Returns the settings of a method as a JSON schema.",
+                        request -> Response.json(Json.MAPPER.readTree(
                         Descriptions.jsonSchema(Methods.reader(method(request.part("name"))))))),
-                Route.post("/board/command", request -> Response.json(command(request.json()))),
-                Route.post("/board/start", request -> {
+                Route.post("/board/command", "Checks a form and returns its command line.",
+                        request -> Response.json(command(request.json()))),
+                Route.post("/board/start", "Starts a run.", request -> {
                     Map<String, Object> run = start(request.json());
                     refresh.run();
                     return Response.json(run);
                 }),
-                Route.post("/board/stop", request -> Response.json(stop(request.json().requiredText("run")))));
+                Route.post("/board/stop", "Stops a run with a checkpoint.",
+                        request -> Response.json(stop(request.json().requiredText("run")))));
     }
 
     private static Stream<Objectives.Entry> methods() {

@@ -23,16 +23,20 @@ public record FileRoutes(FileStore files, Uploads uploads, boolean plainResults)
 
     public List<Route> routes() {
         return List.of(
-                Route.post("/v1/files", this::create).taking(FORM, LARGEST + AROUND),
-                Route.get("/v1/files", this::list),
-                Route.get("/v1/files/{id}", request -> Response.json(files.require(request.part("id")).json())),
-                Route.get("/v1/files/{id}/content", this::content),
-                Route.delete("/v1/files/{id}", this::delete),
-                Route.post("/v1/uploads", request -> Response.json(uploads.create(request.json()))),
-                Route.post("/v1/uploads/{id}/parts", this::part).taking(FORM, LARGEST_PART + AROUND),
-                Route.post("/v1/uploads/{id}/complete",
+                Route.post("/v1/files", "Stores a file.", this::create).taking(FORM, LARGEST + AROUND),
+                Route.get("/v1/files", "Lists the files.", this::list),
+                Route.get("/v1/files/{id}", "Describes a file.",
+                        request -> Response.json(files.require(request.part("id")).json())),
+                Route.get("/v1/files/{id}/content", "Returns the content of a file.", this::content),
+                Route.delete("/v1/files/{id}", "Deletes a file.", this::delete),
+                Route.post("/v1/uploads", "Begins an upload in parts.",
+                        request -> Response.json(uploads.create(request.json()))),
+                Route.post("/v1/uploads/{id}/parts", "Adds a part to an upload.",
+                        this::part).taking(FORM, LARGEST_PART + AROUND),
+                Route.post("/v1/uploads/{id}/complete", "Joins the parts to a file.",
                         request -> Response.json(uploads.complete(request.part("id"), request.json()))),
-                Route.post("/v1/uploads/{id}/cancel", request -> Response.json(uploads.cancel(request.part("id")))));
+                Route.post("/v1/uploads/{id}/cancel", "Cancels an upload.",
+                        request -> Response.json(uploads.cancel(request.part("id")))));
     }
 
     private Response create(Request request) throws IOException {

@@ -21,11 +21,12 @@ record GraderRoutes(FineTuning jobs) {
             "python_grader_runtime_error_details");
 
     List<Route> routes() {
-        return List.of(Route.post(GRADERS + "/validate", request -> {
+        return List.of(Route.post(GRADERS + "/validate", "Checks a grader.", request -> {
             Fields body = request.json();
             jobs.grader(body.requiredObject("grader").json());
             return Response.json(Json.object("grader", body.requiredObject("grader").json()));
-        }), Route.post(GRADERS + "/run", this::run));
+        }),
+                Route.post(GRADERS + "/run", "Grades one answer.", this::run));
     }
 
     private Response run(Request request) throws IOException, InterruptedException {

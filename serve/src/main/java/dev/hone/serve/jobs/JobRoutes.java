@@ -21,20 +21,26 @@ public record JobRoutes(FineTuning jobs) {
 
     public List<Route> routes() {
         List<Route> own = List.of(
-                Route.post(JOBS, request -> Response.json(jobs.create(request.json(),
+                Route.post(JOBS, "Creates a job.", request -> Response.json(jobs.create(request.json(),
                         !request.header("X-Stainless-Retry-Count").orElse("0").equals("0")).json())),
-                Route.get(JOBS, this::list),
-                Route.get(JOBS + "/{id}", request -> Response.json(jobs.require(request.part("id")).json())),
-                Route.post(JOBS + "/{id}/cancel", request -> Response.json(jobs.cancel(request.part("id")).json())),
-                Route.post(JOBS + "/{id}/pause", request -> Response.json(jobs.pause(request.part("id")).json())),
-                Route.post(JOBS + "/{id}/resume", request -> Response.json(jobs.resume(request.part("id")).json())),
-                Route.get(JOBS + "/{id}/events", this::events),
-                Route.get(JOBS + "/{id}/checkpoints", this::checkpoints),
-                Route.get(PERMISSIONS, _ -> Response.json(new Page<ObjectNode>(List.of(), false).json(each -> each))),
-                Route.post(PERMISSIONS, _ -> {
+                Route.get(JOBS, "Lists the jobs.", this::list),
+                Route.get(JOBS + "/{id}", "Describes a job.",
+                        request -> Response.json(jobs.require(request.part("id")).json())),
+                Route.post(JOBS + "/{id}/cancel", "Cancels a job.",
+                        request -> Response.json(jobs.cancel(request.part("id")).json())),
+                Route.post(JOBS + "/{id}/pause", "Stops a job with a checkpoint.",
+                        request -> Response.json(jobs.pause(request.part("id")).json())),
+                Route.post(JOBS + "/{id}/resume", "Continues a paused job, or one that failed with a server error.",
+                        request -> Response.json(jobs.resume(request.part("id")).json())),
+                Route.get(JOBS + "/{id}/events", "Lists the messages and metrics of a job.", this::events),
+                Route.get(JOBS + "/{id}/checkpoints", "Lists the checkpoints of a job.", this::checkpoints),
+                Route.get(PERMISSIONS, "Returns an empty list, because the server has no projects.",
+                        _ -> Response.json(new Page<ObjectNode>(List.of(), false).json(each -> each))),
+                Route.post(PERMISSIONS, "Always fails, because the server has no projects.", _ -> {
                     throw noProjects();
                 }),
-                Route.delete(PERMISSIONS + "/{permission}", _ -> { throw noProjects(); }));
+                Route.delete(PERMISSIONS + "/{permission}", "Always fails, because the server has no projects.",
+                        _ -> { throw noProjects(); }));
         return Stream.concat(own.stream(), new GraderRoutes(jobs).routes().stream()).toList();
     }
 

@@ -24,31 +24,35 @@ public final class OpenAiRoutes {
                 () -> sum(models, EngineLoad::waiting));
         metrics.gauge("hone_tokens_per_second", "Tokens generated per second, over the last few seconds.",
                 () -> sum(models, EngineLoad::tokensPerSecond));
-        return List.of(Route.post("/v1/chat/completions", request -> {
+        return List.of(Route.post("/v1/chat/completions", "Replies to a conversation, whole or streamed.", request -> {
             Fields body = request.json();
             return chat.answer(body, ChatRoute.Answerer.of(models.requested(body)));
         }),
-                Route.post("/v1/completions", completion::answer),
-                Route.get("/v1/models", _ -> Response.json(Json.object("object", "list", "data",
+                Route.post("/v1/completions", "Continues plain texts. With `echo` and `logprobs`, scores given texts.",
+                        completion::answer),
+                Route.get("/v1/models", "Lists the models.", _ -> Response.json(Json.object("object", "list", "data",
                         models.names().stream().map(name -> model(name, models)).toList()))),
-                Route.get("/v1/models/{name...}", request -> {
+                Route.get("/v1/models/{name...}", "Describes a model.", request -> {
                     if (!models.names().contains(request.part("name"))) { models.require(request.part("name")); }
                     return Response.json(model(request.part("name"), models));
                 }),
-                Route.delete("/v1/models/{name...}", request -> {
+                Route.delete("/v1/models/{name...}", "Deletes a model that a fine-tuning job trained.", request -> {
                     models.delete(request.part("name"));
                     return Response.json(Json.object("id", request.part("name"), "object", "model", "deleted", true));
                 }),
                 responses("/v1"),
-                Route.post("/tokenize", tokens::tokenize), Route.post("/detokenize", tokens::detokenize),
-                Route.get("/tokenizer_info", tokens::info),
-                Route.get("/health", _ -> Response.json(Map.of("status", "ok"))),
-                Route.get("/metrics", _ -> Response.text("text/plain; version=0.0.4", metrics.text())));
+                Route.post("/tokenize", "Converts a text or a conversation to tokens.", tokens::tokenize),
+                Route.post("/detokenize", "Converts tokens to text.", tokens::detokenize),
+                Route.get("/tokenizer_info", "Returns the special tokens and the chat template.", tokens::info),
+                Route.get("/health", "Reports that the server is running.",
+                        _ -> Response.json(Map.of("status", "ok"))),
+                Route.get("/metrics", "Returns metrics for Prometheus.",
+                        _ -> Response.text("text/plain; version=0.0.4", metrics.text())));
     }
 
     /** Explains to clients of the responses API how to use chat completions. */
     public static Route responses(String base) {
-        return Route.post(base + "/responses", _ -> {
+        return Route.post(base + "/responses", "Refuses the call and names the alternative.", _ -> {
             throw ApiException
                     .notFound("this server has no /v1/responses: use chat completions. With OpenAI's Agents SDK, call"
                             + " set_default_openai_api(\"chat_completions\")")

@@ -28,16 +28,23 @@ final class SessionRoutes {
     }
 
     List<Route> routes() {
-        return List.of(Route.post("/sessions", this::take),
-                Route.get(SESSION, request -> Response.json(session(request).json())),
-                Route.post(SESSION + "/reward", this::reward), Route.post(SESSION + "/end", request -> {
+        return List.of(Route.post("/sessions", "Takes a task and returns the base URL and key of its episode.",
+                        this::take),
+                Route.get(SESSION, "Returns the calls and tokens of an episode.",
+                        request -> Response.json(session(request).json())),
+                Route.post(SESSION + "/reward", "Sets the reward and ends the episode.", this::reward),
+                Route.post(SESSION + "/end", "Ends the episode without a reward.", request -> {
                     session(request).end();
                     return Response.json(Map.of("id", request.part("id"), "status", "ended"));
-                }), Route.post(SESSION + "/v1/chat/completions", this::answer),
-                Route.get(SESSION + "/v1/models", request -> Response.json(Json.object("object", "list", "data",
+                }),
+                Route.post(SESSION + "/v1/chat/completions", "Replies with the policy and records the call.",
+                        this::answer),
+                Route.get(SESSION + "/v1/models", "Lists the policy as the only model.",
+                        request -> Response.json(Json.object("object", "list", "data",
                         List.of(Json.object("id", MODEL, "object", "model", "created", 0, "owned_by", "hone"))))),
                 OpenAiRoutes.responses(SESSION + "/v1"),
-                Route.get("/health", _ -> Response.json(Map.of("status", "ok"))));
+                Route.get("/health", "Reports that the server is running.",
+                        _ -> Response.json(Map.of("status", "ok"))));
     }
 
     private Session session(Request request) { return sessions.require(request.part("id")); }

@@ -1,9 +1,11 @@
 package dev.hone.serve.annotate;
 
+import static dev.hone.serve.Waiting.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
 import dev.hone.serve.Json;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -12,6 +14,7 @@ import tools.jackson.databind.JsonNode;
  * Four annotators enter comparisons while the server is killed: 1,000 with {@code -Dhone.comparisons=1000}. Scripts play
  * the annotators.
  */
+@Tag("slow")
 class AnnotationKillTest {
     private static final int RECORDS = Integer.getInteger("hone.comparisons", 200);
     private static final int PEOPLE = 4;
@@ -24,22 +27,18 @@ class AnnotationKillTest {
     private Process start() throws IOException {
         Process process = AnnotationServer.process(folder.resolve("data.jsonl").toString(),
                 folder.resolve("out").toString());
+        patiently().until(() -> process.inputReader().ready() || !process.isAlive());
         server.set(URI.create(Objects.requireNonNull(process.inputReader().readLine())));
         return process;
     }
 
     /** Sends a request until it is answered, as the page does. */
-    private JsonNode post(String path, Object body) throws InterruptedException {
-        while (true) {
-            try {
-                return AnnotationServer.post(server.get(), path, body);
-            } catch (IOException | RuntimeException dead) {
-                Thread.sleep(20);
-            }
-        }
+    private JsonNode post(String path, Object body) {
+        return patiently().pollDelay(Duration.ZERO).ignoreExceptions()
+                .until(() -> AnnotationServer.post(server.get(), path, body), Objects::nonNull);
     }
 
-    private void annotate(String name) throws InterruptedException {
+    private void annotate(String name) {
         JsonNode record = post("/annotate/next", Map.of("annotator", name));
         while (record.path("item").isString()) {
             String id = UUID.randomUUID().toString();
@@ -66,10 +65,10 @@ class AnnotationKillTest {
                     return name;
                 }));
             }
-            while (confirmed.size() < RECORDS / 2) { Thread.sleep(5); }
+            patiently().until(() -> confirmed.size() >= RECORDS / 2);
             process.destroyForcibly().waitFor();
             process = start();
-            for (Future<?> each : all) { each.get(); }
+            for (Future<?> each : all) { each.get(3, TimeUnit.MINUTES); }
         } finally {
             process.destroyForcibly().waitFor();
         }

@@ -1,5 +1,6 @@
 package dev.hone.serve.annotate;
 
+import static dev.hone.serve.Waiting.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -196,11 +197,7 @@ class AnnotationTest {
     }
 
     private static JsonNode waiting(AnnotationServer server, String model) throws IOException, InterruptedException {
-        for (int i = 0; i < 600; i++) {
-            JsonNode next = server.post("/annotate/next", Map.of("annotator", "Eve"));
-            if (next.path("answers").path(0).asString("").startsWith(model)) { return next; }
-            Thread.sleep(50);
-        }
-        throw new AssertionError("no answers of " + model);
+        return patiently().until(() -> server.post("/annotate/next", Map.of("annotator", "Eve")),
+                next -> next.path("answers").path(0).asString("").startsWith(model));
     }
 }

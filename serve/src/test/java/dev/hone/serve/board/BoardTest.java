@@ -1,5 +1,6 @@
 package dev.hone.serve.board;
 
+import static dev.hone.serve.Waiting.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
@@ -9,10 +10,12 @@ import dev.hone.serve.ServerSettings;
 import dev.hone.serve.WebServer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
+@Tag("slow")
 class BoardTest {
     @TempDir
     private Path folder;
@@ -99,15 +102,11 @@ class BoardTest {
         assertThat(get("/board/about?run=bad").path("log").asString("")).contains("there is no such model");
     }
 
-    private String state(String run) throws IOException, InterruptedException {
-        for (int i = 0; i < 3600; i++) {
-            String state = get("/board/runs").path("runs").valueStream()
-                    .filter(each -> each.path("id").asString("").equals(run))
-                    .map(each -> each.path("state").asString("")).findFirst().orElse("");
-            if (!state.equals("starting") && !state.isEmpty()) { return state; }
-            Thread.sleep(50);
-        }
-        return "late";
+    private String state(String run) {
+        return patiently().until(() -> get("/board/runs").path("runs").valueStream()
+                .filter(each -> each.path("id").asString("").equals(run))
+                .map(each -> each.path("state").asString("")).findFirst().orElse("starting"),
+                state -> !state.equals("starting"));
     }
 
     /** Only checked settings reach the process, and the folder is always a new one of the board. */

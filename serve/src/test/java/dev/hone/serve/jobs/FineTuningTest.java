@@ -1,5 +1,6 @@
 package dev.hone.serve.jobs;
 
+import static dev.hone.serve.Waiting.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,10 +12,12 @@ import dev.hone.serve.files.FileStore;
 import dev.hone.serve.files.StoredFile;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** States of jobs, with runs that the test ends by hand; {@link OpenAiJobsTest} trains. */
+@Tag("slow")
 class FineTuningTest {
     private static final JobProcess.End DONE = new JobProcess.End(true, false, "", false);
     private static final JobProcess.End STOPPED = new JobProcess.End(false, true, "", false);
@@ -97,10 +100,7 @@ class FineTuningTest {
                 + "\"}]}\n";
     }
 
-    private static void await(BooleanSupplier condition) throws InterruptedException {
-        for (int i = 0; i < 12_000 && !condition.getAsBoolean(); i++) { Thread.sleep(10); }
-        assertThat(condition.getAsBoolean()).isTrue();
-    }
+    private static void await(BooleanSupplier condition) { patiently().until(condition::getAsBoolean); }
 
     private Run started(int count) throws InterruptedException {
         await(() -> runs.size() == count);

@@ -7,6 +7,7 @@ import dev.hone.serve.Fields;
 import dev.hone.testkit.Golden;
 import dev.hone.train.checkpoint.CheckpointFolder;
 import dev.hone.train.report.RunHistory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Runs of jobs without a process of their own. */
+@Tag("slow")
 class JobProcessTest {
     private static final String ASKED = "{\"role\":\"user\",\"content\":\"Say yes\"}";
     private static final Map<String, String> ROWS = Map.of("supervised",

@@ -1,5 +1,6 @@
 package dev.hone.serve.jobs;
 
+import static dev.hone.serve.Waiting.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
@@ -57,9 +58,7 @@ class JobRoutesTest {
                 "{\"model\":\"gpt-4.1-mini\",\"training_file\":\"" + upload("{}") + "\",\"metadata\":"
                         + metadata + "}")
                 .path("id").stringValue();
-        for (int i = 0; i < 12_000 && !get(JOBS + "/" + id).path("status").stringValue().equals("failed"); i++) {
-            Thread.sleep(10);
-        }
+        patiently().until(() -> get(JOBS + "/" + id).path("status").stringValue().equals("failed"));
         return id;
     }
 

@@ -1,5 +1,6 @@
 package dev.hone.serve.jobs;
 
+import static dev.hone.serve.Waiting.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
@@ -16,10 +17,12 @@ import com.openai.models.finetuning.jobs.JobListEventsParams;
 import com.openai.models.finetuning.jobs.JobListParams;
 import com.openai.models.finetuning.methods.SupervisedHyperparameters;
 import com.openai.models.finetuning.methods.SupervisedMethod;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** OpenAI's own client drives a whole job, with only a base URL and a key. */
+@Tag("slow")
 class OpenAiJobsTest {
     private static final Set<FineTuningJob.Status> ENDS = Set.of(FineTuningJob.Status.SUCCEEDED,
             FineTuningJob.Status.FAILED, FineTuningJob.Status.CANCELLED);
@@ -36,14 +39,9 @@ class OpenAiJobsTest {
     }
 
     /** Asks again and again, as programs do, until a job is where it should be. */
-    private static FineTuningJob await(OpenAIClient client, FineTuningJob job, Predicate<FineTuningJob> there)
-            throws InterruptedException {
-        FineTuningJob now = job;
-        while (!there.test(now) && !ENDS.contains(now.status())) {
-            Thread.sleep(50);
-            now = client.fineTuning().jobs().retrieve(now.id());
-        }
-        return now;
+    private static FineTuningJob await(OpenAIClient client, FineTuningJob job, Predicate<FineTuningJob> there) {
+        return patiently().until(() -> client.fineTuning().jobs().retrieve(job.id()),
+                now -> there.test(now) || ENDS.contains(now.status()));
     }
 
     private static List<String> messages(OpenAIClient client, FineTuningJob job) {

@@ -1,5 +1,7 @@
 package dev.hone.serve.openai;
 
+import static dev.hone.serve.Waiting.patiently;
+
 import module java.base;
 import dev.hone.model.hub.Models;
 import dev.hone.rollout.chat.LocalModel;
@@ -61,11 +63,8 @@ public record SmallServer(ServedModels models, WebServer server, List<String> lo
 
     /** Waits until no request runs, and frees what the engine keeps: then a test has left nothing behind. */
     public void rest() throws InterruptedException {
-        Instant end = Instant.now().plusSeconds(60);
-        while (server.running() > 0 || models.open().stream().anyMatch(served -> served.model().load().running() > 0)) {
-            if (Instant.now().isAfter(end)) { throw new AssertionError("a request still runs"); }
-            Thread.sleep(5);
-        }
+        patiently().until(() -> server.running() == 0
+                && models.open().stream().allMatch(served -> served.model().load().running() == 0));
         models.open().forEach(served -> served.model().freeMemory());
     }
 

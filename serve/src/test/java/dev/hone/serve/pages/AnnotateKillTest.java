@@ -8,6 +8,7 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
 import dev.hone.serve.Json;
 import dev.hone.serve.annotate.AnnotationServer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -17,6 +18,7 @@ import tools.jackson.databind.JsonNode;
  * it prefers "good". {@code testing/checks/annotate/browsers.sh} runs it with 1,000 records and four browsers; by default two
  * browsers have two windows each, which share their storage.
  */
+@Tag("slow")
 class AnnotateKillTest {
     private static final int RECORDS = Integer.getInteger("hone.comparisons", 40);
     private static final int BROWSERS = Integer.getInteger("hone.browsers", 2);

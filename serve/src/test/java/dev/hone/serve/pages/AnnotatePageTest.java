@@ -11,10 +11,12 @@ import com.microsoft.playwright.options.ColorScheme;
 import dev.hone.serve.annotate.AnnotationServer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The annotation page, used with the keyboard alone except where a test says so. */
+@Tag("slow")
 class AnnotatePageTest {
     private static TestBrowser browser;
 

@@ -17,10 +17,12 @@ import dev.hone.serve.board.RunFixtures;
 import dev.hone.serve.board.RunStarter;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The board and the jobs of the chat page, used with mouse and keyboard. */
+@Tag("slow")
 class BoardPageTest {
     private static final String MARKUP = "<img src=x onerror=alert(1)>";
     private static TestBrowser browser;

@@ -12,6 +12,7 @@ import dev.hone.serve.WebServer;
 import dev.hone.serve.annotate.AnnotationServer;
 import dev.hone.serve.board.Board;
 import dev.hone.testkit.Clone;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Makes the pictures of the manual: {@code -Dhone.quickstart=FOLDER} names the folder of a finished quickstart, which
  * the board shows, and {@code -Dhone.server=URL} a server with a fine-tuning job.
  */
+@Tag("slow")
 class PagePicturesTest {
     private static final Path PICTURES = Clone.path("docs/pictures");
     private static final List<String> RECORDS = List.of(

@@ -12,7 +12,7 @@ import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.ColorScheme;
 import dev.hone.serve.WebServer;
 
-/** A Chromium of this machine without a window. Tests are skipped if there is none on the PATH. */
+/** A Chromium of this machine without a window. If the PATH has none, tests are skipped, or fail with CI=true. */
 final class TestBrowser implements AutoCloseable {
     /** In milliseconds; a busy machine needs that long. */
     private static final double TIMEOUT = 90_000;
@@ -46,6 +46,10 @@ final class TestBrowser implements AutoCloseable {
         Optional<Path> chromium = Arrays.stream(Objects.requireNonNullElse(System.getenv("PATH"), "")
                 .split(File.pathSeparator)).flatMap(folder -> NAMES.stream().map(name -> Path.of(folder, name)))
                 .filter(Files::isExecutable).findFirst();
+        if (chromium.isEmpty() && Boolean.parseBoolean(System.getenv("CI"))) {
+            throw new AssertionError("there is no Chromium on the PATH, and CI=true requires the page tests:"
+                    + " install it, for example with apt-get install chromium");
+        }
         assumeTrue(chromium.isPresent(), "there is no Chromium on the PATH");
         Playwright playwright = Playwright.create(new Playwright.CreateOptions().setEnv(
                 Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")));

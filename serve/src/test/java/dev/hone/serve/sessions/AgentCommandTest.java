@@ -1,16 +1,19 @@
 package dev.hone.serve.sessions;
 
+import static dev.hone.serve.Waiting.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
 import dev.hone.text.Message;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 @DisabledOnOs(OS.WINDOWS)
+@Tag("slow")
 class AgentCommandTest {
     private static final AgentTask TASK = new AgentTask("http://127.0.0.1:1/sessions/s_1", "a-key", 7, 0,
             List.of(Message.system("Be brief."), Message.user("What's 2 + 2; $(echo no)?")), Map.of("answer", "4"));
@@ -45,9 +48,9 @@ class AgentCommandTest {
                 // expected
             }
         });
-        while (!Files.exists(folder.resolve("begun"))) { Thread.sleep(10); }
+        patiently().until(() -> Files.exists(folder.resolve("begun")));
         agent.interrupt();
-        agent.join();
+        assertThat(agent.join(Duration.ofMinutes(1))).as("the agent has ended").isTrue();
         for (ProcessHandle each : ProcessHandle.current().descendants()
                 .filter(process -> process.info().commandLine().orElse("").contains(late.toString())).toList()) {
             each.onExit().get(1, TimeUnit.MINUTES);

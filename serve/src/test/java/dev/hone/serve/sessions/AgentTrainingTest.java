@@ -15,10 +15,12 @@ import dev.hone.train.run.Recipes;
 import dev.hone.train.run.TrainingJob;
 import dev.hone.train.settings.Methods;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A policy learns from an agent that uses it with OpenAI's client. */
+@Tag("slow")
 class AgentTrainingTest {
     @TempDir
     private Path folder;
