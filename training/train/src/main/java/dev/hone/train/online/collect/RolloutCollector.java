@@ -172,13 +172,15 @@ public record RolloutCollector(Writer writer, Optional<Player> player, Drawing d
         }
         // needed even without prompts: other ranks may generate together with this one
         List<Task> own = ranks.share(tasks);
-        List<Attempt> all = gathered(player.map(each -> each.play(own, config)).orElseGet(
-                () -> writer
-                        .generate(own.stream().map(task -> new PromptTokens(task.index(), task.promptIds())).toList(),
-                                config)
-                        .stream().map(Attempt::of).toList()));
+        List<Attempt> all = gathered(player.isPresent() ? player.get().play(own, config) : written(own, config));
         if (ranks.isFirst()) { store.ifPresent(each -> each.write(generation, attempt, tasks, all)); }
         return all;
+    }
+
+    private List<Attempt> written(List<Task> tasks, GenerationConfig config) {
+        List<PromptTokens> prompts = tasks.stream().map(task -> new PromptTokens(task.index(), task.promptIds()))
+                .toList();
+        return writer.generate(prompts, config).stream().map(Attempt::of).toList();
     }
 
     private List<Attempt> gathered(List<Attempt> own) { return Microbatches.joined(ranks, own, Attempt.class); }
@@ -186,11 +188,12 @@ public record RolloutCollector(Writer writer, Optional<Player> player, Drawing d
     private Judged judged(List<PromptRow> prompts, List<Attempt> attempts) {
         int samples = attempts.size() / prompts.size();
         return judges.reads(ModelRole.REWARD, Judged.class, () -> {
-            List<RewardInput> own = judges.peers().share(IntStream.range(0, prompts.size()).boxed().toList()).stream()
-                    .flatMap(place -> attempts.subList(place * samples, (place + 1) * samples).stream()
-                            .filter(attempt -> attempt.failure().isEmpty())
-                            .map(attempt -> attempt.input(prompts.get(place))))
-                    .toList();
+            List<RewardInput> own = new ArrayList<>();
+            for (int place : judges.peers().share(IntStream.range(0, prompts.size()).boxed().toList())) {
+                for (Attempt attempt : attempts.subList(place * samples, (place + 1) * samples)) {
+                    if (attempt.failure().isEmpty()) { own.add(attempt.input(prompts.get(place))); }
+                }
+            }
             List<Judged> judged = own.isEmpty() ? List.of() : List.of(judged(own));
             return Microbatches.joined(judges.peers(), judged, Judged.class);
         }).get().stream().reduce(Judged.NONE, Judged::plus).among(attempts);
