@@ -1,15 +1,16 @@
 package dev.hone.train.report;
 
 import module java.base;
+import dev.hone.config.Plugin;
 import dev.hone.train.settings.RunSettings;
 
 /**
  * An experiment tracker for the setting {@code report_to}. Hone finds implementations with {@link ServiceLoader}, so
  * you can add your own.
  */
-public interface Tracker {
+public interface Tracker extends Plugin {
     /** Returns the value of {@code report_to} that selects this tracker. */
-    String name();
+    @Override String name();
 
     /** Returns whether the user has configured the tracker, so that {@code report_to all} includes it. */
     boolean configured();
