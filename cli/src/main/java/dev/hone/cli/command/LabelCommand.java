@@ -7,6 +7,7 @@ import dev.hone.cli.Terminal;
 import dev.hone.config.Checks;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
+import dev.hone.reward.judge.chat.JudgeException;
 import dev.hone.reward.judge.chat.JudgeReward;
 import dev.hone.reward.judge.label.Labeller;
 import dev.hone.reward.judge.label.TaskWriter;
@@ -66,6 +67,7 @@ public final class LabelCommand extends Command {
     private static void label(Settings settings, JudgeReward judge, Results results, Terminal terminal) {
         Labeller labeller = new Labeller(judge);
         labeller.label(settings.data(), results::write);
+        if (labeller.rows() == 0) { throw new JudgeException("labelled no row", labeller.left()); }
         terminal.note(String.format(Locale.ROOT, "%,d rows labelled", labeller.rows()));
         left(labeller.left(), terminal);
         labeller.agreement().ifPresent(agreement -> terminal.note(String.format(Locale.ROOT,

@@ -7,10 +7,13 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 
 /**
- * A client for JSON services over HTTP. Error messages contain only a status code or the type of failure, since the
- * service's own text could contain the token. Redirects are followed only on the same host.
+ * A client for JSON services over HTTP. Error messages contain the service's own explanation, with the token masked.
+ * Redirects are followed only on the same host.
  */
 public final class HttpService implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(HttpService.class.getName());
+    /** A request fails at once if {@code Retry-After} asks for a longer wait. */
+    private static final Duration LONGEST_WAIT = Duration.ofMinutes(10);
     private static final int REDIRECTS = 3;
     private static final int REQUEST_TIMEOUT = 408;
     private static final int TOO_MANY = 429;
@@ -20,13 +23,16 @@ public final class HttpService implements AutoCloseable {
     private final Optional<String> token;
     private final Limits limits;
     private final HttpClient client;
+    private final ServiceError errors;
+    /** Whether a request has logged its wait. Requests that wait at the same time share one line. */
+    private final AtomicBoolean announced = new AtomicBoolean();
 
     /**
      * Limits of a request.
      *
      * @param timeout seconds for one attempt, including reading the answer
      * @param retries further attempts after a failed connection, a timeout, or the codes 408, 429 and 5xx
-     * @param backoff seconds before the second attempt, doubled for each further one
+     * @param backoff seconds before the second attempt, doubled for each further one; {@code Retry-After} can extend them
      * @param maxResponseBytes maximum size of an answer
      */
     public record Limits(double timeout, int retries, double backoff, int maxResponseBytes) {}
@@ -39,18 +45,41 @@ public final class HttpService implements AutoCloseable {
      */
     public record Reply(Optional<byte[]> body, String failure) {}
 
-    /** The result of one attempt. {@code passing} is true for a temporary failure. */
-    private record Attempt(Reply reply, boolean passing) {}
+    /**
+     * The result of one attempt.
+     *
+     * @param passing true for a temporary failure
+     * @param pause the wait that the service asks for
+     */
+    private record Attempt(Reply reply, boolean passing, Duration pause) {}
 
     /** @param token sent with every request, never printed */
     public HttpService(URI address, Optional<String> token, Limits limits) {
         this.address = address;
         this.token = token;
         this.limits = limits;
-        this.client = HttpClient.newBuilder().followRedirects(HttpClient.Redirect.NEVER).build();
+        this.errors = new ServiceError(address, token);
+        // Java's default sends "Upgrade: h2c", after which uvicorn with httptools drops the body of the request.
+        this.client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
+                .followRedirects(HttpClient.Redirect.NEVER).build();
     }
 
     public URI address() { return address; }
+
+    /**
+     * The address of a route of an API. A query, such as Azure's {@code ?api-version=…}, stays at the end.
+     *
+     * @param base URL of the API, which may already end in the route
+     * @param route such as {@code /chat/completions}
+     */
+    public static URI route(String base, String route) {
+        int query = base.contains("?") ? base.indexOf('?') : base.length();
+        String path = base.substring(0, query).replaceAll("/+$", "");
+        return URI.create((path.endsWith(route) ? path : path + route) + base.substring(query));
+    }
+
+    /** The explanation in an answer that reports an error, as one short line with the token masked. */
+    public String explanation(byte[] answer) { return errors.explanation(answer); }
 
     /** Checks the address of a service. If a token is sent, the address must use HTTPS or refer to this machine. */
     public static Checks require(Checks checks, String key, String url, boolean sendsToken) {
@@ -91,13 +120,31 @@ public final class HttpService implements AutoCloseable {
     public static Optional<String> token(String key, String variable) {
         Optional<String> token = variable.isEmpty()
                 ? Optional.empty()
-                : Optional.ofNullable(System.getenv(variable)).filter(value -> !value.isBlank());
+                : Optional.ofNullable(System.getenv(variable)).map(String::strip).filter(value -> !value.isEmpty());
         new Checks().require(variable.isEmpty() || token.isPresent(), key, variable,
-                "an environment variable that is set", "Set it to the token before you start Hone.").done();
+                "an environment variable that is set", "Set it to the token before you start Hone.")
+                .require(token.stream().allMatch(value -> value.matches("[ -~]+")), key, variable,
+                        "a variable with one line of ASCII characters", "Copy the token again.")
+                .done();
         return token;
     }
 
     private static Duration seconds(double seconds) { return Duration.ofNanos((long) (seconds * 1e9)); }
+
+    /** Sends a request and retries after temporary failures. It logs a warning while it waits. */
+    public Reply post(byte[] body) throws InterruptedException {
+        AtomicBoolean own = new AtomicBoolean();
+        try {
+            return post(body, message -> {
+                if (own.get() || announced.compareAndSet(false, true)) {
+                    own.set(true);
+                    LOG.log(System.Logger.Level.WARNING, "waiting for " + address.getAuthority() + ": " + message);
+                }
+            });
+        } finally {
+            if (own.get()) { announced.set(false); }
+        }
+    }
 
     /**
      * Sends a request and retries after temporary failures.
@@ -105,14 +152,13 @@ public final class HttpService implements AutoCloseable {
      * @param waiting receives a message before each retry
      */
     public Reply post(byte[] body, Consumer<String> waiting) throws InterruptedException {
-        double wait = limits.backoff();
         for (int attempt = 0;; attempt++) {
             Attempt result = attempt(body);
             if (!result.passing() || attempt == limits.retries()) { return result.reply(); }
+            double wait = Math.max(Math.scalb(limits.backoff(), attempt), result.pause().toMillis() / 1000.0);
             waiting.accept(String.format(Locale.ROOT, "%s; retrying in %.3g s, attempt %d of %d",
                     result.reply().failure(), wait, attempt + 2, limits.retries() + 1));
             Thread.sleep(seconds(wait));
-            wait *= 2;
         }
     }
 
@@ -129,11 +175,9 @@ public final class HttpService implements AutoCloseable {
                 at = next.get();
                 response = send(at, body);
             }
-            int code = response.statusCode();
-            return code / 100 == 2
-                    ? new Attempt(new Reply(Optional.of(response.body()), ""), false)
-                    : failed("the service answered HTTP " + code,
-                            code == REQUEST_TIMEOUT || code == TOO_MANY || code >= SERVER);
+            return response.statusCode() / 100 == 2
+                    ? new Attempt(new Reply(Optional.of(response.body()), ""), false, Duration.ZERO)
+                    : refused(response);
         } catch (TimeoutException e) {
             return failed("the service took more than " + limits.timeout() + " s", true);
         } catch (IOException e) {
@@ -145,7 +189,29 @@ public final class HttpService implements AutoCloseable {
     }
 
     private static Attempt failed(String reason, boolean passing) {
-        return new Attempt(new Reply(Optional.empty(), reason), passing);
+        return new Attempt(new Reply(Optional.empty(), reason), passing, Duration.ZERO);
+    }
+
+    private Attempt refused(HttpResponse<byte[]> response) {
+        int code = response.statusCode();
+        String explanation = explanation(response.body());
+        String reason = "the service answered HTTP " + code + (explanation.isEmpty() ? "" : ": " + explanation);
+        Duration pause = response.headers().firstValue("Retry-After").map(HttpService::pause).orElse(Duration.ZERO);
+        return pause.compareTo(LONGEST_WAIT) > 0
+                ? failed(reason + " (it asks to wait more than " + LONGEST_WAIT.toMinutes() + " minutes)", false)
+                : new Attempt(new Reply(Optional.empty(), reason),
+                        code == REQUEST_TIMEOUT || code == TOO_MANY || code >= SERVER, pause);
+    }
+
+    /** {@code Retry-After} has seconds or a date. */
+    private static Duration pause(String header) {
+        try {
+            return header.matches("\\d+(\\.\\d+)?")
+                    ? seconds(Double.parseDouble(header))
+                    : Duration.between(Instant.now(), ZonedDateTime.parse(header, DateTimeFormatter.RFC_1123_DATE_TIME));
+        } catch (DateTimeParseException unknown) {
+            return Duration.ZERO;
+        }
     }
 
     /**

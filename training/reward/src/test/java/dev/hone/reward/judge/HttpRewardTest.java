@@ -149,7 +149,7 @@ class HttpRewardTest {
     @CsvSource({"500,3", "503,3", "429,3", "400,1", "401,1", "404,1"})
     void givesUpAndTellsTheCode(int code, int attempts) {
         on("/r", exchange -> send(exchange, code, "secret-token leaked"));
-        assertThat(one(", retries=2")).isEqualTo(Score.unusable("the service answered HTTP " + code));
+        assertThat(one(", retries=2")).isEqualTo(Score.unusable("the service answered HTTP " + code + ": *** leaked"));
         assertThat(asked).hasSize(attempts);
     }
 

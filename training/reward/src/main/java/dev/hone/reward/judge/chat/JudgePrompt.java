@@ -63,7 +63,8 @@ public record JudgePrompt(String criteria, double lowest, double highest) {
     /** The JSON schema of a reply to {@link #compare}. */
     JsonNode verdictSchema() {
         return schema("better",
-                JSON.createObjectNode().set("enum", JSON.createArrayNode().add("A").add("B").add("tie")));
+                JSON.createObjectNode().put("type", "string").set("enum",
+                        JSON.createArrayNode().add("A").add("B").add("tie")));
     }
 
     /** A reason with a limited length, so that the reply always reaches the verdict. */

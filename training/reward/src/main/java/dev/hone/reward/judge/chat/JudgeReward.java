@@ -213,6 +213,9 @@ public final class JudgeReward implements BatchReward, AutoCloseable {
                     .require(lowest < highest, "highest", highest, "a number above lowest (" + lowest + ")").done();
         }
 
+        /** The judge's name in results. The query of the URL is left out, because it can contain a key. */
+        public String label() { return model.isEmpty() ? url.replaceFirst("\\?.*", "") : model; }
+
         /** @throws dev.hone.config.ConfigException if the environment variable is not set */
         @Override
         public RewardFunction open() { return new JudgeReward(this, HttpService.token("token_env", tokenEnv)); }

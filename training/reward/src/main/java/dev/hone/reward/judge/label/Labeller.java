@@ -2,6 +2,7 @@ package dev.hone.reward.judge.label;
 
 import module java.base;
 import dev.hone.reward.Score;
+import dev.hone.reward.judge.chat.JudgeException;
 import dev.hone.reward.judge.chat.JudgeReward;
 import dev.hone.text.data.file.DataFiles;
 import dev.hone.text.data.file.Row;
@@ -21,6 +22,7 @@ public final class Labeller {
     private final List<Agreement.Rated> singles = new ArrayList<>();
     private final Map<String, Integer> left = new TreeMap<>();
     private int rows;
+    private boolean scored;
 
     public Labeller(JudgeReward judge) { this.judge = judge; }
 
@@ -29,6 +31,7 @@ public final class Labeller {
      *
      * @param out receives each labelled row in the training format
      * @throws dev.hone.text.DataException for a row without a prompt or an answer
+     * @throws JudgeException if the judge scores none of the first rows
      */
     public void label(List<String> files, Consumer<Map<String, Object>> out) {
         List<AnsweredRow> waiting = new ArrayList<>();
@@ -59,17 +62,19 @@ public final class Labeller {
                 left.merge(unusable.get() instanceof Score.Unusable(String reason) ? reason : "", 1, Integer::sum);
                 continue;
             }
+            scored = true;
             compare(row, own);
             Map<String, Object> labelled = labelled(row, own.stream().map(Score::total).toList());
             if (labelled.isEmpty()) {
                 left.merge("the judge found a tie", 1, Integer::sum);
             } else {
                 rows++;
-                labelled.put("labelled_by", judge.settings().model().isEmpty()
-                        ? judge.settings().url()
-                        : judge.settings().model());
+                labelled.put("labelled_by", judge.settings().label());
                 out.accept(labelled);
             }
+        }
+        if (!scored && !batch.isEmpty()) {
+            throw new JudgeException("scored none of the first " + batch.size() + " rows", left);
         }
     }
 

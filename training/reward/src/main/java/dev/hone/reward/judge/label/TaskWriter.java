@@ -2,6 +2,7 @@ package dev.hone.reward.judge.label;
 
 import module java.base;
 import dev.hone.reward.judge.chat.ChatService;
+import dev.hone.reward.judge.chat.JudgeException;
 import dev.hone.reward.judge.chat.JudgePrompt;
 import dev.hone.reward.judge.chat.JudgeReward;
 import dev.hone.reward.metric.Rouge;
@@ -46,6 +47,7 @@ public final class TaskWriter {
      *
      * @param out receives rows of the form {@code {"messages": […]}}
      * @return the number of written dialogues
+     * @throws JudgeException if the model wrote none
      */
     public int write(int count, Consumer<Map<String, Object>> out) throws InterruptedException {
         int written = 0;
@@ -61,14 +63,13 @@ public final class TaskWriter {
                 if (dialogue.isEmpty()) { continue; }
                 Map<String, Object> row = new LinkedHashMap<>();
                 row.put("messages", dialogue.get().stream().map(TaskWriter::turn).toList());
-                row.put("written_by", model.settings().model().isEmpty()
-                        ? model.settings().url()
-                        : model.settings().model());
+                row.put("written_by", model.settings().label());
                 out.accept(row);
                 written++;
                 idle = 0;
             }
         }
+        if (written == 0) { throw new JudgeException("wrote no dialogue", left); }
         return written;
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import module java.base;
 import dev.hone.config.ConfigReader;
 import dev.hone.reward.judge.chat.ChatMock;
+import dev.hone.reward.judge.chat.JudgeException;
 import dev.hone.reward.judge.chat.JudgeReward;
 import dev.hone.text.DataException;
 import dev.hone.text.data.DataKind;
@@ -101,6 +102,17 @@ class LabellerTest {
     }
 
     @Test
+    void aJudgeThatScoresNothingEndsTheLabellingEarly() throws IOException {
+        try (ChatMock mock = new ChatMock(_ -> "404 {\"error\": {\"message\": \"No model judge-1\"}}");
+                JudgeReward judge = judge(mock, "score")) {
+            String[] rows = Collections.nCopies(200, "{\"prompt\":\"q\",\"completion\":\"a\"}").toArray(String[]::new);
+            assertThatThrownBy(() -> label(new Labeller(judge), rows)).isInstanceOf(JudgeException.class)
+                    .hasMessageContainingAll("scored none of the first 64 rows", "HTTP 404: No model judge-1");
+            assertThat(mock.asked).hasSize(64);
+        }
+    }
+
+    @Test
     void aRowWithoutAnAnswerIsNamed() throws IOException {
         try (ChatMock mock = new ChatMock(LabellerTest::reply); JudgeReward judge = judge(mock, "score")) {
             assertThatThrownBy(() -> label(new Labeller(judge), "{\"prompt\":\"q\"}")).isInstanceOf(DataException.class)
@@ -133,7 +145,8 @@ class LabellerTest {
     void aModelWithoutIdeasEndsTheWriting() throws Exception {
         try (ChatMock mock = new ChatMock(_ -> "no"); JudgeReward judge = judge(mock, "score")) {
             TaskWriter writer = new TaskWriter(judge, List.of("a"), 1, 1);
-            assertThat(writer.write(5, _ -> {})).isZero();
+            assertThatThrownBy(() -> writer.write(5, _ -> {})).isInstanceOf(JudgeException.class)
+                    .hasMessageContaining("wrote no dialogue");
             assertThat(writer.left()).containsOnly(Map.entry("a reply without tasks", 10));
         }
     }

@@ -1,0 +1,19 @@
+package dev.hone.reward.judge.chat;
+
+import module java.base;
+
+/** A judge gave no result at all, so the command has none either. */
+public final class JudgeException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+    private static final int SHOWN = 3;
+
+    /**
+     * @param failure what the judge did, such as "scored no pair"
+     * @param reasons number of failures by reason; the message has the most frequent ones
+     */
+    public JudgeException(String failure, Map<String, ? extends Number> reasons) {
+        super("the judge " + failure + reasons.entrySet().stream()
+                .sorted(Comparator.comparingLong(reason -> -reason.getValue().longValue())).limit(SHOWN)
+                .map(reason -> "\n  " + reason.getValue() + " × " + reason.getKey()).collect(Collectors.joining()));
+    }
+}
