@@ -9,8 +9,9 @@ public final class Environments {
     private Environments() {}
 
     /**
-     * The environment with a name: a Java class, a {@code .java} file, the {@code ws://} address of an OpenEnv server,
-     * {@code mcp:} with a command or an address for an MCP server, or {@code tools} for the tools in the data.
+     * The environment with a name: an {@link EnvironmentPlugin}, a Java class, a {@code .java} file, the {@code ws://}
+     * address of an OpenEnv server, {@code mcp:} with a command or an address for an MCP server, or {@code tools} for
+     * the tools in the data.
      *
      * @throws IllegalArgumentException if it does not exist or has no tools
      */
@@ -22,6 +23,8 @@ public final class Environments {
             throw new IllegalArgumentException("write mcp:" + name + " for an MCP server, or the ws:// address of an"
                     + " OpenEnv server");
         }
+        EnvironmentPlugin plugin = EnvironmentPlugin.all().get(name);
+        if (plugin != null) { return plugin.factory(); }
         return EnvironmentFactory.of(name.endsWith(".java") ? SourceClass.compile(Path.of(name)) : type(name));
     }
 
@@ -32,7 +35,7 @@ public final class Environments {
             return Class.forName(name, true, loader);
         } catch (ClassNotFoundException | LinkageError missing) {
             throw new IllegalArgumentException("there is no class " + name + " on the class path: name a .java file, or"
-                    + " add the class", missing);
+                    + " add the jar with the class or plug-in to HONE_CLASSPATH", missing);
         }
     }
 }

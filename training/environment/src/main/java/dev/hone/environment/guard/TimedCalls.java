@@ -4,12 +4,11 @@ import module java.base;
 
 /**
  * Calls an environment with a time limit. Calls run on platform threads, because code that computes without end would
- * block the carriers of virtual threads.
+ * block the carriers of virtual threads. Each call has its own thread, so none remains after a run.
  */
 public final class TimedCalls {
     private static final Duration GRACE = Duration.ofSeconds(1);
-    private static final ExecutorService THREADS = Executors
-            .newCachedThreadPool(Thread.ofPlatform().daemon().name("hone-environment-", 0).factory());
+    private static final ThreadFactory THREADS = Thread.ofPlatform().daemon().name("hone-environment-", 0).factory();
 
     private TimedCalls() {}
 
@@ -25,20 +24,15 @@ public final class TimedCalls {
      * @throws HangingException if it ignores the interrupt
      */
     public static <T> T call(String name, Duration time, Callable<T> call) throws Exception {
-        CountDownLatch ended = new CountDownLatch(1);
-        Future<T> future = THREADS.submit(() -> {
-            try {
-                return call.call();
-            } finally {
-                ended.countDown();
-            }
-        });
+        FutureTask<T> future = new FutureTask<>(call);
+        Thread thread = THREADS.newThread(future);
+        thread.start();
         try {
             return future.get(time.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException late) {
             future.cancel(true);
             String message = name + " took longer than " + time.toMillis() / 1000.0 + " s";
-            if (ended.await(GRACE.toMillis(), TimeUnit.MILLISECONDS)) { throw new TimeoutException(message); }
+            if (thread.join(GRACE)) { throw new TimeoutException(message); }
             throw new HangingException(message);
         } catch (InterruptedException stopped) {
             future.cancel(true);
