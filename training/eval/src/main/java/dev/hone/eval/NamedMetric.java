@@ -1,0 +1,19 @@
+package dev.hone.eval;
+
+import module java.base;
+import dev.hone.reward.metric.MetricPlugin;
+import dev.hone.reward.metric.SetMetric;
+
+/**
+ * A text metric that the settings select: a built-in one or a plug-in.
+ *
+ * @param key name in settings and results
+ * @param maker creates the metric from the references of all rows
+ */
+record NamedMetric(String key, Function<List<List<String>>, SetMetric> maker, boolean lowerIsBetter) {
+    static NamedMetric of(SetMetrics kind) { return new NamedMetric(kind.key(), kind::metric, kind.lowerIsBetter()); }
+
+    static NamedMetric of(MetricPlugin plugin) {
+        return new NamedMetric(plugin.name(), plugin::metric, plugin.lowerIsBetter());
+    }
+}
