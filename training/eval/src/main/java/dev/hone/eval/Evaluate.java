@@ -27,7 +27,8 @@ import dev.hone.train.settings.RewardSettings;
  * @param checks Java functions that score answers, in addition to the rewards in the settings
  */
 public record Evaluate(Map<String, Object> settings, List<NamedReward> checks) {
-    private static final List<Class<? extends Record>> SETTINGS = List.of(ModelSettings.class, DataSettings.class,
+    /** The records of the settings. */
+    public static final List<Class<? extends Record>> SETTINGS = List.of(ModelSettings.class, DataSettings.class,
             RewardSettings.class, ComparisonSettings.class, EvaluationSettings.class, JudgeSettings.class);
 
     public Evaluate {
@@ -66,15 +67,18 @@ public record Evaluate(Map<String, Object> settings, List<NamedReward> checks) {
      * @throws dev.hone.config.ConfigException for invalid keys or values
      * @throws GateException if a score is below {@code min_score}, or worse than before with {@code fail_if_worse}
      */
-    public Evaluation.Result run() {
-        Evaluation evaluation = evaluation();
-        Evaluation.Result result = evaluation.run(System.err::println);
+    public Evaluation.Result run() { return run(System.err::println); }
+
+    /** Like {@link #run()}, but passes progress and warnings to a listener. */
+    public Evaluation.Result run(Consumer<String> messages) {
+        Evaluation evaluation = evaluation(messages);
+        Evaluation.Result result = evaluation.run(messages);
         evaluation.require(result);
         return result;
     }
 
-    private Evaluation evaluation() {
-        Config config = Models.names(System.err::println).resolve(Methods.reader(SETTINGS).bind(settings, ""));
+    private Evaluation evaluation(Consumer<String> messages) {
+        Config config = Models.names(messages).resolve(Methods.reader(SETTINGS).bind(settings, ""));
         return new Evaluation(config.get(ModelSettings.class), config.get(DataSettings.class),
                 config.get(RewardSettings.class), config.get(ComparisonSettings.class),
                 config.get(EvaluationSettings.class), config.get(JudgeSettings.class), checks);
@@ -91,5 +95,5 @@ public record Evaluate(Map<String, Object> settings, List<NamedReward> checks) {
     public Evaluator evaluator() { return evaluator(System.err::println); }
 
     /** @param notes receives warnings about the questions */
-    Evaluator evaluator(Consumer<String> notes) { return evaluation().evaluator(notes); }
+    Evaluator evaluator(Consumer<String> notes) { return evaluation(notes).evaluator(notes); }
 }

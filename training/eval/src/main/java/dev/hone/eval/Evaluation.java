@@ -57,12 +57,12 @@ public final class Evaluation {
         this.given = List.copyOf(given);
         this.decodings = Decoding.parse(settings.decodings());
         boolean judged = judge.judge().isPresent() || !judge.judgeUrl().isEmpty();
-        if (settings.metrics().isEmpty() && !judged) { rewards.require(given); }
+        if (settings.allMetrics().isEmpty() && !judged) { rewards.require(given); }
         Set<String> names = new TreeSet<>();
         chosen.forEach(each -> names.add(each.name()));
         given.forEach(each -> names.add(each.name()));
         boolean checked = !names.isEmpty();
-        settings.metrics().forEach(each -> names.add(each.key()));
+        settings.allMetrics().forEach(each -> names.add(each.key()));
         if (judged) { names.add(JUDGE); }
         if (checked || names.size() == 1) { names.add(TOTAL); }
         boolean compares = comparison.before().isPresent() || settings.earlier().isPresent();
@@ -250,7 +250,7 @@ public final class Evaluation {
     private double loss(List<ScoreSummary> scores, int checks) {
         if (checks == 0) {
             double first = scores.getFirst().value();
-            return settings.metrics().getFirst().lowerIsBetter() ? first : -first;
+            return settings.allMetrics().getFirst().lowerIsBetter() ? first : -first;
         }
         return -scores.get(checks > 1 ? checks : 0).atLeast(); // several checks are followed by their sum
     }
@@ -310,7 +310,7 @@ public final class Evaluation {
         names.forEach(name -> scores.add(ScoreSummary.of(name, scores(now.answers(), name), compares
                 ? others.stream().map(other -> other.map(answer -> answer.score(name))).toList()
                 : List.of())));
-        settings.metrics().forEach(metric -> scores.add(score(metric, now, others)));
+        settings.allMetrics().forEach(metric -> scores.add(score(metric, now, others)));
         return List.copyOf(scores);
     }
 
@@ -332,10 +332,10 @@ public final class Evaluation {
     }
 
     /** Computes a text metric of the whole set. Questions without an expected answer are excluded and counted. */
-    private ScoreSummary score(SetMetrics kind, Responder.Answered now, List<Optional<Answer>> others) {
+    private ScoreSummary score(NamedMetric kind, Responder.Answered now, List<Optional<Answer>> others) {
         List<List<String>> expected = now.questions().stream().map(Question::expected).toList();
         List<List<String>> references = expected.stream().filter(each -> !each.isEmpty()).toList();
-        SetMetric metric = kind.metric(references);
+        SetMetric metric = kind.maker().apply(references);
         int[] sizes = references.stream().mapToInt(List::size).distinct().toArray();
         return ScoreSummary.ofSet(kind.key(), metric, kind.lowerIsBetter(),
                 counts(metric, now.answers().stream().map(Optional::of).toList(), expected),
@@ -382,7 +382,7 @@ public final class Evaluation {
             ScoreSummary score = name.equals(TOTAL) ? result.total() : result.score(name);
             boolean metric = !score.settings().isEmpty() && !name.equals(JUDGE);
             double reached = metric ? score.value() : score.atLeast();
-            boolean lower = settings.metrics().stream()
+            boolean lower = settings.allMetrics().stream()
                     .anyMatch(kind -> kind.key().equals(name) && kind.lowerIsBetter());
             if (!(lower ? reached <= limit : reached >= limit)) {
                 faults.add(name + " is " + ScoreSummary.number(reached) + ", expected at "

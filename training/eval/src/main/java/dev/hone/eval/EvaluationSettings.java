@@ -2,14 +2,17 @@ package dev.hone.eval;
 
 import module java.base;
 import dev.hone.config.Checks;
+import dev.hone.config.Nearest;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 
 /** Settings of the comparison and the limits. */
 @SettingGroup("Comparison and limits")
 public record EvaluationSettings(
-        @Setting(doc = "Text metrics of all answers together: bleu, chrf, ter, rouge_lsum, meteor, cider, f1 and others of docs/evaluation.md.")
+        @Setting(others = "plugin_metrics", doc = "Text metrics of all answers together: bleu, chrf, ter, rouge_lsum, meteor, cider, f1 and others of docs/evaluation.md.")
         List<SetMetrics> metrics,
+        @Setting(doc = "Text metrics of plug-ins (docs/java.md); you can also name them in metrics.")
+        List<String> pluginMetrics,
         @Setting(value = "false", doc = "Report how varied the answers are: distinct-n, entropy and other figures.")
         boolean diversity,
         @Setting(value = "answer", doc = "Column with the expected answer; several as a JSON list.")
@@ -37,7 +40,22 @@ public record EvaluationSettings(
         Checks checks = new Checks();
         minScore.forEach((name, value) -> checks.require(number(value).isPresent(), "min_score",
                 name + "=" + value, "a number for each score, such as " + name + "=0.8"));
+        pluginMetrics = List.copyOf(pluginMetrics);
+        for (String name : pluginMetrics) {
+            Set<String> plugins = SetMetrics.plugins().keySet();
+            List<String> known = Stream.concat(SetMetrics.keys().stream(), plugins.stream()).toList();
+            checks.require(plugins.contains(name), "metrics", name, "one of " + String.join(", ", known),
+                    known.contains(name)
+                            ? "Name a built-in metric in metrics, not in plugin_metrics."
+                            : Nearest.of(name, known).map(near -> "Did you mean " + near + "?").orElse(""));
+        }
         checks.done();
+    }
+
+    /** The built-in metrics, then those of plug-ins. */
+    List<NamedMetric> allMetrics() {
+        return Stream.concat(metrics.stream().map(NamedMetric::of), pluginMetrics.stream()
+                .map(name -> NamedMetric.of(Objects.requireNonNull(SetMetrics.plugins().get(name))))).toList();
     }
 
     private static OptionalDouble number(String text) {

@@ -1,12 +1,14 @@
 package dev.hone.eval;
 
 import module java.base;
+import dev.hone.config.Plugins;
 import dev.hone.reward.metric.AnswerWords;
 import dev.hone.reward.metric.Bleu;
 import dev.hone.reward.metric.BleuTokens;
 import dev.hone.reward.metric.Chrf;
 import dev.hone.reward.metric.Cider;
 import dev.hone.reward.metric.Meteor;
+import dev.hone.reward.metric.MetricPlugin;
 import dev.hone.reward.metric.Rouge;
 import dev.hone.reward.metric.SetMetric;
 import dev.hone.reward.metric.Ter;
@@ -46,6 +48,11 @@ public enum SetMetrics {
 
     /** Whether smaller values are better. */
     boolean lowerIsBetter() { return this == TER || this == TER_ASIAN; }
+
+    /** The metric plug-ins on the class path, by name. */
+    public static SortedMap<String, MetricPlugin> plugins() { return Plugins.load(MetricPlugin.class, keys()); }
+
+    static List<String> keys() { return Arrays.stream(values()).map(SetMetrics::key).toList(); }
 
     /** The name in settings and results. */
     public String key() { return name().toLowerCase(Locale.ROOT); }
