@@ -39,7 +39,7 @@ public final class PlanCommand extends Command {
 
     @Override public int run(Call call, Terminal terminal) {
         ForecastSettings settings = call.get(ForecastSettings.class);
-        List<String> known = Stream.concat(Objectives.all().stream(), Objectives.online().stream())
+        List<String> known = Objectives.commands().stream()
                 .map(Objectives.Entry::name).toList();
         new Checks().require(known.contains(settings.objective()), "objective", settings.objective(),
                 "one of " + known.stream().collect(Collectors.joining(", "))).done();
