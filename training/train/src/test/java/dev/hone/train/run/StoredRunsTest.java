@@ -17,7 +17,7 @@ import tools.jackson.databind.json.JsonMapper;
 /**
  * Runs of released versions go on from their checkpoints and end with the weights of the unbroken run. Each folder of the
  * resource {@code stored} is {@code COMMIT/METHOD}; those called {@code METHOD-generation} were stopped in the middle of a
- * generation.
+ * generation. Most runs on rewards have a constant reward; in {@code grpo-learning} the weights change.
  */
 class StoredRunsTest {
     private static final JsonMapper JSON = new JsonMapper();
