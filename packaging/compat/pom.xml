@@ -21,6 +21,11 @@
   <build>
     <plugins>
       <plugin>
+        <!-- The classes here are deprecated, and the old programs in the tests must use them. -->
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration><showWarnings>false</showWarnings></configuration>
+      </plugin>
+      <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
         <configuration>

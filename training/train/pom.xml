@@ -13,7 +13,7 @@
   <name>hone-train</name>
   <description>The one trainer, batch sources, optimizers, schedules, checkpoints, metric sinks, run configuration.</description>
 
-  <properties><skipTests>${hone.inSuite}</skipTests></properties>
+  <properties><maven.compiler.release/><skipTests>${hone.inSuite}</skipTests></properties>
 
   <dependencies>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-objective</artifactId></dependency>
@@ -32,6 +32,16 @@
       <resource><directory>src/main/resources</directory><filtering>false</filtering><excludes><exclude>**/version.properties</exclude></excludes></resource>
     </resources>
     <plugins>
+      <plugin>
+        <!-- Interrupts needs sun.misc.Signal, which has no replacement. javac warns at each use, and only this option
+             turns that off. It has no effect together with the option release. -->
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <source>25</source>
+          <target>25</target>
+          <compilerArgs combine.children="append"><arg>-XDignore.symbol.file</arg></compilerArgs>
+        </configuration>
+      </plugin>
       <plugin>
         <!-- The commit that hone version prints. -->
         <groupId>io.github.git-commit-id</groupId>
