@@ -24,7 +24,7 @@ import dev.hone.train.settings.TrainingSettings;
 /**
  * Compares the memory plan with measurements. Models of several sizes with random weights run a few steps of AdamW,
  * each in a new process. The table shows the planned bytes and the peak growth of the resident set over the idle
- * process. Run it manually on an idle machine: {@code java … dev.hone.bench.MemoryStudy}.
+ * process. Run it manually on an idle machine: {@code bench/run MemoryStudy}.
  */
 public final class MemoryStudy {
     private static final int STEPS = 3;
