@@ -58,7 +58,11 @@ nav:
   - 中文:
       - 快速上手: zh-CN/first-steps.md
   - Reference:
-      - Settings: settings.md
+      - Settings of training: settings.md
+      - Settings of evaluate: settings-evaluate.md
+      - Settings of benchmark: settings-benchmark.md
+      - Settings of serve: settings-serve.md
+      - Routes: routes.md
       - Objectives: objectives/README.md
       - Troubleshooting: troubleshooting.md
       - Results: results.md

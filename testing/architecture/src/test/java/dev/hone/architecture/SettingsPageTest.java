@@ -3,6 +3,7 @@ package dev.hone.architecture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+import dev.hone.cli.main.Main;
 import dev.hone.config.Descriptions;
 import dev.hone.config.SettingGroup;
 import dev.hone.objective.advantage.ReferenceSync;
@@ -19,22 +20,39 @@ import dev.hone.train.settings.RolloutSettings;
 import dev.hone.train.settings.TeacherServer;
 import dev.hone.train.settings.TeacherSettings;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code docs/settings.md} equals the records. {@code -Dhone.docs=write} writes it again. */
+/** The pages of settings equal the records. {@code -Dhone.docs=write} writes them again. */
 class SettingsPageTest {
     private static final String WRITE = "./mvnw -pl :hone-architecture -am test -Dtest=SettingsPageTest"
             + " -Dsurefire.failIfNoSpecifiedTests=false -Dhone.docs=write";
 
     @Test
-    void isNotStale() throws IOException {
-        Path page = Project.root().resolve("docs/settings.md");
-        if ("write".equals(System.getProperty("hone.docs"))) { Files.writeString(page, text()); }
-        assertThat(Project.read(page)).as("docs/settings.md; write it anew with " + WRITE).isEqualTo(text());
+    void thePageOfTrainingIsNotStale() throws IOException { compare("docs/settings.md", text()); }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"serve", "evaluate", "benchmark"})
+    void thePageOfACommandIsNotStale(String name) throws IOException {
+        String head = """
+                # Settings of `hone %s`
+
+                Each setting is a key of the YAML file and a flag of the same name. [%s](%s.md) explains the command.
+
+                This page is generated from the code.
+                """.formatted(name, name.equals("serve") ? "The server's page" : "Evaluation",
+                name.equals("serve") ? name : "evaluation");
+        compare("docs/settings-" + name + ".md", head + tables(Main.COMMANDS.require(name).settings()));
+    }
+
+    private static void compare(String name, String text) throws IOException {
+        Path page = Project.root().resolve(name);
+        if ("write".equals(System.getProperty("hone.docs"))) { Files.writeString(page, text); }
+        assertThat(Project.read(page)).as(name + "; write it anew with " + WRITE).isEqualTo(text);
     }
 
     private static String text() {
-        StringBuilder text = new StringBuilder(
-                """
+        String text = """
                         # Settings of training
 
                         Each setting is a key of the YAML file and a flag of the same name: `max_length: 512` or `--max_length 512`.
@@ -42,13 +60,18 @@ class SettingsPageTest {
                         `hone help COMMAND` lists the settings of a command. Each [method](objectives/README.md) has additional settings.
 
                         This page is generated from the code.
-                        """);
+                        """;
         List<Class<? extends Record>> types = new ArrayList<>(JobSettings.types(List.of()));
         types.addAll(List.of(LabelledSettings.class, ReferenceSettings.class, ReferenceSync.class,
                 TeacherSettings.class, TeacherServer.class, RolloutSettings.class, RewardSettings.class,
                 KlSettings.class, CriticSettings.class, CostSettings.class, PtxSettings.class,
                 ComparisonSettings.Questions.class, RolloutSettings.Environment.class,
                 RolloutSettings.Asynchronous.class));
+        return text + tables(types);
+    }
+
+    private static String tables(List<? extends Class<? extends Record>> types) {
+        StringBuilder text = new StringBuilder();
         for (Class<? extends Record> type : types) {
             SettingGroup group = type.getAnnotation(SettingGroup.class);
             text.append("\n## ").append(group.value()).append("\n\n").append(Descriptions.markdownTable(type));
