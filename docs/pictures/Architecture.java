@@ -4,20 +4,22 @@ import module java.base;
 void main() {
     record Box(int column, int row, int width, String name, String task) {}
     List<Box> boxes = List.of(new Box(0, 0, 4, "cli", "commands, pipelines, sweeps"),
-            new Box(0, 1, 2, "serve", "HTTP server, fine-tuning jobs, chat page"), new Box(2, 1, 1, "tracker", "MLflow and others"),
-            new Box(3, 1, 1, "spark", "tables in, models out"), new Box(0, 2, 2, "eval", "questions, benchmarks, comparisons"),
-            new Box(2, 2, 2, "train", "recipes, trainer, checkpoints, reports"), new Box(0, 3, 1, "reward", "rules, models, judges"),
-            new Box(1, 3, 1, "rollout", "generation engine"), new Box(2, 3, 2, "objective", "losses and advantages"),
-            new Box(0, 4, 2, "model", "families, heads, adapters"), new Box(2, 4, 1, "text", "data, templates, tokenizers"),
-            new Box(3, 4, 1, "hub", "models by name"), new Box(0, 5, 3, "tensor", "kernels, autograd, devices, several ranks (libtorch)"),
-            new Box(3, 5, 1, "config", "settings and errors"));
+            new Box(0, 1, 2, "serve", "HTTP server, fine-tuning jobs, pages"),
+            new Box(2, 1, 1, "eval", "questions, benchmarks"), new Box(3, 1, 1, "tracker", "MLflow and others"),
+            new Box(0, 2, 4, "train", "recipes, trainer, checkpoints, reports"),
+            new Box(0, 3, 2, "environment", "tools and episodes"), new Box(2, 3, 2, "objective", "losses and advantages"),
+            new Box(0, 4, 4, "reward", "rules, models, judges"), new Box(0, 5, 4, "rollout", "generation engine, chat"),
+            new Box(0, 6, 4, "model", "families, heads, adapters"),
+            new Box(0, 7, 2, "tensor", "kernels, autograd, devices, several ranks (libtorch)"),
+            new Box(2, 7, 1, "text", "data, templates, tokenizers"), new Box(3, 7, 1, "hub", "models by name"),
+            new Box(0, 8, 4, "config", "settings, errors, atomic files"));
     int width = 190;
     int height = 62;
     StringBuilder svg = new StringBuilder("""
             <svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %d %d" font-family="sans-serif" role="img"
                  aria-label="Modules of Hone. Each uses only modules below it.">
             <rect width="100%%" height="100%%" fill="#ffffff"/>
-            """.formatted(4 * width + 10, 6 * height + 10));
+            """.formatted(4 * width + 10, 9 * height + 10));
     for (Box box : boxes) {
         int x = 10 + box.column() * width;
         int y = 10 + box.row() * height;

@@ -31,7 +31,7 @@ class ArrowsTest {
             Map.entry("train", upTo("train")),
             Map.entry("eval", upTo("eval")),
             Map.entry("tracker", List.of("config", "train")),
-            Map.entry("serve", upTo("tracker")),
+            Map.entry("serve", upTo("eval")),
             Map.entry("cli", upTo("cli")));
 
     static final JavaClasses CLASSES = read();
