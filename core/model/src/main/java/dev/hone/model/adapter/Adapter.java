@@ -7,9 +7,9 @@ import dev.hone.model.ModelException;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.layer.CheckpointSource;
 import dev.hone.model.layer.Embedding;
-import dev.hone.model.layer.ModuleWeight;
 import dev.hone.model.layer.Linear;
 import dev.hone.model.layer.ModuleTree;
+import dev.hone.model.layer.ModuleWeight;
 import dev.hone.model.layer.QuantisedWeight;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Scope;
@@ -27,6 +27,11 @@ import dev.hone.tensor.safetensors.SafetensorsWriter;
  * adapter, so close all others first.
  */
 public final class Adapter implements ModuleTree.ActiveAdapter {
+    /** PEFT's ending for a table of the base that a trained copy replaces. */
+    private static final String REPLACED_TABLE = ".original_module.weight";
+    /** The endings under which PEFT stores a table of the base. */
+    private static final List<String> BASE_TABLE = List.of(".weight", ".base_layer.weight", REPLACED_TABLE);
+
     private final ModuleTree modules;
     private final AdapterConfig config;
     private final List<AdapterPart> parts;
@@ -80,16 +85,7 @@ public final class Adapter implements ModuleTree.ActiveAdapter {
             List<AdapterPart> parts = new AdapterBuilder(model, spec, Optional.of(tensors), OptionalLong.empty())
                     .build();
             try (Scope scope = Scope.open()) {
-                // if an adapter changes the embedding or the head, PEFT also stores their tables, and a shared table
-                // twice
-                Stream.concat(modules.embeddings().stream().map(Embedding::held),
-                        modules.output().stream().map(Linear::held)).forEach(table -> {
-                            String module = AdapterBuilder.prefix(spec) + table.modules().getFirst();
-                            tensors.skip(module + ".base_layer.weight", table.own().value());
-                            tensors.skip(module + ".weight", table.own().value());
-                        });
-                parts.stream().flatMap(AdapterPart::stored)
-                        .forEach(stored -> tensors.skip(stored.name(), stored.value().apply(Parameter::value)));
+                skipDuplicates(tensors, modules, spec, parts);
                 tensors.finish();
             } catch (RuntimeException e) {
                 parts.forEach(AdapterPart::close);
@@ -97,6 +93,29 @@ public final class Adapter implements ModuleTree.ActiveAdapter {
             }
             return new Adapter(modules, config, parts);
         }
+    }
+
+    /**
+     * Accepts the tensors that repeat the model's or the adapter's. If tokens were added or an adapter changes a table,
+     * PEFT also stores the tables of the base, a shared table twice, and its trained copies under a second name.
+     */
+    private static void skipDuplicates(CheckpointSource tensors, ModuleTree modules, AdapterSpec spec,
+            List<AdapterPart> parts) {
+        for (ModuleWeight table : tables(modules)) {
+            String module = AdapterBuilder.prefix(spec) + table.modules().getFirst();
+            for (String ending : BASE_TABLE) { tensors.skip(module + ending, table.own().value()); }
+        }
+        for (AdapterPart.Stored stored : parts.stream().flatMap(AdapterPart::stored).toList()) {
+            Tensor value = stored.value().apply(Parameter::value);
+            tensors.skip(stored.name(), value);
+            tensors.skip(stored.name().replaceFirst("\\.(weight|bias)$", ".modules_to_save.$1"), value);
+        }
+    }
+
+    /** The embeddings and the head. */
+    private static List<ModuleWeight> tables(ModuleTree modules) {
+        return Stream.concat(modules.embeddings().stream().map(Embedding::held),
+                modules.output().stream().map(Linear::held)).toList();
     }
 
     /**
@@ -108,18 +127,19 @@ public final class Adapter implements ModuleTree.ActiveAdapter {
         AdapterFolder.requireWeights(folder);
         AdapterSpec spec = spec(folder);
         TargetMatcher matcher = TargetMatcher.of(spec, model);
-        ModuleTree modules = model.modules();
         try (SafetensorsFile stored = SafetensorsFile.open(folder.resolve(AdapterFolder.WEIGHTS));
                 Scope scope = Scope.open()) {
-            Stream.concat(modules.embeddings().stream().map(Embedding::held),
-                    modules.output().stream().map(Linear::held))
-                    .filter(table -> !matcher.saves(table.modules().getFirst()))
-                    .forEach(table -> Stream.of(".weight", ".base_layer.weight")
-                            .map(AdapterBuilder.prefix(spec).concat(table.modules().getFirst())::concat)
-                            .filter(stored::contains)
-                            .filter(name -> Arrays.equals(stored.info(name).shape(), table.own().value().shape()))
-                            .forEach(name -> table.own().value().copyFrom(Tensors.copyOf(stored.data(name),
-                                    stored.info(name).dtype(), stored.info(name).shape()))));
+            for (ModuleWeight table : tables(model.modules())) {
+                String module = table.modules().getFirst();
+                Tensor value = table.own().value();
+                // the plain name of a table that trains in full holds the trained copy
+                for (String ending : matcher.saves(module) ? List.of(REPLACED_TABLE) : BASE_TABLE) {
+                    String name = AdapterBuilder.prefix(spec) + module + ending;
+                    if (stored.contains(name) && Arrays.equals(stored.info(name).shape(), value.shape())) {
+                        value.copyFrom(Tensors.copyOf(stored.data(name), stored.info(name).dtype(), value.shape()));
+                    }
+                }
+            }
         }
     }
 
@@ -235,11 +255,17 @@ public final class Adapter implements ModuleTree.ActiveAdapter {
      * adapter changes just one of them.
      */
     public Optional<SafetensorsEntry> untiedHead(DType dtype, Function<Parameter, Tensor> weights) {
-        return modules.tied().map(Linear::held).filter(head -> changes().filter(part -> !part.ofBoth())
-                .anyMatch(part -> part.held().parameters().anyMatch(own -> own == head.own())))
-                .map(head -> HubFolder.entry(head.names().getFirst(), dtype, head.own().value().shape(),
-                        () -> changes().filter(part -> part.held() == head).findFirst()
-                                .map(part -> part.merged(weights)).orElseGet(() -> weights.apply(head.own()))));
+        if (modules.tied().isEmpty()) { return Optional.empty(); }
+        ModuleWeight head = modules.tied().get().held();
+        boolean separates = false;
+        Supplier<Tensor> values = () -> weights.apply(head.own());
+        for (AdapterPart.Change part : changes().toList().reversed()) { // the first change of the head counts
+            separates |= !part.ofBoth() && part.held().parameters().anyMatch(own -> own == head.own());
+            if (part.held() == head) { values = () -> part.merged(weights); }
+        }
+        return separates
+                ? Optional.of(HubFolder.entry(head.names().getFirst(), dtype, head.own().value().shape(), values))
+                : Optional.empty();
     }
 
     /** Number of virtual tokens before every sequence; 0 for LoRA. */

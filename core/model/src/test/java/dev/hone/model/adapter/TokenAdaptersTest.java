@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.offset;
 
 import module java.base;
 import dev.hone.model.AdapterFolder;
+import dev.hone.model.HubFolder;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.hub.ModelFolder;
@@ -13,9 +14,13 @@ import dev.hone.tensor.DType;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.TestDevice;
 import dev.hone.tensor.autograd.Tape;
+import dev.hone.tensor.safetensors.SafetensorsEntry;
+import dev.hone.tensor.safetensors.SafetensorsFile;
+import dev.hone.tensor.safetensors.SafetensorsWriter;
 import dev.hone.testkit.Golden;
 import dev.hone.text.encode.Packed;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -53,6 +58,29 @@ class TokenAdaptersTest {
             Adapter.load(model, out);
             requireLogits(adapter, model);
         }
+    }
+
+    @Test
+    void tablesThatPeftRepeatsUnderItsOwnNamesAreAccepted() {
+        Path adapter = Golden.path("token_adapters", "new_tokens");
+        Path repeated = out.resolve("repeated");
+        HubFolder.create(repeated);
+        HubFolder.copy(adapter, repeated, AdapterFolder.CONFIG);
+        try (SafetensorsFile file = SafetensorsFile.open(adapter.resolve(AdapterFolder.WEIGHTS))) {
+            List<SafetensorsEntry> entries = new ArrayList<>();
+            for (String name : file.names()) {
+                boolean table = name.endsWith("embed_tokens.weight") || name.endsWith("lm_head.weight");
+                for (String part : table ? List.of("", ".modules_to_save", ".original_module") : List.of("")) {
+                    entries.add(SafetensorsEntry.of(name.replaceFirst("\\.weight$", part + ".weight"),
+                            file.info(name).dtype(), file.info(name).shape(), file.data(name)));
+                }
+            }
+            assertThat(entries).hasSize(file.names().size() + 4);
+            SafetensorsWriter.write(repeated.resolve(AdapterFolder.WEIGHTS), entries);
+        }
+        Models.merge(repeated, AdapterFolder.baseFolder(adapter), out.resolve("merged"),
+                ModelFolder.Format.of(DType.FLOAT32));
+        requireLogits(adapter, out.resolve("merged"));
     }
 
     private static void requireLogits(Path adapter, Path folder) {
