@@ -9,14 +9,6 @@ import tools.jackson.databind.node.ObjectNode;
 public final class DefaultConfigs {
     /** The default family of {@code hone new}. Most other families follow its architecture. */
     public static final String USUAL = "llama";
-    /** Keys that are ignored when configurations are compared, because they do not distinguish families. */
-    private static final Set<String> COMMON = Set.of("architectures", "model_type", "vocab_size", "dtype",
-            "torch_dtype",
-            "use_cache", "transformers_version", "bos_token_id", "eos_token_id", "pad_token_id", "initializer_range",
-            "auto_map", "_name_or_path", "layer_types", "pretraining_tp", "rope_theta", "rope_scaling");
-    private static final int LISTED_KEYS = 6;
-    /** Minimum share of common keys for a family to be suggested. */
-    private static final double ALIKE = 0.6;
 
     private DefaultConfigs() {}
 
@@ -52,32 +44,9 @@ public final class DefaultConfigs {
     }
 
     /**
-     * Part of an error message that names the known family with the most similar configuration keys, and the keys that
-     * this family lacks. Empty if no family is similar enough.
+     * Returns an empty text.
+     *
+     * @deprecated Similar keys do not mean equal computations, so errors no longer suggest another family.
      */
-    public static String nearest(HubConfig config) {
-        Set<String> own = new TreeSet<>(config.json().propertyNames());
-        own.removeAll(COMMON);
-        Map.Entry<String, JsonNode> nearest = all().propertyStream()
-                .max(Comparator.comparingDouble(each -> likeness(own, keys(each.getValue())))).orElseThrow();
-        Set<String> known = keys(nearest.getValue());
-        if (likeness(own, known) < ALIKE) { return ""; }
-        own.removeAll(known);
-        return ". Its configuration resembles that of " + nearest.getKey() + (own.isEmpty()
-                ? " in every key"
-                : " but for " + own.stream().limit(LISTED_KEYS).collect(Collectors.joining(", "))
-                        + (own.size() > LISTED_KEYS ? " and " + (own.size() - LISTED_KEYS) + " more" : ""))
-                + "; if the architecture is the same, set \"model_type\": \"" + nearest.getKey() + "\" in config.json";
-    }
-
-    private static Set<String> keys(JsonNode config) {
-        Set<String> keys = new TreeSet<>(config.propertyNames());
-        keys.removeAll(COMMON);
-        return keys;
-    }
-
-    private static double likeness(Set<String> own, Set<String> known) {
-        long both = own.stream().filter(known::contains).count();
-        return (double) both / (own.size() + known.size() - both);
-    }
+    @Deprecated public static String nearest(HubConfig config) { return ""; }
 }

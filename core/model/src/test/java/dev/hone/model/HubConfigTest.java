@@ -30,14 +30,15 @@ class HubConfigTest {
     }
 
     @Test
-    void anUnknownFamilyIsComparedWithTheKnownOnes() throws IOException {
+    void anUnknownFamilyIsRefusedWithoutAdvisingASimilarOne() throws IOException {
         ObjectNode json = (ObjectNode) new JsonMapper()
                 .readTree(Files.readString(Golden.path("models", "gemma2").resolve("config.json")));
         json.put("model_type", "gemma9").put("memory_layers", 4);
         HubConfig config = HubConfig.parse(json.toString());
         assertThatThrownBy(() -> Families.of(config)).isInstanceOf(ModelException.class)
                 .hasMessageContainingAll("model_type is gemma9", "one of bert",
-                        "resembles that of gemma2 but for memory_layers");
+                        "Add a model family")
+                .hasMessageNotContaining("\"model_type\"");
     }
 
     @Test

@@ -1,7 +1,6 @@
 package dev.hone.model.family;
 
 import module java.base;
-import dev.hone.model.DefaultConfigs;
 import dev.hone.model.HubConfig;
 import dev.hone.model.ModelSpec;
 import dev.hone.model.ModelSpec.Architecture.Recurrent;
@@ -238,7 +237,8 @@ public final class Families {
         return Optional.ofNullable(known.get(type)).orElseThrow(() -> config.wrong("model_type", type, "one of "
                 + String.join(", ", known.keySet()) + (ENCODERS.containsKey(type)
                         ? ": this model is an encoder and cannot generate text; use it as a reward model (hone reward)"
-                        : DefaultConfigs.nearest(config))))
+                        : ". Hone does not know this family: choose a model of a listed one, or add the family (see"
+                                + " \"Add a model family\" in CONTRIBUTING.md)")))
                 .apply(config);
     }
 
