@@ -40,30 +40,30 @@ final class EncoderDecoderStack implements LayerStack {
     /**
      * One layer of the encoder or the decoder.
      *
-     * @param reading the cross-attention of a decoder layer
-     * @param distances learned biases for each distance bucket and head, [buckets, H]. The first layer of each side
+     * @param crossAttention the cross-attention of a decoder layer
+     * @param positionBias learned biases for each distance bucket and head, [buckets, H]. The first layer of each side
      *     holds them for all layers of that side
      * @param end the norm after the encoder's last layer
      */
-    private record Side(TransformerLayer layer, Optional<CrossAttention> reading, Optional<Parameter> distances,
-            Optional<NormLayer> end) implements Layer {
+    private record Side(TransformerLayer layer, Optional<CrossAttention> crossAttention,
+            Optional<Parameter> positionBias, Optional<NormLayer> end) implements Layer {
         @Override public Stream<Linear> linears() {
-            return Stream.concat(layer.linears(), reading.stream().flatMap(CrossAttention::linears));
+            return Stream.concat(layer.linears(), crossAttention.stream().flatMap(CrossAttention::linears));
         }
 
         @Override public Stream<NormLayer> norms() {
-            return Stream.of(layer.norms(), reading.stream().flatMap(each -> each.norms().all()), end.stream())
+            return Stream.of(layer.norms(), crossAttention.stream().flatMap(each -> each.norms().all()), end.stream())
                     .flatMap(stream -> stream);
         }
 
         @Override public Stream<Parameter> parameters() {
-            return Stream.of(distances.stream(), layer.parameters(),
-                    reading.stream().flatMap(CrossAttention::parameters), end.stream().flatMap(NormLayer::parameters))
+            return Stream.of(positionBias.stream(), layer.parameters(),
+                    crossAttention.stream().flatMap(CrossAttention::parameters), end.stream().flatMap(NormLayer::parameters))
                     .flatMap(stream -> stream);
         }
 
         @Override
-        public Stream<Parameter> current() { return Stream.concat(distances.stream(), Layer.super.current()); }
+        public Stream<Parameter> current() { return Stream.concat(positionBias.stream(), Layer.super.current()); }
     }
 
     EncoderDecoderStack(ModelSpec spec, Architecture.EncoderDecoder sides, TensorNames names, ParameterSource source,
@@ -72,31 +72,34 @@ final class EncoderDecoderStack implements LayerStack {
         this.sides = sides;
         this.dtype = dtype;
         this.device = device;
+        this.layers = IntStream.range(0, spec.size().layers()).mapToObj(index -> side(index, names, source)).toList();
+    }
+
+    private Side side(int index, TensorNames names, ParameterSource source) {
         TensorNames.Encoder encoder = names.encoder().orElseThrow();
-        this.layers = IntStream.range(0, spec.size().layers()).mapToObj(index -> {
-            boolean reads = index < sides.encoderLayers();
-            int own = reads ? index : index - sides.encoderLayers();
-            TensorNames side = reads ? names.with(encoder.layer()) : names;
-            String prefix = side.layer().prefix().formatted(own);
-            return new Side(TransformerLayer.make(own, spec, side, source),
-                    reads
-                            ? Optional.empty()
-                            : Optional.of(CrossAttention.make(prefix, spec, encoder.reading(), source)),
-                    own > 0
-                            ? Optional.empty()
-                            : Optional.of(source.make(List.of(new ParameterSource.Part(prefix + encoder.distances(),
-                                    sides.buckets(), spec.attention().heads())),
-                                    Start.normal(spec.initialDeviation()))),
-                    index == sides.encoderLayers() - 1
-                            ? Optional.of(NormLayer.make(source, encoder.norm(), spec.size().hidden(), spec.norm()))
-                            : Optional.empty());
-        }).toList();
+        boolean encodes = index < sides.encoderLayers();
+        int own = encodes ? index : index - sides.encoderLayers();
+        TensorNames side = encodes ? names.with(encoder.layer()) : names;
+        String prefix = side.layer().prefix().formatted(own);
+        TransformerLayer layer = TransformerLayer.make(own, spec, side, source);
+        Optional<CrossAttention> crossAttention = encodes
+                ? Optional.empty()
+                : Optional.of(CrossAttention.make(prefix, spec, encoder.reading(), source));
+        ParameterSource.Part table = new ParameterSource.Part(prefix + encoder.distances(), sides.buckets(),
+                spec.attention().heads());
+        Optional<Parameter> positionBias = own > 0
+                ? Optional.empty()
+                : Optional.of(source.make(List.of(table), Start.normal(spec.initialDeviation())));
+        Optional<NormLayer> end = index == sides.encoderLayers() - 1
+                ? Optional.of(NormLayer.make(source, encoder.norm(), spec.size().hidden(), spec.norm()))
+                : Optional.empty();
+        return new Side(layer, crossAttention, positionBias, end);
     }
 
     @Override public List<? extends Layer> layers() { return layers; }
 
-    private Parameter distances(boolean encoder) {
-        return layers.get(encoder ? 0 : sides.encoderLayers()).distances.orElseThrow();
+    private Parameter positionBias(boolean encoder) {
+        return layers.get(encoder ? 0 : sides.encoderLayers()).positionBias.orElseThrow();
     }
 
     /**
@@ -131,7 +134,7 @@ final class EncoderDecoderStack implements LayerStack {
         batch.requireSeparate("an encoder's attention is bidirectional");
         int[] starts = batch.starts();
         int[] first = new int[batch.given()]; // the first decoder row of each sequence
-        for (int n = 0; n < first.length; n++) { first[n] = writes(batch, n); }
+        for (int n = 0; n < first.length; n++) { first[n] = decoderStart(batch, n); }
         double dropout = tape.drops() ? spec.dropout().attention() : 0;
         PaddedAttention.Texts readTexts = texts(first.length, n -> first[n] - starts[n]);
         PaddedAttention.Texts writtenTexts = texts(first.length, n -> starts[n + 1] - first[n]);
@@ -139,34 +142,61 @@ final class EncoderDecoderStack implements LayerStack {
         Rows written = rows(concat(first.length, n -> IntStream.range(first[n], starts[n + 1])), writtenTexts, false,
                 dropout);
         PaddedAttention between = PaddedAttention.of(writtenTexts, readTexts, false, spec.attention(), dtype, dropout);
-        Optional<Places> places = filled.map(slots -> new Places(LayerStack.own(KvCache.class, slots.cache()),
+        Optional<Places> places = filled.map(slots -> new Places(LayerStack.cast(KvCache.class, slots.cache()),
                 places(slots, n -> IntStream.range(0, first[n] - starts[n])),
                 places(slots, n -> IntStream.range(first[n] - starts[n], starts[n + 1] - starts[n]))));
-        return (on, x, index, options) -> {
+        return new PackedPass(read, written, between, places);
+    }
+
+    /** A pass over packed sequences. Each layer changes the rows of its side. */
+    private final class PackedPass implements Pass {
+        private final Rows read;
+        private final Rows written;
+        private final PaddedAttention between;
+        private final Optional<Places> places;
+
+        PackedPass(Rows read, Rows written, PaddedAttention between, Optional<Places> places) {
+            this.read = read;
+            this.written = written;
+            this.between = between;
+            this.places = places;
+        }
+
+        @Override public Tensor layer(Tape tape, Tensor x, int index, ForwardOptions options) {
             Side side = layers.get(index);
-            Rows own = side.reading.isPresent() ? written : read;
-            Tensor changed = side.layer.forward(on, Ops.rows(on, x, own.index), (inner, qkv, layer) -> {
-                places.filter(any -> side.reading.isPresent())
-                        .ifPresent(cache -> cache.fill(layer, cache.written, qkv, spec.attention()));
-                return own.attention.attend(inner, List.of(qkv),
-                        Optional.of(Ops.embedding(inner, distances(own == read), own.buckets)));
-            }, middle -> side.reading.map(looking -> {
-                Tensor keysValues = looking.keysValues().apply(on, Ops.rows(on, x, read.index));
-                places.ifPresent(cache -> cache.fill(side.layer.index(), cache.read, keysValues, spec.attention()));
-                return looking.forward(on, middle,
-                        queries -> between.attend(on, List.of(queries, keysValues), Optional.empty()));
-            }).orElse(middle), options);
-            Tensor ended = side.end.map(norm -> Ops.dropout(on, norm.apply(on, changed), spec.dropout().embedding()))
-                    .orElse(changed);
-            return Ops.replaceRows(on, x, own.index, ended);
-        };
+            Rows own = side.crossAttention.isPresent() ? written : read;
+            Tensor changed = side.layer.forward(tape, Ops.rows(tape, x, own.index),
+                    (inner, qkv, layer) -> selfAttention(inner, qkv, layer, own),
+                    middle -> crossAttention(tape, side, x, middle), options);
+            if (side.end.isPresent()) {
+                changed = Ops.dropout(tape, side.end.get().apply(tape, changed), spec.dropout().embedding());
+            }
+            return Ops.replaceRows(tape, x, own.index, changed);
+        }
+
+        private Tensor selfAttention(Tape tape, Tensor qkv, int layer, Rows own) {
+            boolean encoder = own == read;
+            if (!encoder) { places.ifPresent(cache -> cache.fill(layer, cache.written, qkv, spec.attention())); }
+            return own.attention.attend(tape, List.of(qkv),
+                    Optional.of(Ops.embedding(tape, positionBias(encoder), own.buckets)));
+        }
+
+        /** @param x all rows, of which the encoder's are final */
+        private Tensor crossAttention(Tape tape, Side side, Tensor x, Tensor middle) {
+            if (side.crossAttention.isEmpty()) { return middle; }
+            CrossAttention cross = side.crossAttention.get();
+            Tensor keysValues = cross.keysValues().apply(tape, Ops.rows(tape, x, read.index));
+            places.ifPresent(cache -> cache.fill(side.layer.index(), cache.read, keysValues, spec.attention()));
+            return cross.forward(tape, middle,
+                    queries -> between.attend(tape, List.of(queries, keysValues), Optional.empty()));
+        }
     }
 
     /**
      * Returns the first decoder row: the last start token before the first token with a loss. Earlier start tokens
      * belong to the prompt. Without a loss, the last start token in the sequence counts.
      */
-    private int writes(TokenBatch batch, int sequence) {
+    private int decoderStart(TokenBatch batch, int sequence) {
         int from = batch.starts()[sequence];
         int to = batch.starts()[sequence + 1];
         int[] ids = batch.packed().ids();
@@ -207,7 +237,7 @@ final class EncoderDecoderStack implements LayerStack {
     }
 
     private static Tensor places(Filled slots, IntFunction<IntStream> positions) {
-        return LayerStack.own(KvCache.class, slots.cache()).places(
+        return LayerStack.cast(KvCache.class, slots.cache()).places(
                 concat(slots.count(), n -> positions.apply(n).map(any -> slots.first() + n)),
                 concat(slots.count(), positions));
     }
@@ -215,12 +245,12 @@ final class EncoderDecoderStack implements LayerStack {
     /** Always false: more tokens would belong to the encoder, which reads all its tokens together. */
     @Override public boolean lengthens() { return false; }
 
-    @Override public Pass longer(Tape tape, TokenBatch rows, DecodeCache cache, int slot, int past) {
+    @Override public Pass extend(Tape tape, TokenBatch rows, DecodeCache cache, int slot, int past) {
         throw new IllegalStateException("an encoder's input cannot be extended: read the whole sequence again");
     }
 
     @Override public Step step(DecodeCache cache, Tensor positions) {
-        KvCache own = LayerStack.own(KvCache.class, cache);
+        KvCache own = LayerStack.cast(KvCache.class, cache);
         int rows = cache.batch();
         int room = own.room();
         int heads = spec.attention().heads();
@@ -237,19 +267,33 @@ final class EncoderDecoderStack implements LayerStack {
             buckets[i] = bucket(newest[row] - at, false, sides);
         }
         Tensor places = own.places(IntStream.range(0, rows).toArray(), newest);
-        Tensor ofWritten = mask(written, rows, room).add(Ops.embedding(Tape.inference(), distances(false),
+        Tensor ofWritten = mask(written, rows, room).add(Ops.embedding(Tape.inference(), positionBias(false),
                 TokenBatch.index(buckets, device)).view(rows, room, heads).transpose(1, 2).unsqueeze(2));
         Tensor ofRead = mask(read, rows, room);
-        return (first, count) -> (tape, x, index, options) -> {
+        Pass pass = new StepPass(layers, own, places, ofWritten, ofRead);
+        return (first, count) -> pass;
+    }
+
+    /** A pass over one new token of every row, with the masks of self-attention and cross-attention. */
+    private record StepPass(List<Side> layers, KvCache cache, Tensor places, Tensor ofWritten,
+            Tensor ofRead) implements Pass {
+        @Override public Tensor layer(Tape tape, Tensor x, int index, ForwardOptions options) {
             Side side = layers.get(index);
-            if (side.reading.isEmpty()) { return x; }
-            return side.layer.forward(tape, x, (inner, qkv, layer) -> {
-                List<Tensor> all = PaddedAttention.columns(List.of(qkv), qkv.size(1) / 3);
-                own.write(layer, places, all.get(1), all.get(2));
-                return look(all.getFirst(), own.heads(layer, 0, rows), ofWritten);
-            }, middle -> side.reading.get().forward(tape, middle,
-                    queries -> look(queries, own.heads(side.layer.index(), 0, rows), ofRead)), options);
-        };
+            if (side.crossAttention.isEmpty()) { return x; }
+            return side.layer.forward(tape, x, (inner, qkv, layer) -> selfAttention(qkv, layer),
+                    middle -> crossAttention(tape, side, middle), options);
+        }
+
+        private Tensor selfAttention(Tensor qkv, int layer) {
+            List<Tensor> all = PaddedAttention.columns(List.of(qkv), qkv.size(1) / 3);
+            cache.write(layer, places, all.get(1), all.get(2));
+            return attend(all.getFirst(), cache.heads(layer, 0, cache.batch()), ofWritten);
+        }
+
+        private Tensor crossAttention(Tape tape, Side side, Tensor middle) {
+            KeysValues kept = cache.heads(side.layer.index(), 0, cache.batch());
+            return side.crossAttention.orElseThrow().forward(tape, middle, queries -> attend(queries, kept, ofRead));
+        }
     }
 
     /** [rows, 1, 1, room]. */
@@ -258,7 +302,7 @@ final class EncoderDecoderStack implements LayerStack {
     }
 
     /** Attention from one query per row to all cached positions. */
-    private static Tensor look(Tensor queries, KeysValues kept, Tensor mask) {
+    private static Tensor attend(Tensor queries, KeysValues kept, Tensor mask) {
         long rows = queries.size(0);
         long heads = kept.keys().size(0) / rows;
         Tensor scores = queries.reshape(rows * heads, 1, -1).bmm(kept.keys().transpose(1, 2)); // [rows·H, 1, room]

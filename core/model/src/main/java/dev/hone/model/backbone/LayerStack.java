@@ -26,7 +26,7 @@ interface LayerStack extends AutoCloseable {
     }
 
     /** Casts a cache to the type that these layers create. */
-    static <C extends DecodeCache> C own(Class<C> kind, DecodeCache cache) {
+    static <C extends DecodeCache> C cast(Class<C> kind, DecodeCache cache) {
         if (kind.isInstance(cache)) { return kind.cast(cache); }
         throw new IllegalArgumentException("the cache belongs to another kind of model: create it with this model");
     }
@@ -76,7 +76,7 @@ interface LayerStack extends AutoCloseable {
      * @param cache must already count the new tokens
      * @param past the number of earlier tokens, including virtual ones
      */
-    Pass longer(Tape tape, TokenBatch rows, DecodeCache cache, int slot, int past);
+    Pass extend(Tape tape, TokenBatch rows, DecodeCache cache, int slot, int past);
 
     /** Creates an empty cache, with {@code before} virtual tokens before each sequence. */
     DecodeCache cache(int slots, int capacity, int before);

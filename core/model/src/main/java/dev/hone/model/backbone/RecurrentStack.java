@@ -126,16 +126,16 @@ final class RecurrentStack implements LayerStack {
 
     @Override public Pass packed(Tape tape, TokenBatch rows, Optional<Filled> filled) {
         return pass(Past.Packed.of(rows.packed(), dtype, device,
-                filled.map(all -> new Past.Slots(LayerStack.own(StateCache.class, all.cache()), all.first(),
+                filled.map(all -> new Past.Slots(LayerStack.cast(StateCache.class, all.cache()), all.first(),
                         all.count()))));
     }
 
-    @Override public Pass longer(Tape tape, TokenBatch rows, DecodeCache cache, int slot, int past) {
-        return pass(new Past.Longer(LayerStack.own(StateCache.class, cache), slot));
+    @Override public Pass extend(Tape tape, TokenBatch rows, DecodeCache cache, int slot, int past) {
+        return pass(new Past.Longer(LayerStack.cast(StateCache.class, cache), slot));
     }
 
     @Override public Step step(DecodeCache cache, Tensor positions) {
-        StateCache own = LayerStack.own(StateCache.class, cache);
+        StateCache own = LayerStack.cast(StateCache.class, cache);
         return (first, rows) -> pass(new Past.Newest(own, first, rows));
     }
 

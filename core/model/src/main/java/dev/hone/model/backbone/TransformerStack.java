@@ -42,7 +42,7 @@ final class TransformerStack implements LayerStack {
 
     @Override public Pass packed(Tape tape, TokenBatch rows, Optional<Filled> filled) {
         Optional<Attention.Slots> slots = filled
-                .map(all -> new Attention.Slots(LayerStack.own(KvCache.class, all.cache()), all.first(), all.count()));
+                .map(all -> new Attention.Slots(LayerStack.cast(KvCache.class, all.cache()), all.first(), all.count()));
         AttentionShape shape = spec.attention().shape();
         ContextParallel context = new ContextParallel(tape.context(), rows.tokens());
         return pass(context.attending(Attending.of(
@@ -55,8 +55,8 @@ final class TransformerStack implements LayerStack {
     }
 
     /** Passes the cached keys and values to attention like a learned prefix. */
-    @Override public Pass longer(Tape tape, TokenBatch rows, DecodeCache cache, int slot, int past) {
-        KvCache own = LayerStack.own(KvCache.class, cache);
+    @Override public Pass extend(Tape tape, TokenBatch rows, DecodeCache cache, int slot, int past) {
+        KvCache own = LayerStack.cast(KvCache.class, cache);
         return pass(Attending.of(ropes.byLayer(ropes.angles(table -> table.of(rows)),
                 angles -> Kernels.of(device)
                         .attention(new Attention.Plan(spec.attention().shape(), dtype, rows.starts(),
@@ -75,7 +75,7 @@ final class TransformerStack implements LayerStack {
     }
 
     @Override public Step step(DecodeCache cache, Tensor newest) {
-        KvCache own = LayerStack.own(KvCache.class, cache);
+        KvCache own = LayerStack.cast(KvCache.class, cache);
         List<Optional<Rotation>> angles = ropes.angles(table -> table.newest(own.newest(), newest));
         return (first, rows) -> {
             IntFunction<DecodeAttention> attention = ropes.byLayer(angles, turn -> Kernels.of(device)

@@ -23,7 +23,7 @@ public final class Linear {
     private final Optional<ModuleWeight> bias;
     private final boolean inOut;
     private Optional<Adapter> adapter = Optional.empty();
-    private Optional<PrepackedMatrix> steps = Optional.empty();
+    private Optional<PrepackedMatrix> prepacked = Optional.empty();
 
     /** An adapter that computes the result of a projection while it is active. */
     public interface Adapter {
@@ -121,7 +121,7 @@ public final class Linear {
     public void layOut(long rows) {
         forgetLayout();
         try (Scope scope = Scope.open()) {
-            steps = weight.codes().map(codes -> PrepackedMatrix.of(codes.matrices())).orElseGet(() -> {
+            prepacked = weight.codes().map(codes -> PrepackedMatrix.of(codes.matrices())).orElseGet(() -> {
                 Tensor stored = weight().value();
                 return PrepackedMatrix.of(inOut ? stored.t() : stored, rows);
             });
@@ -129,24 +129,24 @@ public final class Linear {
     }
 
     /** The dense matrix that {@link #layOut} has made of a quantised one on a GPU. */
-    public Optional<Tensor> denseCopy() { return steps.flatMap(PrepackedMatrix::dense); }
+    public Optional<Tensor> denseCopy() { return prepacked.flatMap(PrepackedMatrix::dense); }
 
     /** As {@link PrepackedMatrix#widens}, for the copy of {@link #layOut}. */
-    public boolean widens() { return steps.filter(PrepackedMatrix::widens).isPresent(); }
+    public boolean widens() { return prepacked.filter(PrepackedMatrix::widens).isPresent(); }
 
-    public boolean isLaidOut() { return steps.isPresent(); }
+    public boolean isLaidOut() { return prepacked.isPresent(); }
 
     public void forgetLayout() {
-        steps.ifPresent(PrepackedMatrix::close);
-        steps = Optional.empty();
+        prepacked.ifPresent(PrepackedMatrix::close);
+        prepacked = Optional.empty();
     }
 
-    private Optional<PrepackedMatrix> step(Tensor x) { return steps.filter(matrix -> matrix.supports(x)); }
+    private Optional<PrepackedMatrix> prepacked(Tensor x) { return prepacked.filter(matrix -> matrix.supports(x)); }
 
     /** [T, I] → [T, O]. */
     public Tensor apply(Tape tape, Tensor x) {
         if (adapter.isPresent()) { return widened(tape, x); }
-        if (!tape.isRecording() && step(x).isPresent()) { return affine(x); }
+        if (!tape.isRecording() && prepacked(x).isPresent()) { return affine(x); }
         Optional<QuantisedWeight> codes = weight.codes();
         if (codes.isPresent()) { return QuantisedOps.linear(tape, x, codes.get().matrices(), bias()); }
         return inOut ? Ops.linearInOut(tape, x, weight(), bias()) : Ops.linear(tape, x, weight(), bias());
@@ -194,8 +194,8 @@ public final class Linear {
 
     /** Computes x·Wᵀ without the bias, in the type of the rows. It records no backward step. */
     public Tensor product(Tensor x) {
-        Optional<PrepackedMatrix> step = step(x);
-        if (step.isPresent()) { return step.get().product(x, Optional.empty()); }
+        Optional<PrepackedMatrix> prepacked = prepacked(x);
+        if (prepacked.isPresent()) { return prepacked.get().product(x, Optional.empty()); }
         return weight.codes().map(codes -> QuantisedOps.product(x, codes.matrices()))
                 .orElseGet(() -> x.matmul(matrix(x.dtype())));
     }
@@ -204,8 +204,8 @@ public final class Linear {
     public Tensor affine(Tensor x) {
         if (bias.isEmpty()) { return product(x); }
         Tensor shift = as(bias.get().now(), x.dtype());
-        Optional<PrepackedMatrix> step = step(x);
-        if (step.isPresent()) { return step.get().product(x, Optional.of(shift)); }
+        Optional<PrepackedMatrix> prepacked = prepacked(x);
+        if (prepacked.isPresent()) { return prepacked.get().product(x, Optional.of(shift)); }
         if (weight.codes().isEmpty()) { return shift.addMatmul(x, matrix(x.dtype())); }
         Tensor y = product(x);
         y.addInPlace(shift);
@@ -228,10 +228,10 @@ public final class Linear {
         return parameter.value().dtype() == dtype ? parameter.value() : parameter.value().to(dtype);
     }
 
-    Stream<ModuleWeight> helds() { return Stream.concat(Stream.of(weight), bias.stream()); }
+    Stream<ModuleWeight> weights() { return Stream.concat(Stream.of(weight), bias.stream()); }
 
     /** The dense parameters. */
-    public Stream<Parameter> parameters() { return helds().flatMap(ModuleWeight::parameters); }
+    public Stream<Parameter> parameters() { return weights().flatMap(ModuleWeight::parameters); }
 
     /**
      * The names and sizes of a projection's matrices. Names have no {@code .weight} or {@code .bias} ending.

@@ -50,7 +50,7 @@ public final class ModuleTree {
 
     /** Every weight of every module. */
     public List<ModuleWeight> helds() {
-        return Stream.of(body.embeddings.stream().map(Embedding::held), linears().stream().flatMap(Linear::helds),
+        return Stream.of(body.embeddings.stream().map(Embedding::held), linears().stream().flatMap(Linear::weights),
                 body.norms.stream().flatMap(NormLayer::helds)).flatMap(stream -> stream).toList();
     }
 
@@ -76,7 +76,7 @@ public final class ModuleTree {
      * adapter's additional parameters.
      */
     public static Stream<Parameter> current(Stream<Linear> linears, Stream<NormLayer> norms) {
-        return Stream.concat(linears.flatMap(linear -> Stream.concat(linear.helds().flatMap(ModuleWeight::current),
+        return Stream.concat(linears.flatMap(linear -> Stream.concat(linear.weights().flatMap(ModuleWeight::current),
                 linear.adapter().stream().flatMap(Linear.Adapter::parameters))),
                 norms.flatMap(NormLayer::helds).flatMap(ModuleWeight::current));
     }
