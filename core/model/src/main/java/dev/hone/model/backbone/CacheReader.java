@@ -5,13 +5,13 @@ import dev.hone.model.ModelException;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.layer.Linear;
 import dev.hone.tensor.Engine;
+import dev.hone.tensor.ParallelFor;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
-import dev.hone.tensor.ParallelFor;
 import dev.hone.tensor.autograd.Tape;
-import dev.hone.tensor.kernel.Kernels;
 import dev.hone.tensor.kernel.DecodeCache;
+import dev.hone.tensor.kernel.Kernels;
 import dev.hone.text.encode.Packed;
 
 /**
@@ -126,7 +126,7 @@ record CacheReader(Decoder model) {
             model.layerStack().reserve(past + tokens.length);
             cache.extend(slot, tokens.length);
             return normed(layers(model.embed(Tape.inference(), rows.ids(), rows.positions()),
-                    model.layerStack().longer(Tape.inference(), rows, cache, slot, past)));
+                    model.layerStack().extend(Tape.inference(), rows, cache, slot, past)));
         });
     }
 
