@@ -11,6 +11,8 @@ final class Binder {
     private final List<String> notes = new ArrayList<>();
     private final List<String> later = new ArrayList<>();
     private final Map<String, Raw> given = new HashMap<>();
+    /** The keys as the sources have them, before those of another tool are translated. */
+    private final Map<String, Raw> written = new HashMap<>();
     private final Map<String, Object> values = new HashMap<>();
     private final Map<Class<? extends Record>, Record> records = new LinkedHashMap<>();
     /** Whether a source belongs to another tool and was skipped, so that missing keys are not reported. */
@@ -31,6 +33,7 @@ final class Binder {
             foreign = true;
             return this;
         }
+        source.stream().filter(raw -> keys.find(raw.name()).isEmpty()).forEach(raw -> written.put(raw.name(), raw));
         Map<KeySpec, List<Raw>> known = new LinkedHashMap<>();
         Dialect.Translation own = dialect.interpret(source, keys, given);
         problems.addAll(own.refused());
@@ -117,7 +120,7 @@ final class Binder {
     Config bind(boolean complete) {
         given.values().removeIf(raw -> raw.value() instanceof Value.Nothing);
         keys.all().stream().filter(key -> !key.setting().others().isEmpty()).forEach(this::passOthers);
-        Keys usual = keys.with(defaults.of(name -> Optional.ofNullable(given.get(name))
+        Keys usual = keys.with(defaults.of(name -> Optional.ofNullable(given.getOrDefault(name, written.get(name)))
                 .map(raw -> raw.value() instanceof Value.Scalar scalar
                         ? ValueType.fromHome(scalar.text())
                         : raw.value().display())));

@@ -15,6 +15,8 @@ import dev.hone.config.io.Log;
  */
 public final class Hub {
     private static final String CONFIG = "config.json";
+    private static final Pattern CACHED = Pattern.compile("(?<![^\\s\"'(=\\[])[^\\s\"'(=\\[]*?(?:models|datasets)--"
+            + "([\\w.-]+?)--([\\w.-]+)[/\\\\]snapshots[/\\\\][0-9a-f]{40}");
     private static final Map<String, Path> MODELS = new ConcurrentHashMap<>();
 
     private final Supplier<HubSettings> settings;
@@ -132,6 +134,11 @@ public final class Hub {
      */
     public static String named(String path) {
         return path.contains("snapshots") ? nameOf(Path.of(path)).map(HubName::toString).orElse(path) : path;
+    }
+
+    /** Replaces the cache paths in a message by {@code org/name}, or by {@code org/name/FILE}. */
+    public static String withNames(String text) {
+        return text.contains("snapshots") ? CACHED.matcher(text).replaceAll("$1/$2") : text;
     }
 
     /** Replaces cache paths in these settings by hub names. */
