@@ -1,12 +1,12 @@
 package dev.hone.rollout.chat;
 
 import module java.base;
+import dev.hone.model.adapter.Adapter;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.rollout.Request;
 import dev.hone.rollout.Rollout;
 import dev.hone.rollout.RolloutEngine;
 import dev.hone.rollout.TokenListener;
-import org.jspecify.annotations.Nullable;
 
 /** The thread that opens a model and computes its requests. An error ends the running requests, but not the thread. */
 final class EngineThread implements AutoCloseable {
@@ -14,6 +14,7 @@ final class EngineThread implements AutoCloseable {
     private final Queue<Consumer<Decoder>> tasks = new ConcurrentLinkedQueue<>();
     private final Set<CompletableFuture<Rollout>> running = ConcurrentHashMap.newKeySet();
     private final Set<CompletableFuture<?>> calls = ConcurrentHashMap.newKeySet();
+    private final List<Adapter> adapters = new ArrayList<>();
     private final Thread thread;
     private volatile boolean closing;
 
@@ -53,14 +54,10 @@ final class EngineThread implements AutoCloseable {
         try (Decoder model = weights.get()) {
             RolloutEngine engine = engines.apply(model);
             opened.complete(engine);
-            while (!closing) {
-                for (@Nullable
-                Consumer<Decoder> task = tasks.poll(); task != null; task = tasks.poll()) { task.accept(model); }
-                try {
-                    engine.drive(() -> closing || !tasks.isEmpty());
-                } catch (RuntimeException | Error failure) {
-                    running.forEach(future -> future.completeExceptionally(failure));
-                }
+            try {
+                while (!closing) { work(model, engine); }
+            } finally {
+                adapters.reversed().forEach(Adapter::close);
             }
         } catch (Throwable failure) {
             opened.completeExceptionally(failure);
@@ -70,6 +67,18 @@ final class EngineThread implements AutoCloseable {
             calls.forEach(call -> call.completeExceptionally(new CompletionException(closed())));
         }
     }
+
+    private void work(Decoder model, RolloutEngine engine) {
+        while (!tasks.isEmpty()) { tasks.remove().accept(model); }
+        try {
+            engine.drive(() -> closing || !tasks.isEmpty());
+        } catch (RuntimeException | Error failure) {
+            running.forEach(future -> future.completeExceptionally(failure));
+        }
+    }
+
+    /** Closes an adapter together with the model. Call it from a task. */
+    void own(Adapter adapter) { adapters.add(adapter); }
 
     CompletableFuture<Rollout> submit(Request request, TokenListener listener) {
         requireOpen();

@@ -88,6 +88,7 @@ public final class LocalModel implements AutoCloseable {
         adapters.put(name, engine.call(model -> {
             Optional<Adapter> before = Adapter.of(model);
             Adapter opened = Adapter.load(model, adapter);
+            engine.own(opened);
             opened.off();
             before.ifPresent(Adapter::on);
             return opened;
