@@ -1,6 +1,7 @@
 package dev.hone.train.report;
 
 import module java.base;
+import dev.hone.config.Plugins;
 import dev.hone.train.settings.RunSettings;
 
 /** Opens the trackers listed in {@code report_to}. */
@@ -10,12 +11,14 @@ public final class Trackers {
 
     private Trackers() {}
 
+    /** The trackers on the class path, by name. */
+    public static SortedMap<String, Tracker> all() { return Plugins.load(Tracker.class, FILES); }
+
     /** Opens the listed trackers. Skips unknown and failing trackers with a warning. */
     public static List<RunListener> open(RunSettings settings, Consumer<String> messages) {
         List<String> names = settings.reportTo();
         if (names.stream().allMatch(name -> name.equals("none") || name.equals("tensorboard"))) { return List.of(); }
-        Map<String, Tracker> known = new TreeMap<>();
-        ServiceLoader.load(Tracker.class).forEach(tracker -> known.put(tracker.name(), tracker));
+        Map<String, Tracker> known = all();
         names.stream().filter(name -> !FILES.contains(name) && !known.containsKey(name)).distinct()
                 .forEach(name -> messages.accept("warning: report_to " + name
                         + ": this tracker is not available; Hone supports "
