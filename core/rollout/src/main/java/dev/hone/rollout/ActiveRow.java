@@ -109,7 +109,7 @@ final class ActiveRow {
         versions[count] = version;
         policyLogProbs[count++] = choice.policyLogProb();
         if (rules.generation().support().kept()) { supports.add(choice.support()); }
-        stop = rules.stop().reason(ids, count, limit);
+        stop = rules.stop().reason(prompt, ids, count, limit);
         LogitsProcessor constraint = rules.constraint();
         boolean goesOn = stop.filter(reason -> reason != StopReason.LENGTH).isEmpty();
         if (constraint != LogitsProcessor.NONE && goesOn && constraint.complete(written(Optional.empty()))) {
@@ -139,7 +139,7 @@ final class ActiveRow {
             StopReason reason = stop.orElseThrow();
             Rollout rollout = new Rollout(key.prompt(), key.sample(), prompt, written, Arrays.copyOf(logProbs, count),
                     Arrays.copyOf(policyLogProbs, count), List.copyOf(supports), reason,
-                    rules.stop().text(written, reason), new int[0], Arrays.copyOf(versions, count));
+                    rules.stop().text(prompt, written, reason), new int[0], Arrays.copyOf(versions, count));
             listener.onFinished(rollout);
             result.complete(rollout);
         } catch (RuntimeException | Error failure) {

@@ -3,6 +3,8 @@ package dev.hone.rollout;
 import module java.base;
 import dev.hone.model.AdapterFolder;
 import dev.hone.text.template.ChatTemplate;
+import dev.hone.text.template.ReplyFormat;
+import dev.hone.text.template.TemplateVariables;
 import dev.hone.text.tokenizer.Tokenizer;
 
 /**
@@ -17,10 +19,14 @@ public record ModelText(Path folder, Tokenizer tokenizer, Optional<ChatTemplate>
      *
      * @param template a built-in name, a .jinja file, {@code none}, or empty for the template of the model
      */
-    public static ModelText open(Path model, String template) {
+    public static ModelText open(Path model, String template) { return open(model, template, Map.of()); }
+
+    /** @param variables of the template, as the setting {@code chat_template_kwargs} has them */
+    public static ModelText open(Path model, String template, Map<String, String> variables) {
         Path folder = AdapterFolder.text(model);
         Tokenizer tokenizer = Tokenizer.load(folder);
-        return new ModelText(folder, tokenizer, ChatTemplate.of(folder, tokenizer.vocabulary(), template));
+        return new ModelText(folder, tokenizer,
+                TemplateVariables.apply(variables, ChatTemplate.of(folder, tokenizer.vocabulary(), template)));
     }
 
     /** Reads {@code generation_config.json}, or {@code config.json} if the model has none. */
@@ -28,4 +34,12 @@ public record ModelText(Path folder, Tokenizer tokenizer, Optional<ChatTemplate>
 
     /** The tokens that end a reply; see {@link EndTokens}. */
     public Set<Integer> endTokens() { return EndTokens.of(defaults(), tokenizer, template); }
+
+    /** Reads completions in the format of the chat template. */
+    public ReplyDecoder replies() { return new ReplyDecoder(tokenizer, ReplyFormat.of(template)); }
+
+    /** Ends a reply at an end token, or at one of these strings outside of its reasoning. */
+    public StoppingCriteria stop(List<String> strings) {
+        return new StoppingCriteria(endTokens(), strings, Optional.of(replies()));
+    }
 }

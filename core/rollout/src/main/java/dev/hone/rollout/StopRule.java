@@ -31,30 +31,41 @@ final class StopRule {
      * @param count number of tokens
      * @param limit maximum length of the completion
      */
-    Optional<StopReason> reason(int[] ids, int count, int limit) {
+    Optional<StopReason> reason(int[] prompt, int[] ids, int count, int limit) {
         if (stop.tokens().contains(ids[count - 1])) { return Optional.of(StopReason.END_TOKEN); }
-        if (endsWithString(ids, count)) { return Optional.of(StopReason.STOP_STRING); }
+        if (endsWithString(prompt, ids, count)) { return Optional.of(StopReason.STOP_STRING); }
         return count == limit ? Optional.of(StopReason.LENGTH) : Optional.empty();
     }
 
-    private boolean endsWithString(int[] ids, int count) {
+    private boolean endsWithString(int[] prompt, int[] ids, int count) {
         if (stop.strings().isEmpty()) { return false; }
         // each token has at least one byte, so a search in the newest tokens can exclude a match
         TokenText decode = text.orElseThrow();
         String newest = decode.text(Arrays.copyOfRange(ids, Math.max(0, count - window), count));
-        return firstString(newest) >= 0 && firstString(decode.text(Arrays.copyOf(ids, count))) >= 0;
+        return stop.strings().stream().anyMatch(newest::contains)
+                && stopPosition(prompt, Arrays.copyOf(ids, count)) >= 0;
     }
 
-    /** The position of the first stop string; -1 if there is none. */
-    private int firstString(String where) {
-        return stop.strings().stream().mapToInt(where::indexOf).filter(at -> at >= 0).min().orElse(-1);
+    /**
+     * The position of the first stop string in the text of a completion; -1 if there is none. Inside reasoning, only
+     * strings that contain one of its marks count.
+     */
+    private int stopPosition(int[] prompt, int[] ids) {
+        String whole = text.orElseThrow().text(ids);
+        Optional<ReplyDecoder> replies = stop.replies();
+        IntStream anywhere = stop.strings().stream()
+                .filter(string -> replies.isEmpty() || replies.get().format().mentionsReasoning(string))
+                .mapToInt(whole::indexOf).filter(at -> at >= 0);
+        int length = replies.map(decoder -> decoder.stopLength(prompt, ids, stop.strings())).orElse(0);
+        IntStream inAnswer = length == 0 ? IntStream.empty() : IntStream.of(Math.max(0, whole.length() - length));
+        return IntStream.concat(anywhere, inAnswer).min().orElse(-1);
     }
 
     /** The text of the finished completion. */
-    Optional<String> text(int[] ids, StopReason reason) {
+    Optional<String> text(int[] prompt, int[] ids, StopReason reason) {
         return text.map(decode -> {
             String whole = decode.text(reason == StopReason.END_TOKEN ? Arrays.copyOf(ids, ids.length - 1) : ids);
-            return reason == StopReason.STOP_STRING ? whole.substring(0, firstString(whole)) : whole;
+            return reason == StopReason.STOP_STRING ? whole.substring(0, stopPosition(prompt, ids)) : whole;
         });
     }
 }

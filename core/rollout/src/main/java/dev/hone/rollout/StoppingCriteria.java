@@ -8,8 +8,9 @@ import dev.hone.rollout.sampling.Sampling;
  *
  * @param tokens end tokens, which are included in the completion
  * @param strings stop strings. The completion includes their tokens, but {@link Rollout#text} ends before them.
+ * @param replies finds the reasoning, in which stop strings do not count; empty if they count everywhere
  */
-public record StoppingCriteria(Set<Integer> tokens, List<String> strings) {
+public record StoppingCriteria(Set<Integer> tokens, List<String> strings, Optional<ReplyDecoder> replies) {
     /** Only the length limit. */
     public static final StoppingCriteria NEVER = new StoppingCriteria(Set.of(), List.of());
 
@@ -20,6 +21,9 @@ public record StoppingCriteria(Set<Integer> tokens, List<String> strings) {
         Sampling.require(strings.stream().noneMatch(String::isEmpty), "a stop string", "empty",
                 "at least one character");
     }
+
+    /** For plain text: stop strings count everywhere. */
+    public StoppingCriteria(Set<Integer> tokens, List<String> strings) { this(tokens, strings, Optional.empty()); }
 
     public static StoppingCriteria at(int... tokens) {
         return new StoppingCriteria(Arrays.stream(tokens).boxed().collect(Collectors.toSet()), List.of());

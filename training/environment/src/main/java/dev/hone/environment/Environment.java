@@ -25,6 +25,12 @@ public interface Environment extends AutoCloseable {
     /** Answers a reply without a call. By default, the episode ends. */
     default Observation reply(String text) throws Exception { return Observation.end(); }
 
+    /**
+     * Reports a reply that reaches neither {@link #call} nor {@link #reply}. It ends inside its reasoning, or it has a
+     * call that cannot be read or that names an unknown tool. The model reads the problem and can try again.
+     */
+    default void malformed(String problem) throws Exception {}
+
     /** The reward of the episode, after its end; empty if only the configured rewards score it. */
     default Optional<Score> reward() throws Exception { return Optional.empty(); }
 

@@ -3,6 +3,8 @@ package dev.hone.environment;
 import module java.base;
 import dev.hone.reward.Score;
 import dev.hone.rollout.constraint.ToolCall;
+import dev.hone.text.DataException;
+import dev.hone.text.Message;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -17,9 +19,11 @@ final class ExpectedCalls implements Environment {
     private static final JsonMapper JSON = JsonMapper.builder().build();
     private static final List<String> COLUMNS = List.of("answers", "answer", "calls");
 
-    private final List<JsonNode> expected;
-    private final List<Map<String, Object>> left = new ArrayList<>();
+    private final List<Expected> left = new ArrayList<>();
     private boolean wrong;
+
+    /** @param arguments in the form of {@link #comparable} */
+    private record Expected(String name, @Nullable Object arguments, Optional<String> result) {}
 
     /** @throws IllegalArgumentException if the row has no tools or no calls */
     ExpectedCalls(Task task) {
@@ -30,22 +34,24 @@ final class ExpectedCalls implements Environment {
         String column = COLUMNS.stream().filter(task.facts()::containsKey).findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("the row has no expected calls: expected one of the"
                         + " columns " + COLUMNS));
+        List<JsonNode> expected;
         try {
             JsonNode list = JSON.readTree(task.facts().get(column));
-            this.expected = list.isArray() ? list.valueStream().toList() : List.of(list);
+            expected = list.isArray() ? list.valueStream().toList() : List.of(list);
         } catch (JacksonException text) {
             throw new IllegalArgumentException(
                     "column " + column + " is not JSON: expected a list of calls with name and arguments",
                     text);
         }
-        for (JsonNode call : expected) {
-            if (!call.path("name").isString()) {
-                throw new IllegalArgumentException("column " + column + " has a call without name");
+        for (JsonNode entry : expected) {
+            Message.Call call;
+            try {
+                call = Message.Call.of(JSON.convertValue(entry, Object.class));
+            } catch (DataException mistake) {
+                throw new IllegalArgumentException("column " + column + ": " + mistake.getMessage(), mistake);
             }
-            JsonNode arguments = call.path("arguments");
-            left.add(Map.of("name", call.get("name").stringValue(), "arguments", Objects.requireNonNull(comparable(
-                    JSON.convertValue(arguments.isString() ? JSON.readTree(arguments.stringValue()) : arguments,
-                            Object.class) instanceof Map<?, ?> map ? map : Map.of()))));
+            left.add(new Expected(call.name(), comparable(call.arguments()),
+                    entry.optional("result").map(each -> each.isString() ? each.stringValue() : each.toString())));
         }
     }
 
@@ -65,17 +71,17 @@ final class ExpectedCalls implements Environment {
     }
 
     @Override public Observation call(ToolCall call) {
-        Map<String, Object> made = Map.of("name", call.name(), "arguments",
-                Objects.requireNonNull(comparable(call.arguments())));
-        int place = left.indexOf(made);
-        wrong |= place < 0;
-        if (place < 0) { return new Observation("", true); }
-        left.remove(place);
-        Optional<String> result = expected.stream().filter(each -> each.path("name").asString("").equals(call.name()))
-                .map(each -> each.path("result")).filter(each -> !each.isMissingNode()).findFirst()
-                .map(each -> each.isString() ? each.stringValue() : each.toString());
+        Object arguments = comparable(call.arguments());
+        Optional<Expected> match = left.stream()
+                .filter(each -> each.name.equals(call.name()) && Objects.equals(each.arguments, arguments)).findFirst();
+        wrong |= match.isEmpty();
+        if (match.isEmpty()) { return new Observation("", true); }
+        left.remove(match.get());
+        Optional<String> result = match.get().result;
         return new Observation(result.orElse("ok"), left.isEmpty() && result.isEmpty());
     }
+
+    @Override public void malformed(String problem) { wrong = true; }
 
     @Override public Optional<Score> reward() { return Optional.of(Score.of(!wrong && left.isEmpty())); }
 }

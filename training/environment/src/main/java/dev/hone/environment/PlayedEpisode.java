@@ -9,6 +9,7 @@ import dev.hone.reward.Score;
 import dev.hone.rollout.Conversation;
 import dev.hone.rollout.DrawKey;
 import dev.hone.rollout.GenerationConfig;
+import dev.hone.rollout.ReplyDecoder;
 import dev.hone.rollout.Rollout;
 import dev.hone.rollout.StopReason;
 import dev.hone.rollout.chat.UnwrittenTools;
@@ -16,6 +17,7 @@ import dev.hone.rollout.constraint.ToolCall;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
 import dev.hone.text.template.ChatTemplate;
+import dev.hone.text.template.ReplyParts;
 import dev.hone.text.tokenizer.Tokenizer;
 
 /** One episode in an environment, from the prompt to the reward. */
@@ -106,7 +108,7 @@ final class PlayedEpisode {
         try (Conversation conversation = policy.engine().converse(start.ids(),
                 new DrawKey(task.index(), sample, 0))) {
             EpisodeEnd end = talk(environment, conversation, start.messages(), start.writer(),
-                    new ReplyParser(policy.tokenizer(), start.tools(), generation.stop()));
+                    start.tools());
             if (replies == 0) {
                 throw new FailedException("no reply before the limit of " + end, new IllegalStateException(
                         "a prompt of " + start.ids().length + " tokens"));
@@ -165,7 +167,8 @@ final class PlayedEpisode {
     }
 
     private EpisodeEnd talk(Environment environment, Conversation conversation, List<Message> prompt, TurnWriter writer,
-            ReplyParser parser) throws FailedException, InterruptedException {
+            List<?> tools) throws FailedException, InterruptedException {
+        ReplyDecoder decoder = new ReplyDecoder(policy.tokenizer(), policy.template().replyFormat()).withTools(tools);
         int room = generation.maxNewTokens();
         List<Message> all = new ArrayList<>(prompt);
         while (true) {
@@ -175,12 +178,16 @@ final class PlayedEpisode {
             Rollout reply = written.get();
             replies++;
             room -= reply.completionIds().length;
-            ReplyParser.Parsed parsed = parser.parse(reply);
-            turns.add(parsed.message(calls));
-            all.add(turns.getLast());
-            if (reply.stop() == StopReason.LENGTH) { return EpisodeEnd.TOKENS; }
+            ReplyParts parts = decoder.read(reply);
+            boolean cut = reply.stop() == StopReason.LENGTH;
+            Message message = parts.toMessage(calls);
+            // half a call must not look like the episode's answer
+            turns.add(cut && parts.isMalformed() ? Message.assistant("").withReasoning(parts.reasoning()) : message);
+            all.add(message);
+            if (parts.isMalformed()) { report(environment, parts.problem().orElseThrow()); }
+            if (cut) { return EpisodeEnd.TOKENS; }
             List<Message> answers = new ArrayList<>();
-            Optional<EpisodeEnd> end = answer(environment, parsed, parser.tools(), answers);
+            Optional<EpisodeEnd> end = answer(environment, parts, !tools.isEmpty(), answers);
             turns.addAll(answers);
             if (end.isPresent()) { return end.get(); }
             int[] next = writer.between(all, answers, reply.completionIds()[reply.completionIds().length - 1]);
@@ -217,36 +224,44 @@ final class PlayedEpisode {
      *
      * @param answers receives the results
      */
-    private Optional<EpisodeEnd> answer(Environment environment, ReplyParser.Parsed parsed, Set<String> tools,
+    private Optional<EpisodeEnd> answer(Environment environment, ReplyParts parts, boolean hasTools,
             List<Message> answers) throws FailedException, InterruptedException {
-        if (parsed.malformed().isPresent()) {
+        if (parts.isMalformed()) {
+            String error = harmless.of(error(parts.problem().orElseThrow()));
+            if (!hasTools) {
+                answers.add(Message.user(error));
+                return Optional.empty();
+            }
             if (calls == limits.calls()) { return Optional.of(EpisodeEnd.CALLS); }
             failures++;
-            answers.add(result("", error(parsed.malformed().get())));
+            answers.add(result("", error));
             return Optional.empty();
         }
-        if (parsed.calls().isEmpty()) {
-            Observation observation = ask("reply", () -> environment.reply(parsed.text()));
+        if (parts.calls().isEmpty()) {
+            Observation observation = ask("reply", () -> environment.reply(parts.text().strip()));
             if (observation.done()) { return Optional.of(EpisodeEnd.ANSWER); }
             answers.add(Message.user(text(observation)));
             return Optional.empty();
         }
-        for (ToolCall call : parsed.calls()) {
+        for (Message.Call call : parts.calls()) {
             if (calls == limits.calls()) { return Optional.of(EpisodeEnd.CALLS); }
-            Observation observation = call(environment, call, tools);
+            Observation observation = call(environment, ToolCall.of(call));
             answers.add(result(call.name(), text(observation)));
             if (observation.done()) { return Optional.of(EpisodeEnd.DONE); }
         }
         return Optional.empty();
     }
 
+    private void report(Environment environment, String problem) throws FailedException, InterruptedException {
+        ask("malformed", () -> {
+            environment.malformed(problem);
+            return true;
+        });
+    }
+
     /** The result of a call, or its error. */
-    private Observation call(Environment environment, ToolCall call, Set<String> tools)
-            throws FailedException, InterruptedException {
+    private Observation call(Environment environment, ToolCall call) throws FailedException, InterruptedException {
         try {
-            if (!tools.contains(call.name())) {
-                throw new ToolMethod.Mistake("there is no tool " + call.name() + ", expected one of " + tools);
-            }
             return TimedCalls.call(call.name(), limits.callTime(), () -> environment.call(call));
         } catch (InterruptedException stopped) {
             throw stopped;
@@ -257,7 +272,9 @@ final class PlayedEpisode {
             if (!(failure instanceof ToolMethod.Mistake)) {
                 log.add("tool " + call.name() + " failed", reason(failure), failure);
             }
-            return Observation.of(error(reason(failure)));
+            // servers often explain an error after its first line
+            String message = Objects.requireNonNullElse(failure.getMessage(), "").strip();
+            return Observation.of(error(message.isEmpty() ? reason(failure) : message));
         }
     }
 
@@ -268,7 +285,7 @@ final class PlayedEpisode {
     /** The message with the result of the next call. */
     private Message result(String tool, String text) {
         Map<String, Object> extras = new LinkedHashMap<>();
-        extras.put("tool_call_id", ReplyParser.id(calls++));
+        extras.put("tool_call_id", Message.Call.id(calls++));
         if (!tool.isEmpty()) { extras.put("name", tool); }
         return new Message(Role.TOOL, text, extras);
     }

@@ -10,7 +10,6 @@ import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.template.ConversationRenderer;
 import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.text.tokenizer.Vocabulary;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -96,22 +95,7 @@ public final class TurnWriter {
 
     /** Some templates concatenate the arguments, which must be text then. */
     private static Message argumentsAsText(Message message) {
-        if (!(message.extras().get("tool_calls") instanceof List<?> calls)) { return message; }
-        Map<String, Object> extras = new LinkedHashMap<>(message.extras());
-        extras.put("tool_calls", calls.stream().map(TurnWriter::asText).toList());
-        return new Message(message.role(), message.content(), extras);
-    }
-
-    private static Object asText(@Nullable Object call) {
-        if (!(call instanceof Map<?, ?> map) || !(map.get("function") instanceof Map<?, ?> function)
-                || function.get("arguments") instanceof String) {
-            return String.valueOf(call);
-        }
-        Map<Object, Object> changed = new LinkedHashMap<>(map);
-        Map<Object, Object> own = new LinkedHashMap<>(function);
-        own.put("arguments", JSON.writeValueAsString(function.get("arguments")));
-        changed.put("function", own);
-        return changed;
+        return message.withArgumentsAsText(JSON::writeValueAsString);
     }
 
     /** The first character of the new messages' words; empty if the template does not write them. */

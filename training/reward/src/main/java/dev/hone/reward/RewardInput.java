@@ -1,16 +1,20 @@
 package dev.hone.reward;
 
 import module java.base;
+import dev.hone.rollout.ReplyDecoder;
 import dev.hone.rollout.Rollout;
 import dev.hone.rollout.StopReason;
 import dev.hone.text.Message;
+import dev.hone.text.data.Passage;
+import dev.hone.text.template.ReplyFormat;
+import dev.hone.text.template.ReplyParts;
 
 /**
  * A completion with its context.
  *
  * @param messages messages of the prompt; empty for plain text
  * @param prompt text of the prompt, without template markers
- * @param completion text of the completion
+ * @param completion the whole text of the completion, with its reasoning. To score the answer, use {@link #answer()}.
  * @param completionIds [T] tokens of the completion
  * @param logProbs [T] nats, see {@link dev.hone.rollout.Rollout#logProbs}
  * @param stop why the completion ended
@@ -18,9 +22,10 @@ import dev.hone.text.Message;
  * @param sample index among the completions of the prompt, from 0
  * @param opening tags at the end of the prompt, such as {@code <think>} if the chat template opens the reasoning; see
  *         {@link #reply()}
+ * @param parts the completion as reasoning, text and tool calls
  */
 public record RewardInput(List<Message> messages, String prompt, String completion, int[] completionIds,
-        float[] logProbs, StopReason stop, Map<String, String> facts, int sample, String opening) {
+        float[] logProbs, StopReason stop, Map<String, String> facts, int sample, String opening, ReplyParts parts) {
     private static final Pattern OPENING = Pattern.compile("(?:</?[A-Za-z][\\w-]{0,40}+>\\s*+)++$");
     private static final Pattern TAG = Pattern.compile("<([A-Za-z][\\w-]*+)>\\s*+");
 
@@ -28,6 +33,15 @@ public record RewardInput(List<Message> messages, String prompt, String completi
     public RewardInput(List<Message> messages, String prompt, String completion, int[] completionIds,
             float[] logProbs, StopReason stop, Map<String, String> facts, int sample) {
         this(messages, prompt, completion, completionIds, logProbs, stop, facts, sample, "");
+    }
+
+    /** For a completion whose chat template is unknown. */
+    public RewardInput(List<Message> messages, String prompt, String completion, int[] completionIds,
+            float[] logProbs, StopReason stop, Map<String, String> facts, int sample, String opening) {
+        this(messages, prompt, completion, completionIds, logProbs, stop, facts, sample, opening,
+                opening.isEmpty()
+                        ? ReplyFormat.DEFAULT.read(completion)
+                        : ReplyFormat.DEFAULT.read(opening, completion));
     }
 
     public RewardInput {
@@ -52,11 +66,30 @@ public record RewardInput(List<Message> messages, String prompt, String completi
                 facts, rollout.sample());
     }
 
+    /**
+     * Creates the input from a generated conversation, and reads the completion in the format of the model.
+     *
+     * @param replies see {@link dev.hone.rollout.ModelText#replies}
+     */
+    public static RewardInput of(Passage prompt, Rollout rollout, Map<String, String> facts, ReplyDecoder replies) {
+        RewardInput input = of(prompt.messages(), rollout, facts);
+        ReplyDecoder decoder = prompt instanceof Passage.Dialogue dialogue ? replies.withTools(dialogue.tools()) : replies;
+        return new RewardInput(input.messages, input.prompt, input.completion, input.completionIds, input.logProbs,
+                input.stop, facts, input.sample, opening(replies.promptEnd(rollout.promptIds())),
+                decoder.read(rollout));
+    }
+
     /** A question with its answer, without tokens; sufficient for rules about text. */
     public static RewardInput text(String prompt, String completion, Map<String, String> facts) {
         return new RewardInput(List.of(Message.user(prompt)), prompt, completion, new int[0], new float[0],
                 StopReason.END_TOKEN, facts, 0);
     }
+
+    /** The text without reasoning and tool calls. It is empty if the completion ends inside one of them. */
+    public String answer() { return parts.answer(); }
+
+    /** The answer, followed by one line of JSON for each tool call. */
+    public String answerWithCalls() { return parts.answerWithCalls(); }
 
     /** A column of the row. */
     public Optional<String> fact(String name) { return Optional.ofNullable(facts.get(name)); }

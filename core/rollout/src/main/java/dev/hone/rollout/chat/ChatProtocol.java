@@ -5,18 +5,18 @@ import dev.hone.rollout.DrawKey;
 import dev.hone.rollout.EndTokens;
 import dev.hone.rollout.GenerationConfig;
 import dev.hone.rollout.GenerationDefaults;
+import dev.hone.rollout.ReplyDecoder;
 import dev.hone.rollout.Request;
 import dev.hone.rollout.Rollout;
-import dev.hone.rollout.StoppingCriteria;
 import dev.hone.rollout.TokenListener;
 import dev.hone.rollout.constraint.GrammarConstraint;
 import dev.hone.rollout.constraint.TokenTexts;
-import dev.hone.rollout.constraint.ToolCallReader;
 import dev.hone.rollout.sampling.AllowedTokens;
 import dev.hone.rollout.sampling.Sampling;
 import dev.hone.text.Message;
 import dev.hone.text.RenderedText;
 import dev.hone.text.template.ChatTemplate;
+import dev.hone.text.template.ReplyFormat;
 import dev.hone.text.tokenizer.Tokenizer;
 import org.jspecify.annotations.Nullable;
 
@@ -107,7 +107,7 @@ public final class ChatProtocol {
      */
     public Prompt prompt(ChatRequest request) {
         Prompts.Written written = prompts.write(request);
-        return prompt(request, written.text().stripTrailing().endsWith(ReplyReader.THINK),
+        return prompt(request, written.text(),
                 added -> prompts.encode(new Prompts.Written(written.text() + added, written.cuts())));
     }
 
@@ -118,34 +118,35 @@ public final class ChatProtocol {
      * @throws IllegalArgumentException if a schema is not supported
      */
     public Prompt prompt(ChatRequest request, int[] ids) {
-        return prompt(request, ReplyReader.thinks(tokenizer, ids),
+        return prompt(request, new ReplyDecoder(tokenizer, ReplyFormat.DEFAULT).promptEnd(ids),
                 added -> IntStream.concat(Arrays.stream(ids), Arrays.stream(tokenizer.encode(added))).toArray());
     }
 
     /**
-     * @param opened whether the conversation ends with the beginning of the reasoning
+     * @param written the conversation as text, or its end
      * @param ids encodes the conversation with more text
      */
-    private Prompt prompt(ChatRequest request, boolean opened, Function<String, int[]> ids) {
+    private Prompt prompt(ChatRequest request, String written, Function<String, int[]> ids) {
         Constraints.Chosen constraint = constraints.of(request);
-        boolean thinking = opened && !request.continues();
-        // a constrained reply cannot contain reasoning, so this closes it immediately
-        String added = (thinking && constraint.grammar().isPresent() ? "\n" + ReplyReader.THOUGHT + "\n\n" : "")
-                + constraint.begin();
-        boolean calls = !request.tools().isEmpty() && request.choice().kind() != ChatRequest.ToolChoice.Kind.NONE;
+        boolean calls = request.choice().kind() != ChatRequest.ToolChoice.Kind.NONE;
+        ReplyFormat format = ReplyFormat.of(prompts.template()).withTools(calls ? request.tools() : List.of());
+        if (constraint.grammar().isEmpty()) {
+            String prompt = request.continues() ? format.continued(written, request.messages().getLast()) : written;
+            return new Prompt(ids.apply(""), Optional.empty(), form(format, request.options(), prompt, ""));
+        }
+        // a constrained reply cannot contain reasoning, so the prompt closes it
+        String added = (request.continues() ? "" : format.answerOpening(written)) + constraint.begin();
         return new Prompt(ids.apply(added), constraint.grammar(),
-                new ReplyReader.Form(ends(request.options()), request.options().stop(),
-                        calls
-                                ? Optional.of(new ToolCallReader(Constraints.parameters(request.tools())))
-                                : Optional.empty(),
-                        thinking && constraint.grammar().isEmpty(), constraint.grammar().isPresent(),
-                        constraint.begin()));
+                form(format.withoutReasoning().withBareCalls(), request.options(), "", constraint.begin()));
     }
 
     /** A plain text to continue. */
     public Prompt plain(int[] ids, ReplyOptions options) {
-        return new Prompt(ids.clone(), Optional.empty(),
-                new ReplyReader.Form(ends(options), options.stop(), Optional.empty(), false, true, ""));
+        return new Prompt(ids.clone(), Optional.empty(), form(ReplyFormat.DEFAULT.withoutReasoning(), options, "", ""));
+    }
+
+    private ReplyReader.Form form(ReplyFormat format, ReplyOptions options, String prompt, String begun) {
+        return new ReplyReader.Form(new ReplyDecoder(tokenizer, format), ends(options), options.stop(), prompt, begun);
     }
 
     private Set<Integer> ends(ReplyOptions options) {
@@ -164,7 +165,7 @@ public final class ChatProtocol {
         int length = prompt.ids.length;
         if (length >= positions) { throw new PromptTooLongException(length, positions); }
         List<ReplyReader> readers = IntStream.range(0, options.samples())
-                .mapToObj(any -> new ReplyReader(tokenizer, prompt.form)).toList();
+                .mapToObj(any -> new ReplyReader(prompt.form)).toList();
         Replies replies = new Replies(readers, length);
         long seed = options.seed().orElseGet(() -> ThreadLocalRandom.current().nextLong());
         try {
@@ -191,7 +192,7 @@ public final class ChatProtocol {
                 seed);
         int most = options.maxTokens().or(defaults::maxNewTokens).orElse(LocalModel.MOST_TOKENS);
         int length = Math.max(1, Math.min(most, positions - prompt));
-        return new GenerationConfig(length, 1, sampling, new StoppingCriteria(form.ends(), options.stop()))
+        return new GenerationConfig(length, 1, sampling, form.stop())
                 .with(AllowedTokens.WHOLE.withMinNewTokens(Math.min(options.minTokens(), length)));
     }
 }

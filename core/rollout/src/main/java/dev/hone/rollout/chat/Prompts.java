@@ -40,10 +40,10 @@ record Prompts(Tokenizer tokenizer, Optional<ChatTemplate> template, Pattern spe
                 + " conversations need: choose one with chat_template, or ask for a completion of plain text"));
         List<?> tools = request.choice() == ChatRequest.ToolChoice.NONE ? List.of() : request.tools();
         UnwrittenTools.check(chosen, request.messages(), tools);
-        RenderedText rendered = request.continues() || !request.variables().isEmpty()
-                ? chosen.render(request.messages(), new ChatTemplate.Options(!request.continues(), request.continues(),
-                        tools, request.variables()))
-                : ConversationRenderer.ofTexts(chosen).withTools(tools).render(request.messages(), true);
+        RenderedText rendered = request.continues()
+                ? chosen.render(request.messages(), new ChatTemplate.Options(false, true, tools, request.variables()))
+                : ConversationRenderer.ofTexts(chosen).withTools(tools).withVariables(request.variables())
+                        .render(request.messages(), true);
         return new Written(rendered.text(), cuts(rendered, request.messages()));
     }
 

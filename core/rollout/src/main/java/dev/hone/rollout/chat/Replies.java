@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.rollout.Rollout;
 import dev.hone.rollout.Token;
 import dev.hone.rollout.TokenListener;
+import dev.hone.text.template.ReplyParser;
 
 /**
  * The replies to one request during their generation. One thread reads them. Closing this object cancels unfinished
@@ -79,12 +80,12 @@ public final class Replies implements AutoCloseable {
             case null -> Optional.empty();
             case Arrival.Prompt prompt -> Optional.of(new PromptRead(prompt.sample, prompt.tokens));
             case Arrival.Chosen chosen -> {
-                ReplyReader.Delta delta = readers.get(chosen.sample).add(chosen.token);
+                ReplyParser.Delta delta = readers.get(chosen.sample).add(chosen.token);
                 yield Optional.of(new Written(chosen.sample, delta.reasoning(), delta.text(), chosen.token));
             }
             case Arrival.Ended ended -> {
                 open--;
-                Map.Entry<ReplyReader.Delta, Reply> last = readers.get(ended.sample).finish(ended.rollout);
+                Map.Entry<ReplyParser.Delta, Reply> last = readers.get(ended.sample).finish(ended.rollout);
                 yield Optional.of(
                         new Finished(ended.sample, last.getKey().reasoning(), last.getKey().text(), last.getValue()));
             }

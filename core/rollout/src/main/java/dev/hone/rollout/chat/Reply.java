@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.rollout.Rollout;
 import dev.hone.rollout.Token;
 import dev.hone.rollout.constraint.ToolCall;
+import dev.hone.text.Message;
 
 /**
  * A finished reply.
@@ -11,13 +12,20 @@ import dev.hone.rollout.constraint.ToolCall;
  * @param text the reply without reasoning and tool calls
  * @param reasoning text that the model generated before the reply; can be empty
  * @param tokens all tokens with their log-probs, including an end token; empty if the reply was read as a whole
- * @param malformed whether the text contains a tool call that cannot be read
+ * @param malformed whether the reply ends inside its reasoning, or its text contains a tool call that cannot be read or
+ *         that names an unknown tool
  */
 public record Reply(String text, String reasoning, List<ToolCall> calls, End end, Rollout rollout, List<Token> tokens,
         boolean malformed) {
     /** A reply without malformed calls. */
     public Reply(String text, String reasoning, List<ToolCall> calls, End end, Rollout rollout, List<Token> tokens) {
         this(text, reasoning, calls, end, rollout, tokens, false);
+    }
+
+    /** The reply as a turn of a conversation. Its calls have no ids. */
+    public Message toMessage() {
+        return Message.assistant(text).withReasoning(reasoning)
+                .withToolCalls(calls.stream().map(call -> call.withId("")).toList());
     }
 
     /** Why a reply ended. */

@@ -42,23 +42,22 @@ public record ForcedCall(String begin, Grammar grammar) {
                 Grammar.choice(calls));
     }
 
-    /** The template's text of a JSON call, from the start of the reply to the first argument. */
+    /** The template's text of a JSON call, from the end of the reasoning to the first argument. */
     private static Optional<String> written(ChatTemplate template) {
-        Map<String, Object> function = Map.of("name", NAME, "arguments", Map.of(KEY, "v"));
         List<?> tools = List.of(Map.of("type", "function", "function", Map.of("name", "other", "description", "",
                 "parameters", Map.of("type", "object", "properties", Map.of()))));
         Message question = Message.user("Question");
         try {
             String prompt = template.render(List.of(question), new ChatTemplate.Options(true, false, tools, Map.of()))
                     .text();
-            String text = template.render(
-                    List.of(question, new Message(Message.assistant("").role(), "", Map.of("tool_calls",
-                            List.of(Map.of("id", "call00000", "type", "function", "function", function))))),
+            Message reply = Message.assistant("")
+                    .withToolCalls(List.of(new Message.Call(Message.Call.id(0), NAME, Map.of(KEY, "v"))));
+            String text = template.render(List.of(question, reply),
                     new ChatTemplate.Options(false, false, tools, Map.of())).text();
             int name = text.indexOf(NAME);
             int key = text.indexOf(KEY);
             if (!text.startsWith(prompt) || name < 0 || key < 0) { return Optional.empty(); }
-            return Optional.of(text.substring(prompt.length(), key))
+            return Optional.of(template.replyFormat().read(prompt, text.substring(prompt.length(), key)).text())
                     .filter(call -> call
                             .matches("(?s)[^{]*\\{\\s*\"name\": \"" + NAME + "\", \"(arguments|parameters)\": \\{.*"));
         } catch (TemplateException refused) {

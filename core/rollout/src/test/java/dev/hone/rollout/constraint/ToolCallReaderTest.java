@@ -28,7 +28,7 @@ class ToolCallReaderTest {
             "<|python_tag|>weather.call(city=\"12\", days=3)",
             "<|python_tag|>{\"name\": \"weather\", \"parameters\": {\"city\": \"12\", \"days\": 3}}",
             "[TOOL_CALLS] [{\"name\": \"weather\", \"arguments\": {\"city\": \"12\", \"days\": 3}, \"id\": \"abcdefghi\"}]",
-            "[TOOL_CALLS]weather[ARGS]{\"city\": \"12\", \"days\": 3}", "<code>weather(city=\"12\", days=3)</code>",
+            "[TOOL_CALLS]weather[ARGS]{\"city\": \"12\", \"days\": 3}",
             "<|tool_call_start|>[weather(city='12', days=3)]<|tool_call_end|>",
             "<|tool_call>call:weather{city:<|\"|>12<|\"|>,days:3}<tool_call|>",
             "<｜tool▁calls▁begin｜><｜tool▁call▁begin｜>function<｜tool▁sep｜>weather\n```json\n{\"city\": \"12\", \"days\": 3}\n```<｜tool▁call▁end｜><｜tool▁calls▁end｜>",
@@ -51,7 +51,7 @@ class ToolCallReaderTest {
         assertThat(reply.text()).isEqualTo("I look.");
         assertThat(reply.calls()).hasSize(2);
         assertThat(READER.read("[TOOL_CALLS]weather[ARGS]{}[TOOL_CALLS]weather[ARGS]{}").calls()).hasSize(2);
-        assertThat(READER.read("<code>weather(city=\"a\")\nweather(city='it\\'s', days=None)</code>").calls())
+        assertThat(READER.read("<|python_tag|>weather.call(city=\"a\")\nweather.call(city='it\\'s', days=None)").calls())
                 .hasSize(2);
     }
 

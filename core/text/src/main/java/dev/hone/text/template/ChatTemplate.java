@@ -8,6 +8,7 @@ import dev.hone.text.TemplateException;
 import dev.hone.text.template.jinja.JinjaTemplate;
 import dev.hone.text.template.jinja.JinjaValue;
 import dev.hone.text.tokenizer.Vocabulary;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A chat template, which converts a conversation to the text for a model and marks the ranges of the replies. Templates
@@ -31,15 +32,18 @@ public final class ChatTemplate {
     private final Map<String, Object> specialTokens;
     private final Clock clock;
     private final Optional<ChatTemplate> withTools;
+    private final Map<String, Object> defaults;
     private final MessageForm form = new MessageForm(this);
+    private volatile @Nullable ReplyFormat replyFormat;
 
     private ChatTemplate(String source, JinjaTemplate parsed, Map<String, Object> specialTokens, Clock clock,
-            Optional<ChatTemplate> withTools) {
+            Optional<ChatTemplate> withTools, Map<String, Object> defaults) {
         this.source = source;
         this.parsed = parsed;
         this.specialTokens = specialTokens;
         this.clock = clock;
         this.withTools = withTools;
+        this.defaults = defaults;
     }
 
     /**
@@ -72,7 +76,8 @@ public final class ChatTemplate {
     /** @throws TemplateException with the line, if the template is invalid or uses unsupported features */
     public static ChatTemplate parse(String source) {
         JinjaTemplate parsed = guarded(() -> JinjaTemplate.parse(source));
-        return new ChatTemplate(source, parsed, Map.of(), CLOCK.orElse(Clock.systemDefaultZone()), Optional.empty());
+        return new ChatTemplate(source, parsed, Map.of(), CLOCK.orElse(Clock.systemDefaultZone()), Optional.empty(),
+                Map.of());
     }
 
     /**
@@ -89,7 +94,7 @@ public final class ChatTemplate {
             try {
                 ChatTemplate one = parse(source);
                 return new ChatTemplate(source, one.parsed, Map.of(), one.clock,
-                        files.toolSource().map(ChatTemplate::parse)).withSpecialTokens(files.specialTokens());
+                        files.toolSource().map(ChatTemplate::parse), Map.of()).withSpecialTokens(files.specialTokens());
             } catch (TemplateException e) {
                 throw new TemplateException(folder + ": " + e.getMessage(), e);
             }
@@ -162,7 +167,32 @@ public final class ChatTemplate {
     /** Replaces the special tokens, which are variables such as {@code eos_token}. */
     public ChatTemplate withSpecialTokens(Map<String, ?> tokens) {
         return new ChatTemplate(source, parsed, Collections.unmodifiableMap(new LinkedHashMap<>(tokens)), clock,
-                withTools.map(other -> other.withSpecialTokens(tokens)));
+                withTools.map(other -> other.withSpecialTokens(tokens)), defaults);
+    }
+
+    /**
+     * Adds variables to every rendering, like {@code chat_template_kwargs} in TRL. Those of {@link Options} override
+     * them.
+     *
+     * @param variables JSON values, such as {@code enable_thinking}
+     * @throws TemplateException if a name belongs to the conversation, such as {@code messages}
+     */
+    public ChatTemplate withVariables(Map<String, ?> variables) {
+        if (variables.isEmpty()) { return this; }
+        Map<String, Object> all = new LinkedHashMap<>(defaults);
+        all.putAll(TemplateVariables.checked(variables));
+        return new ChatTemplate(source, parsed, specialTokens, clock,
+                withTools.map(other -> other.withVariables(variables)), Collections.unmodifiableMap(all));
+    }
+
+    /** The format in which this template writes reasoning and tool calls. */
+    public ReplyFormat replyFormat() {
+        ReplyFormat known = replyFormat;
+        if (known == null) {
+            known = TemplateProbe.format(this);
+            replyFormat = known;
+        }
+        return known;
     }
 
     /** Runs an action in which all parsed templates use this clock for {@code strftime_now}. */
@@ -172,7 +202,8 @@ public final class ChatTemplate {
 
     /** Replaces the clock for {@code strftime_now}. */
     public ChatTemplate withClock(Clock other) {
-        return new ChatTemplate(source, parsed, specialTokens, other, withTools.map(one -> one.withClock(other)));
+        return new ChatTemplate(source, parsed, specialTokens, other, withTools.map(one -> one.withClock(other)),
+                defaults);
     }
 
     /** The template for conversations with these tools, because a model can have a separate one. */
@@ -180,6 +211,12 @@ public final class ChatTemplate {
 
     /** Whether the template for conversations with tools uses them. */
     public boolean writesTools() { return withTools.orElse(this).source.contains("tools"); }
+
+    /** Whether the source contains the name of a variable. */
+    boolean mentions(String variable) {
+        Pattern word = Pattern.compile("\\b" + Pattern.quote(variable) + "\\b");
+        return word.matcher(source).find() || word.matcher(withTools.orElse(this).source).find();
+    }
 
     public String source() { return source; }
 
@@ -197,10 +234,7 @@ public final class ChatTemplate {
     List<Message> inParts(List<Message> messages) { return messages.stream().map(form::inParts).toList(); }
 
     private static Map<String, Object> map(Message message) {
-        Map<String, Object> map = new LinkedHashMap<>();
-        map.put("role", message.role().text());
-        map.put("content", message.content());
-        map.putAll(message.extras());
+        Map<String, Object> map = message.toMap();
         // the data may already have parts, which some templates need
         if (!(map.get("content") instanceof List<?> parts)
                 || !MessageForm.text(parts).filter(message.content()::equals).isPresent()) {
@@ -224,6 +258,7 @@ public final class ChatTemplate {
         variables.put("tools", options.tools().isEmpty() ? JinjaValue.None.NONE : options.tools());
         variables.put("documents", JinjaValue.None.NONE);
         variables.put("add_generation_prompt", options.addGenerationPrompt());
+        variables.putAll(defaults);
         variables.putAll(options.variables());
         if (!options.continueFinalMessage()) {
             variables.put("messages", messages);

@@ -29,6 +29,17 @@ public interface ConversationRenderer {
         throw new TemplateException("found " + tools.size() + " tools, expected none: only chat templates write them");
     }
 
+    /**
+     * The renderer for a conversation with its own template variables, such as {@code enable_thinking}.
+     *
+     * @throws TemplateException if the renderer does not support variables
+     */
+    default ConversationRenderer withVariables(Map<String, Object> variables) {
+        if (variables.isEmpty()) { return this; }
+        throw new TemplateException("found the variables " + variables.keySet() + ", expected none: only chat"
+                + " templates read them");
+    }
+
     /** The text around a plain reply. */
     default ReplyFrame replyFrame() { return ReplyFrame.of(this); }
 

@@ -10,7 +10,7 @@ final class MessageForm {
     private static final String CONTENT = "content";
     private static final String PROBE = "Words";
     /** Names of the reasoning before a reply. Templates use the first or the second one. */
-    private static final List<String> REASONING = List.of("reasoning_content", "thinking", "reasoning");
+    private static final List<String> REASONING = Message.REASONING_FIELDS;
 
     private final ChatTemplate template;
     private final Map<String, Boolean> readsParts = new ConcurrentHashMap<>();

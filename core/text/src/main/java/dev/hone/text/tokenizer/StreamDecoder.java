@@ -12,12 +12,15 @@ import module java.base;
 public final class StreamDecoder {
     private static final char INCOMPLETE = '\uFFFD';
 
-    private final Tokenizer tokenizer;
+    private final Function<int[], String> decoder;
     private int[] window = new int[16];
     private int size;
     private int emittedTokens;
 
-    public StreamDecoder(Tokenizer tokenizer) { this.tokenizer = tokenizer; }
+    public StreamDecoder(Tokenizer tokenizer) { this(tokenizer::decodeWithoutSpecialTokens); }
+
+    /** @param decoder converts tokens to text, and decides which special tokens have a text */
+    public StreamDecoder(Function<int[], String> decoder) { this.decoder = decoder; }
 
     /** Adds a token and returns the newly completed text, which is often empty. Special tokens have no text. */
     public String next(int id) {
@@ -40,6 +43,6 @@ public final class StreamDecoder {
     }
 
     private String decode(int from, int to) {
-        return from == to ? "" : tokenizer.decodeWithoutSpecialTokens(Arrays.copyOfRange(window, from, to));
+        return from == to ? "" : decoder.apply(Arrays.copyOfRange(window, from, to));
     }
 }

@@ -1,13 +1,14 @@
 package dev.hone.reward.answer;
 
 import module java.base;
+import dev.hone.text.template.ReplyFormat;
+import dev.hone.text.template.ReplyParts;
 
 /** Finds the final answer in a text: the marked one, in the languages of common benchmarks, or the last value. */
 public final class FinalAnswer {
     private static final Pattern BOX = Pattern
             .compile("\\\\f?boxed\\s*+(?=\\{)|\\\\boxed\\s++(?<plain>[^\\s${}\\\\]++)");
     private static final String HASHES = "####";
-    private static final String REASONED = "</think>";
     private static final String ENGLISH = "(?<!\\p{L}|\\b(?:to|i|we|you|ll|will|can|me|us|let's|please|must|should) )(?:final )?answers?(?!\\p{L})(?:\\s*+\\([^)\\n]{0,40}\\)"
             + "|\\s++(?:to|for|of|in)\\s[^.:=\\d\\n]{1,60}?)?"
             + "(?:\\s++(?:is|are|was|equals|(?:would|will|should|must) be|comes? (?:out )?to)(?!\\p{L}|\\s++not\\b)[\\s*_]*+:?+"
@@ -44,11 +45,10 @@ public final class FinalAnswer {
     /** @param isMaths whether it is a formula */
     record Marked(String text, boolean isMaths) {}
 
-    /** The text after the reasoning. */
+    /** The text after the reasoning. A worked solution in the data can consist of reasoning alone. */
     static String afterReasoning(String text) {
-        int end = text.lastIndexOf(REASONED);
-        String after = end < 0 ? "" : text.substring(end + REASONED.length());
-        return after.isBlank() ? text : after;
+        ReplyParts parts = ReplyFormat.DEFAULT.read(text);
+        return parts.text().isBlank() && !parts.isMalformed() ? parts.reasoning() : parts.answer();
     }
 
     /**

@@ -40,7 +40,7 @@ public final class Bleurt implements BatchReward, AutoCloseable {
 
     @Override public List<Score> scoreAll(List<RewardInput> inputs) {
         List<List<List<String>>> pairs = inputs.stream().map(input -> References.of(input, fact).stream()
-                .map(reference -> List.of(reference, input.completion())).toList()).toList();
+                .map(reference -> List.of(reference, input.answer())).toList()).toList();
         List<double[]> ratings = model.logits(pairs.stream().flatMap(List::stream).toList());
         List<Score> scores = new ArrayList<>();
         int first = 0;

@@ -51,7 +51,7 @@ public final class Cider {
             Cider cider = Cider.of(references);
             return input -> {
                 List<String> own = References.of(input, fact);
-                return own.isEmpty() ? References.missing(fact) : Score.of(cider.score(input.completion(), own));
+                return own.isEmpty() ? References.missing(fact) : Score.of(cider.score(input.answer(), own));
             };
         }
     }

@@ -73,9 +73,9 @@ public final class Comet implements BatchReward, AutoCloseable {
     /** Returns the model's inputs for a row: one for each reference, and none if a column is missing. */
     private List<List<String>> samples(RewardInput input) {
         return source(input).map(text -> model.readsReference()
-                ? References.of(input, fact).stream().map(reference -> List.of(input.completion(), text, reference))
+                ? References.of(input, fact).stream().map(reference -> List.of(input.answer(), text, reference))
                         .toList()
-                : List.of(List.of(input.completion(), text))).orElse(List.of());
+                : List.of(List.of(input.answer(), text))).orElse(List.of());
     }
 
     private Score missing(RewardInput input) {

@@ -89,7 +89,7 @@ public final class SummaC implements BatchReward, AutoCloseable {
             Optional<String> document = settings.fact().isEmpty()
                     ? Optional.of(input.prompt())
                     : input.fact(settings.fact());
-            return document.map(text -> Score.of(score(text, input.completion())))
+            return document.map(text -> Score.of(score(text, input.answer())))
                     .orElse(References.missing(settings.fact()));
         }).toList();
     }

@@ -31,7 +31,7 @@ public record TableRow(List<String> values, List<String> chosen, List<String> re
         @Override public Score score(RewardInput input) {
             try {
                 TableRow row = read(input.facts(), fact);
-                return Score.of(Parent.best(input.completion(), row.references(), row.values(), row.chosen(),
+                return Score.of(Parent.best(input.answer(), row.references(), row.values(), row.chosen(),
                         Double.NaN).f());
             } catch (IllegalArgumentException unreadable) {
                 return Score.unusable(String.valueOf(unreadable.getMessage()));

@@ -41,7 +41,7 @@ public record TextMetric(
     @Override public Score score(RewardInput input) {
         List<String> references = References.of(input, fact);
         if (references.isEmpty()) { return References.missing(fact); }
-        String text = input.completion();
+        String text = input.answer();
         return Score.of(switch (metric) {
             case BLEU -> Bleu.defaults().score(text, references) / PERCENT;
             case CHRF -> new Chrf(0).score(text, references) / PERCENT;

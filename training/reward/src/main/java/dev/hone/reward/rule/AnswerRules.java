@@ -13,10 +13,24 @@ import dev.hone.reward.Score;
 import dev.hone.reward.answer.AnswerGrader;
 import dev.hone.reward.answer.AnswerGrader.Grade;
 import dev.hone.reward.metric.NGrams;
+import dev.hone.text.template.ReplyFormat;
 
 /** Rewards that search a completion for a reference, an expression or words. */
 public final class AnswerRules {
     private AnswerRules() {}
+
+    /** The answer, or its part between tags. The prompt can have opened the tag. */
+    private static Optional<String> tagged(RewardInput input, String tag) {
+        if (input.parts().isMalformed()) { return Optional.empty(); }
+        return tag.isEmpty() ? Optional.of(input.answer()) : Answers.tagged(withOpening(input), tag);
+    }
+
+    /** The answer with the tags that the prompt has opened for it. */
+    private static String withOpening(RewardInput input) {
+        return input.answer().equals(input.completion())
+                ? ReplyFormat.DEFAULT.read(input.reply()).text()
+                : input.answer();
+    }
 
     /**
      * 1 if the completion equals the reference, otherwise 0. Blanks at both ends are ignored, and several blanks count
@@ -32,13 +46,12 @@ public final class AnswerRules {
             @Setting(value = "false", doc = "Compare only the marked answers of both texts: \\boxed{…}, #### …,"
                     + " or \"the answer is …\". A text without a mark is compared as a whole.")
             boolean marked,
-            @Setting(doc = "Read only the text between <TAG> and </TAG>; empty = the whole completion.")
+            @Setting(doc = "Read only the text between <TAG> and </TAG>; empty = the whole answer.")
             String tag) implements RewardFunction {
         @Override public Score score(RewardInput input) {
             List<String> references = References.of(input, fact);
             if (references.isEmpty()) { return References.missing(fact); }
-            Optional<String> found = Answers.tagged(tag.isEmpty() ? input.completion() : input.reply(), tag)
-                    .map(this::plain);
+            Optional<String> found = tagged(input, tag).map(this::plain);
             return Score.of(found.isPresent()
                     && references.stream().anyMatch(reference -> plain(reference).equals(found.get())));
         }
@@ -68,12 +81,12 @@ public final class AnswerRules {
             double tolerance,
             @Setting(value = "0", min = 0, doc = "Maximum difference relative to the reference.")
             double relativeTolerance,
-            @Setting(doc = "Read only the text between <TAG> and </TAG>; empty = the whole completion.")
+            @Setting(doc = "Read only the text between <TAG> and </TAG>; empty = the whole answer.")
             String tag) implements RewardFunction {
         @Override public Score score(RewardInput input) {
             List<String> references = References.of(input, fact);
             if (references.isEmpty()) { return References.missing(fact); }
-            Optional<String> text = Answers.tagged(input.reply(), tag);
+            Optional<String> text = tagged(input, tag);
             if (text.isEmpty()) { return Score.of(0); }
             AnswerGrader grader = new AnswerGrader(tolerance, relativeTolerance);
             // [1, 2] is a list of two references, or one interval
@@ -88,17 +101,20 @@ public final class AnswerRules {
     }
 
     /**
-     * 1 if a regular expression of Java matches the completion, with or without the tags that the chat template has
-     * opened; otherwise 0. The completion is unusable if the match takes too long.
+     * 1 if a regular expression of Java matches the answer, with or without the tags that the chat template has opened;
+     * otherwise 0. A pattern that names a tag of reasoning or of tool calls is matched against the whole completion.
+     * The completion is unusable if the match takes too long.
      */
     @SettingGroup("regex")
     public record RegexMatch(
             @Setting(required = true, doc = "Java regular expression; . also matches line breaks.")
             String pattern,
-            @Setting(value = "false", doc = "Match the whole completion instead of a part.")
+            @Setting(value = "false", doc = "Match the whole answer instead of a part.")
             boolean whole,
             @Setting(value = "false", doc = "Ignore upper and lower case.")
             boolean ignoreCase) implements RewardFunction {
+        private static final Pattern OTHER_PARTS = Pattern.compile("(?i)think\\\\?[>\\]]|tool_call|function=");
+
         public RegexMatch {
             String wrong = mistake(pattern);
             new Checks().require(wrong.isEmpty(), "pattern", pattern, "a regular expression", wrong).done();
@@ -116,7 +132,12 @@ public final class AnswerRules {
         @Override public Score score(RewardInput input) {
             int flags = Pattern.DOTALL | (ignoreCase ? Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE : 0);
             Pattern expression = Pattern.compile(pattern, flags);
-            return Score.of(Stream.of(input.completion(), input.reply()).distinct()
+            boolean all = OTHER_PARTS.matcher(pattern).find();
+            if (!all && input.parts().isMalformed()) { return Score.of(0); }
+            Stream<String> texts = all
+                    ? Stream.of(input.completion(), input.reply())
+                    : Stream.of(input.answer(), withOpening(input));
+            return Score.of(texts.distinct()
                     .map(text -> expression.matcher(new InterruptibleText(text)))
                     .anyMatch(matcher -> whole ? matcher.matches() : matcher.find()));
         }
@@ -152,7 +173,7 @@ public final class AnswerRules {
                 if (own.isEmpty()) { return References.missing(fact); }
                 wanted.addAll(own);
             }
-            return Score.of(share(wanted, input.completion()) - share(forbidden, input.completion()));
+            return Score.of(share(wanted, input.answer()) - share(forbidden, input.answer()));
         }
 
         private double share(List<String> words, String text) {

@@ -8,6 +8,7 @@ import dev.hone.reward.RewardFunction;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.Score;
 import dev.hone.reward.metric.Bleu;
+import dev.hone.text.template.ReplyFormat;
 
 /** Rewards for the format of a completion, independent of its content. */
 public final class FormRules {
@@ -67,7 +68,8 @@ public final class FormRules {
 
     /**
      * TRL's {@code think_format_reward}: 1 if the completion begins with {@code <think>} and closes it, without opening
-     * it again; otherwise 0. If the chat template has opened the tag, the completion only needs to close it.
+     * it again; otherwise 0. If the chat template has opened the tag, the completion only needs to close it. If the
+     * template has other marks for reasoning, the completion needs a closed reasoning in these.
      */
     @SettingGroup("think_format")
     public record ThinkFormat() implements RewardFunction {
@@ -75,6 +77,9 @@ public final class FormRules {
 
         @Override public Score score(RewardInput input) {
             String text = input.reply();
+            if (!ReplyFormat.DEFAULT.mentionsReasoning(text)) { // the template has other marks, or special tokens
+                return Score.of(!input.parts().reasoning().isEmpty() && !input.parts().isMalformed());
+            }
             return Score.of(text.startsWith(OPEN) && text.lastIndexOf(OPEN) == 0 && text.contains("</think>"));
         }
     }
@@ -92,7 +97,7 @@ public final class FormRules {
         private static final Pattern NUMBER = Pattern.compile("[-+]?(?:\\d{1,300}(?:\\.\\d{0,300})?|\\.\\d{1,300})");
 
         @Override public Score score(RewardInput input) {
-            List<String> words = Bleu.words(input.completion());
+            List<String> words = Bleu.words(input.answer());
             double[] numbers = words.stream().filter(word -> NUMBER.matcher(word).matches())
                     .mapToDouble(Double::parseDouble).toArray();
             int rising = Math.min(1, numbers.length);
@@ -123,7 +128,7 @@ public final class FormRules {
                 + ")(?![\\p{L}\\d])");
 
         @Override public Score score(RewardInput input) {
-            String text = input.completion();
+            String text = input.answer();
             if (!share) { return Score.of(DATE.matcher(text).find()); }
             List<String> sentences = END.splitAsStream(text).filter(sentence -> !sentence.isBlank()).toList();
             long dated = sentences.stream().filter(sentence -> DATE.matcher(sentence).find()).count();
@@ -155,8 +160,8 @@ public final class FormRules {
         public ReadingEase { new Checks().require(min < max, "min", min, "less than max (" + max + ")").done(); }
 
         @Override public Score score(RewardInput input) {
-            long sentences = END.splitAsStream(input.completion()).filter(WORD.asPredicate()).count();
-            List<String> words = WORD.matcher(input.completion()).results()
+            long sentences = END.splitAsStream(input.answer()).filter(WORD.asPredicate()).count();
+            List<String> words = WORD.matcher(input.answer()).results()
                     .map(word -> word.group().toLowerCase(Locale.ROOT)).toList();
             if (words.isEmpty()) { return Score.of(0); }
             double syllables = words.stream().mapToLong(ReadingEase::syllables).sum();

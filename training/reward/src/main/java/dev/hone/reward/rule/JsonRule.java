@@ -29,7 +29,7 @@ public record JsonRule(
     @Override public RewardFunction open() {
         Optional<SchemaCheck> check = schema.map(JsonRule::read);
         boolean unwrap = fenced;
-        return input -> Score.of(accepts(unwrap ? withoutFence(input.completion()) : input.completion(), check));
+        return input -> Score.of(accepts(unwrap ? withoutFence(input.answer()) : input.answer(), check));
     }
 
     private static String withoutFence(String text) {

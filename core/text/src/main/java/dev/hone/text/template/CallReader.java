@@ -1,0 +1,94 @@
+package dev.hone.text.template;
+
+import module java.base;
+import dev.hone.text.Message;
+import tools.jackson.databind.JsonNode;
+
+/** Finds the tool calls in the part of a reply that follows the reasoning. */
+final class CallReader {
+    private static final String MALFORMED = "the tool call is malformed: write it in the format of the instructions";
+
+    private final List<CallFormat> formats;
+    private final Map<String, JsonNode> tools;
+    private final List<String> begins;
+
+    /** @param text without the calls; the whole text if there is a problem */
+    record Result(String text, List<Message.Call> calls, Optional<String> problem) {
+        static Result text(String text) { return new Result(text, List.of(), Optional.empty()); }
+    }
+
+    /** @param tools parameter schemas by name */
+    CallReader(List<CallFormat> formats, Map<String, JsonNode> tools) {
+        this.formats = formats;
+        this.tools = tools;
+        this.begins = formats.stream().filter(format -> !format.isBare()).map(CallFormat::begin).distinct().toList();
+    }
+
+    /**
+     * The number of characters that cannot belong to a call or to the whitespace before it.
+     *
+     * @param first whether the text is the start of the answer
+     */
+    int certain(StringBuilder text, boolean first) {
+        if (formats.isEmpty()) { return text.length(); }
+        int start = Marks.afterSpaces(text, 0);
+        if (first && start < text.length() && formats.stream()
+                .anyMatch(format -> format.isBare() && format.mayBegin(text, start, tools.keySet()))) {
+            return 0;
+        }
+        int begin = Marks.indexOfAny(text, begins, 0);
+        int certain = begin >= 0 ? begin : Marks.beforePrefix(text, begins);
+        while (certain > 0 && Character.isWhitespace(text.charAt(certain - 1))) { certain--; }
+        return certain;
+    }
+
+    /** @param first whether the text is the start of the answer */
+    Result read(String text, boolean first) {
+        StringBuilder searched = new StringBuilder(text);
+        List<String> pieces = new ArrayList<>();
+        List<Message.Call> calls = new ArrayList<>();
+        int from = 0;
+        int at = first ? 0 : Marks.indexOfAny(searched, begins, 0);
+        while (at >= 0) {
+            List<CallFormat> candidates = candidates(text, at, first && at == 0);
+            Optional<CallFormat.Found> found = longest(candidates, text, at);
+            if (found.isPresent()) {
+                pieces.add(text.substring(from, at));
+                calls.addAll(found.get().calls());
+                from = found.get().end();
+            } else if (isMeantAsCall(candidates, text, at)) {
+                return new Result(text, List.of(), Optional.of(MALFORMED));
+            }
+            at = Marks.indexOfAny(searched, begins, Math.max(from, at + 1));
+        }
+        if (calls.isEmpty()) { return Result.text(text); }
+        Optional<String> unknown = calls.stream().map(Message.Call::name).filter(name -> !tools.containsKey(name))
+                .findFirst().map(name -> "there is no tool " + name + ", expected one of " + tools.keySet());
+        if (unknown.isPresent()) { return new Result(text, List.of(), unknown); }
+        pieces.add(text.substring(from));
+        return new Result(joined(pieces, first), calls, Optional.empty());
+    }
+
+    private List<CallFormat> candidates(String text, int at, boolean start) {
+        return formats.stream().filter(format -> format.isBare() ? start : text.startsWith(format.begin(), at))
+                .toList();
+    }
+
+    private Optional<CallFormat.Found> longest(List<CallFormat> candidates, String text, int at) {
+        return candidates.stream().flatMap(format -> format.read(text, at, tools).stream())
+                .max(Comparator.comparingInt(CallFormat.Found::end));
+    }
+
+    private boolean isMeantAsCall(List<CallFormat> candidates, String text, int at) {
+        return candidates.stream().anyMatch(format -> format.isMeantAsCall(text, at, tools));
+    }
+
+    /** The text before, between and after the calls, each piece on its own line. */
+    private static String joined(List<String> pieces, boolean first) {
+        StringBuilder text = new StringBuilder(pieces.getFirst().stripTrailing());
+        for (String piece : pieces.subList(1, pieces.size())) {
+            if (!piece.isBlank()) { text.append(first && text.isEmpty() ? "" : "\n").append(piece.strip()); }
+        }
+        return text.toString();
+    }
+}
