@@ -7,6 +7,7 @@ import dev.hone.model.hub.Models;
 import dev.hone.rollout.GenerationConfig;
 import dev.hone.rollout.ModelText;
 import dev.hone.rollout.PromptTokens;
+import dev.hone.rollout.ReplyDecoder;
 import dev.hone.rollout.RolloutEngine;
 import dev.hone.rollout.StoppingCriteria;
 import dev.hone.rollout.sampling.Sampling;
@@ -19,6 +20,7 @@ import dev.hone.text.tokenizer.Tokenizer;
 final class LocalJudge implements Judge {
     private final Decoder model;
     private final Tokenizer tokenizer;
+    private final ReplyDecoder decoder;
     private final PromptEncoder prompts;
     private final GenerationConfig greedy;
 
@@ -28,6 +30,7 @@ final class LocalJudge implements Judge {
         if (text.template().isEmpty()) {
             throw new ModelException(folder + " has no chat template: expected a chat model as judge");
         }
+        decoder = text.replies();
         prompts = new PromptEncoder(tokenizer, text.template());
         greedy = new GenerationConfig(longest, 1, new Sampling(1, 1, 1, 0, 1, 0),
                 StoppingCriteria.at(text.endTokens()));
@@ -47,7 +50,7 @@ final class LocalJudge implements Judge {
         }
         if (!read.isEmpty()) {
             new RolloutEngine(model, tokenizer::decodeWithoutSpecialTokens).generate(read, greedy)
-                    .forEach(rollout -> replies.put(rollout.prompt(), Reply.of(rollout.text().orElse(""))));
+                    .forEach(rollout -> replies.put(rollout.prompt(), Reply.of(decoder.read(rollout).answer())));
         }
         return List.copyOf(replies.values());
     }

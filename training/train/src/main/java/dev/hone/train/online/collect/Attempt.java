@@ -6,14 +6,17 @@ import dev.hone.reward.BatchReward;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.Score;
+import dev.hone.rollout.ReplyDecoder;
 import dev.hone.rollout.Rollout;
 import dev.hone.rollout.StopReason;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
+import dev.hone.text.data.Passage;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.text.encode.Encoded;
 import dev.hone.text.encode.Example;
 import dev.hone.text.encode.Packer;
+import dev.hone.text.template.ReplyParts;
 import dev.hone.text.tokenizer.TokenSet;
 import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.train.data.PromptRow;
@@ -44,10 +47,7 @@ public record Attempt(List<Rollout> rows, Optional<Score> reward, String turns, 
         boolean known = replies.size() == episode.turns().stream().filter(turn -> turn.role() == Role.ASSISTANT)
                 .count();
         List<Map<String, Object>> turns = episode.turns().stream().map(turn -> {
-            Map<String, Object> json = new LinkedHashMap<>();
-            json.put("role", turn.role().text());
-            json.put("content", turn.content());
-            json.putAll(new TreeMap<>(turn.extras()));
+            Map<String, Object> json = turn.toMap();
             if (known && turn.role() == Role.ASSISTANT) { json.put(TRAINED, replies.removeFirst()); }
             return json;
         }).toList();
@@ -89,18 +89,30 @@ public record Attempt(List<Rollout> rows, Optional<Score> reward, String turns, 
         }).toList();
     }
 
-    /** The input of the rewards. For an episode, this is the last reply, with the earlier turns in the context. */
-    RewardInput input(PromptRow prompt) {
-        List<Message> asked = prompt.prompt().messages();
-        RewardInput input = RewardInput.of(asked, whole(), facts(prompt.prompt().fields())).after(prompt.opening());
+    /**
+     * The input of the rewards. For an episode, this is the last reply, with the earlier turns in the context.
+     *
+     * @param replies reads completions; empty if the policy has no tokenizer
+     */
+    RewardInput input(PromptRow row, Optional<ReplyDecoder> replies) {
+        Passage prompt = row.prompt().prompt();
+        Map<String, String> facts = facts(row.prompt().fields());
         List<Message> transcript = messages();
+        if (transcript.isEmpty() && replies.isPresent()) {
+            return RewardInput.of(prompt, whole(), facts, replies.get());
+        }
+        List<Message> asked = row.prompt().messages();
+        RewardInput input = RewardInput.of(asked, whole(), facts);
         if (transcript.isEmpty()) { return input; }
         int last = transcript.size() - 1;
         while (last > 0 && transcript.get(last).role() != Role.ASSISTANT) { last--; }
+        Message reply = transcript.get(last);
+        // only a malformed reply gets a tool's message without having a call
+        boolean malformed = !reply.hasToolCalls() && transcript.getLast().role() == Role.TOOL;
         return new RewardInput(Stream.concat(asked.stream(), transcript.subList(0, last).stream()).toList(),
-                input.prompt(),
-                transcript.get(last).content(), input.completionIds(), input.logProbs(), input.stop(), input.facts(),
-                input.sample(), "");
+                input.prompt(), reply.content(), input.completionIds(), input.logProbs(), input.stop(), facts,
+                input.sample(), "", new ReplyParts(reply.reasoning(), reply.content(), reply.toolCalls(),
+                        Optional.of("the tool call is malformed").filter(any -> malformed)));
     }
 
     private Map<String, String> facts(Map<String, String> columns) {

@@ -4,7 +4,6 @@ import module java.base;
 import dev.hone.environment.EpisodeSource;
 import dev.hone.environment.Policy;
 import dev.hone.environment.Task;
-import dev.hone.tensor.collective.Collective;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.RewardScores;
 import dev.hone.reward.Rewards;
@@ -14,6 +13,7 @@ import dev.hone.rollout.PromptTokens;
 import dev.hone.rollout.Rollout;
 import dev.hone.rollout.StoppingCriteria;
 import dev.hone.rollout.sampling.AllowedTokens;
+import dev.hone.tensor.collective.Collective;
 import dev.hone.text.data.Passage;
 import dev.hone.train.data.Microbatches;
 import dev.hone.train.data.ModelPlacement;
@@ -191,7 +191,9 @@ public record RolloutCollector(Writer writer, Optional<Player> player, Drawing d
             List<RewardInput> own = new ArrayList<>();
             for (int place : judges.peers().share(IntStream.range(0, prompts.size()).boxed().toList())) {
                 for (Attempt attempt : attempts.subList(place * samples, (place + 1) * samples)) {
-                    if (attempt.failure().isEmpty()) { own.add(attempt.input(prompts.get(place))); }
+                    if (attempt.failure().isEmpty()) {
+                        own.add(attempt.input(prompts.get(place), drawing.stop().replies()));
+                    }
                 }
             }
             List<Judged> judged = own.isEmpty() ? List.of() : List.of(judged(own));
