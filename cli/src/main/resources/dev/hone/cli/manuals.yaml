@@ -24,7 +24,8 @@ help:
 
     Environment variables: HONE_JAVA_HOME (JDK), HONE_HEAP (Java heap, such as 4g), HONE_JAVA_OPTS (other JVM
     options), HONE_BUILD_OPTS (Maven options of the build, such as -Pcuda), HONE_DEBUG=1 (stack traces of all
-    errors), HF_HOME, HF_TOKEN, HF_HUB_OFFLINE and others for the hub (docs/hub.md).
+    errors), HONE_CLASSPATH (jars with plug-ins, docs/java.md), HF_HOME, HF_TOKEN, HF_HUB_OFFLINE and others for the
+    hub (docs/hub.md).
   examples: []
   # Sections of the command list; other commands follow under "Other".
   sections:
@@ -167,6 +168,13 @@ rewarded:
   examples:
     - hone {name} --model models/chat --data questions.jsonl --out runs/{name} --reward numeric_match{flags}
     - hone {name} --model models/chat --data questions.jsonl --out runs/{name} --reward_model runs/reward/model{flags}
+
+plug-in:
+  usage: '[config.yaml] --model DIR --data FILE --out DIR [--key value …]'
+  purpose: |
+    Trains with the objective of a plug-in (docs/java.md). Output files and --resume are the same as for hone sft.
+  examples:
+    - hone {name} --model models/chat --data rows.jsonl --out runs/{name}
 
 train:
   summary: choose the training method from the data and settings, and train

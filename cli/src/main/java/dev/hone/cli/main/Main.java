@@ -96,26 +96,29 @@ public final class Main {
     private static int dispatch(List<String> args, Terminal terminal) {
         String first = args.isEmpty() ? "help" : args.getFirst();
         List<String> rest = args.stream().skip(1).toList();
+        Commands commands = PluginCommands.addedTo(COMMANDS);
         switch (first) {
             case "help", "--help", "-h" -> terminal.out().print(
-                    rest.isEmpty() ? COMMANDS.help() : COMMANDS.help(rest.getFirst(), terminal.width()));
+                    rest.isEmpty()
+                            ? commands.help() + PluginCommands.help(COMMANDS)
+                            : commands.help(rest.getFirst(), terminal.width()));
             case "version", "--version", "-V" -> terminal.result("hone " + RunManifest.version()
                     + RunManifest.commit().map(commit -> " (" + commit + ")").orElse(""));
             default -> {
-                Command named = COMMANDS.require(first);
+                Command named = commands.require(first);
                 if (!rest.contains("--help") && !rest.contains("-h")) {
-                    Command command = named.meant(rest, COMMANDS, terminal::note);
+                    Command command = named.meant(rest, commands, terminal::note);
                     Config config = command.reader().parse(command.own(rest), command.bare(rest));
                     config.notes().forEach(terminal::note);
                     ReadFiles.requireApart(config.toMap());
                     if (command instanceof StageCommand stage) { stage.require(config); }
                     Config here = Models.names(terminal::note).resolve(config);
                     List<String> words = Stream.concat(Stream.of(command.name()), rest.stream()).toList();
-                    int code = command.run(new Command.Call(here, words, COMMANDS), terminal);
+                    int code = command.run(new Command.Call(here, words, commands), terminal);
                     config.later().forEach(terminal::note);
                     return code;
                 }
-                terminal.out().print(COMMANDS.help(first, terminal.width()));
+                terminal.out().print(commands.help(first, terminal.width()));
             }
         }
         return 0;

@@ -2,6 +2,7 @@ package dev.hone.objective.registry;
 
 import module java.base;
 import dev.hone.config.ConfigReader;
+import dev.hone.config.Plugins;
 import dev.hone.objective.Objective;
 import dev.hone.objective.advantage.Advantage.BatchNormalized;
 import dev.hone.objective.advantage.Selection.BestOfN;
@@ -168,9 +169,20 @@ public final class Objectives {
     /** Objectives on rewards. */
     public static List<Entry> online() { return ONLINE; }
 
-    /** Finds an objective on labelled data or on rewards. */
+    /** Finds an objective on labelled data or on rewards, or an {@link ObjectivePlugin}. */
     public static Optional<Entry> find(String name) {
-        return commands().stream().filter(entry -> entry.name().equals(name)).findFirst();
+        List<String> names = commands().stream().map(Entry::name).toList();
+        return names.contains(name)
+                ? Optional.of(commands().get(names.indexOf(name)))
+                : Optional.ofNullable(Plugins.load(ObjectivePlugin.class, names).get(name)).map(Objectives::entry);
+    }
+
+    /** @throws dev.hone.config.PluginException if the plug-in's record is not an {@link Objective} */
+    public static Entry entry(ObjectivePlugin plugin) {
+        if (!Objective.class.isAssignableFrom(plugin.type())) {
+            throw Plugins.refuse(plugin, "has the type " + plugin.type().getName() + ", expected an Objective.");
+        }
+        return new Entry(plugin.name(), plugin.type(), plugin.summary(), List.copyOf(plugin.extraSettings()));
     }
 
     /** The type of an objective's inputs, that is, the type argument of {@link Objective}. */
