@@ -72,7 +72,7 @@ public final class ScoreConfig {
      * The label names from {@code id2label}, or Hugging Face's default names {@code LABEL_0}, {@code LABEL_1} and so
      * on.
      */
-    static List<String> names(HubConfig config, int labels) {
+    public static List<String> names(HubConfig config, int labels) {
         JsonNode names = config.json().path(LABELS);
         return IntStream.range(0, labels).mapToObj(label -> {
             JsonNode name = names.path(Integer.toString(label));

@@ -19,6 +19,7 @@ import dev.hone.model.head.ScoreConfig;
 import dev.hone.model.layer.Quantisation;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
+import dev.hone.tensor.autograd.Parameter;
 import dev.hone.text.tokenizer.EndTokenFiles;
 import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.text.tokenizer.Vocabulary;
@@ -112,6 +113,14 @@ public final class Models {
      * @throws ModelException if the adapter does not fit the base or consists of virtual tokens
      */
     public static void merge(Path adapter, Path base, Path out, ModelFolder.Format format) {
+        merge(adapter, base, out, format, Quantisation.NONE);
+    }
+
+    /**
+     * As {@link #merge(Path, Path, Path, ModelFolder.Format)}, into the dequantised weights. With the quantisation of a
+     * QLoRA run, the result is the model that the run has trained.
+     */
+    public static void merge(Path adapter, Path base, Path out, ModelFolder.Format format, Quantisation codes) {
         Adapter.requireMergeable(Adapter.spec(adapter));
         boolean scores = AdapterFolder.scores(adapter);
         OptionalInt tokens = OptionalInt.empty();
@@ -123,12 +132,12 @@ public final class Models {
             Path grown = out.resolveSibling(out.getFileName() + ".base");
             try {
                 NewModel.resize(base, tokens.getAsInt(), grown, ModelFolder.Format.of(DType.FLOAT32));
-                save(adapter, grown, out, format);
+                save(adapter, grown, out, format, codes);
             } finally {
                 HubFolder.remove(grown);
             }
         } else {
-            save(adapter, base, out, format);
+            save(adapter, base, out, format, codes);
         }
         HubFolder.copyCompanions(base, out);
         HubFolder.copyCompanions(adapter, out);
@@ -138,11 +147,11 @@ public final class Models {
         }
     }
 
-    private static void save(Path adapter, Path base, Path out, ModelFolder.Format format) {
+    private static void save(Path adapter, Path base, Path out, ModelFolder.Format format, Quantisation codes) {
         try (Model model = AdapterFolder.scores(adapter)
-                ? reward(adapter, base, DType.FLOAT32, Device.CPU)
-                : with(restored(Decoder.load(base, DType.FLOAT32, Device.CPU), adapter), adapter)) {
-            ModelFolder.save(model, out, format);
+                ? reward(adapter, base, head -> RewardModel.start(base, head, DType.FLOAT32, Device.CPU, codes))
+                : with(restored(Decoder.load(base, DType.FLOAT32, Device.CPU, codes), adapter), adapter)) {
+            ModelFolder.saveDequantised(model, out, format, Parameter::value);
         }
     }
 
