@@ -138,6 +138,18 @@ class LauncherTest {
     }
 
     @Test
+    void furtherJarsFollowTheOwnOnes() throws Exception {
+        environment.put("HONE_JAVA_HOME", jdk("jdk", "25.0.3").toString());
+        Path jar = Files.createFile(root.resolve("my rewards.jar"));
+        environment.put("HONE_CLASSPATH", jar + "::" + root + "/*");
+        assertThat(hone("help").out()).contains("/library.jar:" + jar + ":" + root + "/*>");
+        environment.put("HONE_CLASSPATH", jar + ":" + root + "/absent.jar");
+        Ran ran = hone("help");
+        assertThat(ran.code()).isEqualTo(2);
+        assertThat(ran.err()).contains("HONE_CLASSPATH names " + root + "/absent.jar, which does not exist");
+    }
+
+    @Test
     void aNamedFolderThatIsNoSuitableJdkIsAMistake() throws Exception {
         environment.put("JAVA_HOME", jdk("good", "25").toString());
         environment.put("HONE_JAVA_HOME", jdk("old", "21.0.1").toString());
