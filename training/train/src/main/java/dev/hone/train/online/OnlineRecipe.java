@@ -125,7 +125,7 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
     RolloutCollectors collectors(Run run, Decoder policy) {
         Judges judges = run.frozen(() -> Judges.open(settings, given,
                 new Models.Resident(policy, opening.weights())));
-        StoppingCriteria stop = new StoppingCriteria(text.modelText().endTokens(), rollouts.stopStrings());
+        StoppingCriteria stop = text.modelText().stop(rollouts.stopStrings());
         episodes.ifPresent(each -> run.own(each.source()));
         return RolloutCollectors.of(run, rollouts, text.words(), stop, judges, settings.training().seed(), episodes);
     }
