@@ -105,7 +105,8 @@ record TokenChooser(int version) {
             if (constraint == LogitsProcessor.NONE) { continue; }
             guarded(row, () -> {
                 LogitsProcessor.Written written = row.written(guide.map(all -> all.row(i)));
-                choices[i] = row.rules().sampler().choose(constraint.scores(policy.row(i), written),
+                float[] own = constraint.scores(policy.row(i), written);
+                choices[i] = row.rules().sampler().choose(own, constraint.biased(own, written),
                         row.question(constraint.allowed(written)));
             });
         }

@@ -54,6 +54,10 @@ public record ChatRequest(List<Message> messages, List<Map<String, Object>> tool
         return new ChatRequest(messages, other, chosen, schema, continues, variables, options);
     }
 
+    public ChatRequest with(ReplyOptions other) {
+        return new ChatRequest(messages, tools, choice, schema, continues, variables, other);
+    }
+
     /** Requires a JSON reply that matches a schema. */
     public ChatRequest withSchema(JsonNode other) {
         return new ChatRequest(messages, tools, choice, Optional.of(other), continues, variables, options);

@@ -2,13 +2,16 @@ package dev.hone.rollout.chat;
 
 import module java.base;
 import dev.hone.rollout.constraint.ForcedCall;
+import dev.hone.rollout.constraint.GbnfGrammar;
 import dev.hone.rollout.constraint.Grammar;
 import dev.hone.rollout.constraint.GrammarConstraint;
 import dev.hone.rollout.constraint.JsonSchema;
+import dev.hone.rollout.constraint.RegexGrammar;
 import dev.hone.rollout.constraint.TokenTexts;
 import dev.hone.text.template.ChatTemplate;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Creates and caches the constraints of requests. Requests with the same schema and tools share one. */
 final class Constraints {
@@ -33,23 +36,48 @@ final class Constraints {
         this.template = template;
     }
 
-    /** @throws IllegalArgumentException if a schema is invalid or not supported */
-    synchronized Chosen of(ChatRequest request) {
+    /** @throws IllegalArgumentException if a schema or a format is invalid or not supported */
+    Chosen of(ChatRequest request) {
+        if (request.schema().isPresent() && request.options().format().isPresent()) {
+            throw new IllegalArgumentException("the request has a schema and another format, expected one of them");
+        }
+        Optional<TextFormat> format = request.schema().<TextFormat>map(TextFormat.Json::new)
+                .or(request.options()::format);
         boolean forced = request.choice().kind() == ChatRequest.ToolChoice.Kind.REQUIRED;
-        if (!forced && request.schema().isEmpty()) { return Chosen.NONE; }
         boolean tools = !request.tools().isEmpty() && request.choice().kind() != ChatRequest.ToolChoice.Kind.NONE;
-        String key = JSON
-                .writeValueAsString(List.of(request.schema(), tools ? request.tools() : List.of(), request.choice()));
-        Chosen known = kept.get(key);
-        if (known != null) { return known; }
-        Chosen made = forced || tools
-                ? withCalls(request, forced)
-                : compiled(JsonSchema.grammar(request.schema().orElseThrow()), "");
-        kept.put(key, made);
-        return made;
+        if (!forced && (!tools || format.isEmpty())) { return of(format); }
+        return kept(List.of(format.toString(), request.tools(), request.choice()),
+                () -> withCalls(request, forced, format));
     }
 
-    private Chosen withCalls(ChatRequest request, boolean forced) {
+    /** The constraint of a reply without tool calls. */
+    Chosen of(Optional<TextFormat> format) {
+        return format.map(each -> kept(List.of(each.getClass().getName(), each), () -> compiled(grammar(each), "")))
+                .orElse(Chosen.NONE);
+    }
+
+    private synchronized Chosen kept(List<?> key, Supplier<Chosen> maker) {
+        return kept.computeIfAbsent(JSON.writeValueAsString(key), _ -> maker.get());
+    }
+
+    private Grammar grammar(TextFormat format) {
+        return switch (format) {
+            case TextFormat.Json json -> spaced(JsonSchema.grammar(json.schema()));
+            case TextFormat.Regex regex -> exact(RegexGrammar.text(regex.pattern()));
+            case TextFormat.Choice choice -> exact(Grammar.choice(choice.texts().stream().map(Grammar::text).toList()));
+            case TextFormat.Gbnf gbnf -> exact(GbnfGrammar.of(gbnf.rules()));
+        };
+    }
+
+    /** Allows a space at the start, because some tokenizers write it before every text. */
+    private static Grammar spaced(Grammar grammar) {
+        return Grammar.sequence(Grammar.optional(Grammar.text(" ")), grammar);
+    }
+
+    /** Allows the space only if it does not become part of the reply. */
+    private Grammar exact(Grammar grammar) { return texts.get().dropsFirstSpace() ? spaced(grammar) : grammar; }
+
+    private Chosen withCalls(ChatRequest request, boolean forced, Optional<TextFormat> format) {
         Map<String, JsonNode> parameters = new LinkedHashMap<>(parameters(request.tools()));
         request.choice().name().ifPresent(name -> parameters.keySet().removeIf(other -> !other.equals(name)));
         if (parameters.isEmpty()) {
@@ -59,13 +87,13 @@ final class Constraints {
         }
         ForcedCall call = ForcedCall.of(parameters, template);
         return forced
-                ? compiled(call.grammar(), call.begin())
-                : compiled(Grammar.choice(JsonSchema.grammar(request.schema().orElseThrow()),
-                        Grammar.sequence(Grammar.optional(Grammar.text(call.begin())), call.grammar())), "");
+                ? compiled(spaced(call.grammar()), call.begin())
+                : compiled(Grammar.choice(grammar(format.orElseThrow()),
+                        spaced(Grammar.sequence(Grammar.optional(Grammar.text(call.begin())), call.grammar()))), "");
     }
 
     private Chosen compiled(Grammar grammar, String begin) {
-        return new Chosen(Optional.of(new GrammarConstraint.Compiled(grammar, texts.get(), ends)), begin);
+        return new Chosen(Optional.of(GrammarConstraint.Compiled.exactly(grammar, texts.get(), ends)), begin);
     }
 
     /** The parameter schemas of the tools, by tool name. */
@@ -73,9 +101,12 @@ final class Constraints {
         Map<String, JsonNode> parameters = new LinkedHashMap<>();
         for (Map<String, Object> tool : tools) {
             JsonNode function = JSON.valueToTree(tool.getOrDefault("function", tool));
-            parameters.put(function.path("name").asString(""), function.has("parameters")
-                    ? function.get("parameters")
-                    : JSON.readTree("{\"type\":\"object\",\"properties\":{}}"));
+            ObjectNode schema = function.path("parameters").isObject()
+                    ? function.get("parameters").asObject()
+                    : JSON.createObjectNode();
+            if (schema.isEmpty()) { schema.putObject("properties"); }
+            schema.putIfAbsent("type", JSON.stringNode("object")); // arguments are always an object
+            parameters.put(function.path("name").asString(""), schema);
         }
         return parameters;
     }

@@ -2,6 +2,7 @@ package dev.hone.rollout.chat;
 
 import module java.base;
 import dev.hone.rollout.ReportedLogProbs;
+import dev.hone.rollout.sampling.Penalties;
 
 /**
  * Generation settings for replies. Empty values come from the model's {@code generation_config.json}.
@@ -16,11 +17,12 @@ import dev.hone.rollout.ReportedLogProbs;
  * @param samples number of replies
  * @param reported log-probs to return
  * @param adapter name of an adapter, see {@link LocalModel#addAdapter}; empty = the model without it
+ * @param format restricts the text of a reply; empty = any text
  */
 public record ReplyOptions(Optional<Integer> maxTokens, Optional<Double> temperature, Optional<Integer> topK,
         Optional<Double> topP, Optional<Double> minP, Optional<Double> repetitionPenalty, Optional<Long> seed,
         List<String> stop, Set<Integer> stopTokens, boolean ignoreEnd, int minTokens, int samples,
-        ReportedLogProbs reported, Optional<String> adapter) {
+        ReportedLogProbs reported, Optional<String> adapter, Penalties penalties, Optional<TextFormat> format) {
     /** The defaults of the model. */
     public static final ReplyOptions DEFAULT = new ReplyOptions(Optional.empty(), Optional.empty(), Optional.empty(),
             Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), List.of(), Set.of(), false, 0, 1,
@@ -31,28 +33,47 @@ public record ReplyOptions(Optional<Integer> maxTokens, Optional<Double> tempera
         stopTokens = Set.copyOf(stopTokens);
     }
 
+    /** Options without penalties and without a format. */
+    public ReplyOptions(Optional<Integer> maxTokens, Optional<Double> temperature, Optional<Integer> topK,
+            Optional<Double> topP, Optional<Double> minP, Optional<Double> repetitionPenalty, Optional<Long> seed,
+            List<String> stop, Set<Integer> stopTokens, boolean ignoreEnd, int minTokens, int samples,
+            ReportedLogProbs reported, Optional<String> adapter) {
+        this(maxTokens, temperature, topK, topP, minP, repetitionPenalty, seed, stop, stopTokens, ignoreEnd, minTokens,
+                samples, reported, adapter, Penalties.NONE, Optional.empty());
+    }
+
+    public ReplyOptions withPenalties(Penalties other) {
+        return new ReplyOptions(maxTokens, temperature, topK, topP, minP, repetitionPenalty, seed, stop, stopTokens,
+                ignoreEnd, minTokens, samples, reported, adapter, other, format);
+    }
+
+    public ReplyOptions withFormat(TextFormat other) {
+        return new ReplyOptions(maxTokens, temperature, topK, topP, minP, repetitionPenalty, seed, stop, stopTokens,
+                ignoreEnd, minTokens, samples, reported, adapter, penalties, Optional.of(other));
+    }
+
     public ReplyOptions withMaxTokens(int tokens) {
         return new ReplyOptions(Optional.of(tokens), temperature, topK, topP, minP, repetitionPenalty, seed, stop,
-                stopTokens, ignoreEnd, minTokens, samples, reported, adapter);
+                stopTokens, ignoreEnd, minTokens, samples, reported, adapter, penalties, format);
     }
 
     public ReplyOptions withTemperature(double value) {
         return new ReplyOptions(maxTokens, Optional.of(value), topK, topP, minP, repetitionPenalty, seed, stop,
-                stopTokens, ignoreEnd, minTokens, samples, reported, adapter);
+                stopTokens, ignoreEnd, minTokens, samples, reported, adapter, penalties, format);
     }
 
     public ReplyOptions withSeed(long value) {
         return new ReplyOptions(maxTokens, temperature, topK, topP, minP, repetitionPenalty, Optional.of(value), stop,
-                stopTokens, ignoreEnd, minTokens, samples, reported, adapter);
+                stopTokens, ignoreEnd, minTokens, samples, reported, adapter, penalties, format);
     }
 
     public ReplyOptions withStop(String... texts) {
         return new ReplyOptions(maxTokens, temperature, topK, topP, minP, repetitionPenalty, seed, List.of(texts),
-                stopTokens, ignoreEnd, minTokens, samples, reported, adapter);
+                stopTokens, ignoreEnd, minTokens, samples, reported, adapter, penalties, format);
     }
 
     public ReplyOptions withAdapter(String name) {
         return new ReplyOptions(maxTokens, temperature, topK, topP, minP, repetitionPenalty, seed, stop, stopTokens,
-                ignoreEnd, minTokens, samples, reported, Optional.of(name));
+                ignoreEnd, minTokens, samples, reported, Optional.of(name), penalties, format);
     }
 }

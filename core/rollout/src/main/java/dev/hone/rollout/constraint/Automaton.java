@@ -43,13 +43,16 @@ final class Automaton {
     final class State {
         private final List<Stack> ways;
         private final boolean mayEnd;
-        private final @Nullable State[] next = new State[BYTES];
-        private final boolean[] known = new boolean[BYTES];
+        /** Both are empty if the state does not cache its successors. */
+        private final @Nullable State[] next;
+        private final boolean[] known;
         private @Nullable TokenSet tokens;
 
-        State(Way way) {
+        State(Way way, boolean caches) {
             this.ways = List.copyOf(way.ways);
             this.mayEnd = way.mayEnd;
+            this.next = new State[caches ? BYTES : 0];
+            this.known = new boolean[caches ? BYTES : 0];
         }
 
         /** Whether the text is complete. */
@@ -61,6 +64,7 @@ final class Automaton {
         /** The state after one more byte; null if the byte is not allowed. */
         @Nullable
         State after(int value) {
+            if (known.length == 0) { return step(this, value); }
             if (!known[value]) {
                 next[value] = step(this, value);
                 known[value] = true;
@@ -76,6 +80,16 @@ final class Automaton {
     }
 
     State start() { return start; }
+
+    /** Whether the grammar matches a whole text. */
+    boolean matches(String text) {
+        State state = start;
+        for (byte value : text.getBytes(StandardCharsets.UTF_8)) {
+            state = state.after(Byte.toUnsignedInt(value));
+            if (state == null) { return false; }
+        }
+        return state.mayEnd;
+    }
 
     /** The allowed next tokens. The vocabulary must be the same in each call. */
     TokenSet tokens(State state, TokenTexts vocabulary) {
@@ -97,7 +111,7 @@ final class Automaton {
     }
 
     private @Nullable State step(State from, int value) {
-        if (states.size() > MOST_STATES) { forget(); }
+        if (states.size() > MOST_STATES || stacks.size() > MOST_PARTS) { forget(); }
         List<Optional<Stack>> found = new ArrayList<>();
         for (Stack way : from.ways) {
             Grammar rest = ((Grammar.Terminal) way.top).after(value);
@@ -126,11 +140,12 @@ final class Automaton {
             if (!seen.add(stack) || impossible.contains(stack.top)) { continue; }
             if (seen.size() > MOST_WAYS) {
                 throw new IllegalArgumentException("the constraint has more than " + MOST_WAYS + " alternatives at one"
-                        + " position: simplify the schema");
+                        + " position: simplify it, and avoid rules that begin with themselves");
             }
             switch (stack.top) {
                 case Grammar.Empty _ -> open.push(stack.below);
                 case Grammar.Reference reference -> open.push(Optional.of(stack(reference.target(), stack.below)));
+                case Grammar.Deferred deferred -> open.push(Optional.of(stack(deferred.target(), stack.below)));
                 case Grammar.Choice choice -> choice.ways
                         .forEach(way -> open.push(Optional.of(stack(way, stack.below))));
                 case Grammar.Sequence sequence -> open.push(
@@ -147,6 +162,9 @@ final class Automaton {
                 }
             }
         }
-        return states.computeIfAbsent(new Way(ways, mayEnd), State::new);
+        Way way = new Way(ways, mayEnd);
+        return ways.stream().anyMatch(stack -> stack.top instanceof UniqueList list && list.isOpen())
+                ? new State(way, false) // it depends on the items so far, so it is not reached again
+                : states.computeIfAbsent(way, _ -> new State(way, true));
     }
 }

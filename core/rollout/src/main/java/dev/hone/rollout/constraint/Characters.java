@@ -7,6 +7,7 @@ record Characters(List<Range> ranges) {
     private static final int LAST = 0x10FFFF;
     private static final int BEFORE_SURROGATES = 0xD7FF;
     private static final int BEHIND_SURROGATES = 0xE000;
+    private static final Map<String, Characters> PROPERTIES = new ConcurrentHashMap<>();
     private static final Map<Integer, String> ESCAPES = Map.of((int) '"', "\\\"", (int) '\\', "\\\\", 8, "\\b", 9,
             "\\t", 10,
             "\\n", 12, "\\f", 13, "\\r");
@@ -15,10 +16,31 @@ record Characters(List<Range> ranges) {
     record Range(int from, int to) {}
 
     static final Characters ALL = of(0, LAST);
+    static final Characters SURROGATES = of(BEFORE_SURROGATES + 1, BEHIND_SURROGATES - 1);
     static final Characters DIGITS = of('0', '9');
     static final Characters WORD = of('a', 'z').or(of('A', 'Z')).or(DIGITS).or(of('_', '_'));
     static final Characters SPACES = of(9, 13).or(of(' ', ' '));
     static final Characters LINE_BREAKS = of(10, 10).or(of(13, 13));
+
+    static Characters of(int character) { return of(character, character); }
+
+    /** The characters with a Unicode property, such as {@code L} or {@code Script=Han}; empty for unknown names. */
+    static Optional<Characters> withProperty(String name) {
+        try {
+            Pattern runs = Pattern.compile("\\p{" + (name.contains("=") ? name : "Is" + name) + "}++");
+            return Optional.of(PROPERTIES.computeIfAbsent(name.toLowerCase(Locale.ROOT), _ -> matching(runs)));
+        } catch (PatternSyntaxException unknown) {
+            return Optional.empty();
+        }
+    }
+
+    private static Characters matching(Pattern runs) {
+        StringBuilder all = new StringBuilder();
+        IntStream.rangeClosed(0, LAST).filter(each -> each <= BEFORE_SURROGATES || each >= BEHIND_SURROGATES)
+                .forEach(all::appendCodePoint);
+        return new Characters(runs.matcher(all).results()
+                .map(run -> new Range(all.codePointAt(run.start()), all.codePointBefore(run.end()))).toList());
+    }
 
     static Characters of(int from, int to) { return new Characters(List.of(new Range(from, to))); }
 
@@ -53,11 +75,17 @@ record Characters(List<Range> ranges) {
         return ranges.stream().anyMatch(range -> range.from <= character && character <= range.to);
     }
 
+    /** Matches one of these characters in a plain text. */
+    Grammar inText() {
+        List<Grammar> ways = new ArrayList<>();
+        ranges.forEach(range -> add(range, ways));
+        return Grammar.choice(ways);
+    }
+
     /** Matches one of these characters in a JSON string, with an escape if JSON requires it. */
     Grammar inJson() {
         Characters plain = and(of(0, 0x1F).or(of('"', '"')).or(of('\\', '\\')).not());
-        List<Grammar> ways = new ArrayList<>();
-        plain.ranges.forEach(range -> add(range, ways));
+        List<Grammar> ways = new ArrayList<>(List.of(plain.inText()));
         ESCAPES.forEach((character, escape) -> {
             if (contains(character)) { ways.add(Grammar.text(escape)); }
         });

@@ -24,7 +24,7 @@ public abstract sealed class Grammar {
     static final class Empty extends Grammar {}
 
     /** Matches single bytes. */
-    abstract static sealed class Terminal extends Grammar permits Bytes, Literal, NumberInRange {
+    abstract static sealed class Terminal extends Grammar permits Bytes, Literal, NumberInRange, UniqueList {
         /** The remaining grammar after a byte; null if the byte is not allowed. */
         abstract @Nullable Grammar after(int next);
 
@@ -138,6 +138,19 @@ public abstract sealed class Grammar {
         @Override List<Grammar> parts() { return List.of(target); }
 
         @Override boolean isPossible(Predicate<Grammar> part) { return part.test(target); }
+    }
+
+    /** A grammar that is created at its first use. It and all of its parts must match some text. */
+    static final class Deferred extends Grammar {
+        private final Supplier<Grammar> maker;
+        private @Nullable Grammar target;
+
+        Deferred(Supplier<Grammar> maker) { this.maker = maker; }
+
+        Grammar target() {
+            if (target == null) { target = maker.get(); }
+            return target;
+        }
     }
 
     /** Matches exactly this text. */

@@ -34,9 +34,18 @@ public final class GrammarConstraint implements LogitsProcessor {
          * @throws IllegalArgumentException if the grammar matches no text or is too large
          */
         public Compiled(Grammar grammar, TokenTexts vocabulary, Set<Integer> ends) {
-            this.automaton = new Automaton(Grammar.sequence(Grammar.optional(Grammar.text(" ")), grammar));
+            this(new Automaton(Grammar.sequence(Grammar.optional(Grammar.text(" ")), grammar)), vocabulary, ends);
+        }
+
+        private Compiled(Automaton automaton, TokenTexts vocabulary, Set<Integer> ends) {
+            this.automaton = automaton;
             this.vocabulary = vocabulary;
             this.ends = ends.stream().mapToInt(Integer::intValue).toArray();
+        }
+
+        /** Like the constructor, without the space. */
+        public static Compiled exactly(Grammar grammar, TokenTexts vocabulary, Set<Integer> ends) {
+            return new Compiled(new Automaton(grammar), vocabulary, ends);
         }
 
         private synchronized Automaton.State after(Automaton.State from, int[] ids, int first) {

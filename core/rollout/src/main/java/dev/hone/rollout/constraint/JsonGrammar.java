@@ -32,7 +32,7 @@ final class JsonGrammar {
     static final Grammar CHARACTER = Characters.ALL.inJson();
     static final Grammar STRING = string(repeat(CHARACTER, 0, ANY));
     private static final Grammar.Reference VALUE = new Grammar.Reference();
-    static final Grammar OBJECT = object(EMPTY, members(STRING, VALUE, 0, ANY));
+    static final Grammar OBJECT = object(EMPTY, separated(member(STRING, VALUE), 0, ANY));
     static final Grammar ANY_VALUE = VALUE
             .to(choice(OBJECT, list(VALUE, 0, ANY), STRING, NUMBER, BOOLEAN, NULL));
 
@@ -49,12 +49,8 @@ final class JsonGrammar {
         return sequence(text("{"), choice(none, sequence(SPACE, members, SPACE)), text("}"));
     }
 
-    /** Members of the same kind. This matches at least one member, because {@link #object} handles the empty case. */
-    static Grammar members(Grammar name, Grammar value, int least, int most) {
-        return separated(member(name, value), least, most);
-    }
-
-    private static Grammar separated(Grammar item, int least, int most) {
+    /** At least one item, with commas between the items. */
+    static Grammar separated(Grammar item, int least, int most) {
         return most == 0
                 ? choice()
                 : sequence(item, repeat(sequence(comma(), item), Math.max(0, least - 1), most == ANY ? ANY : most - 1));

@@ -19,27 +19,25 @@ public final class JsonSchema {
 
     private static final int DEPTH = 200;
     private static final Set<String> REFUSED = Set.of("not", "if", "then", "else", "dependentRequired",
-            "dependentSchemas", "dependencies", "patternProperties", "propertyNames", "contains", "multipleOf",
-            "unevaluatedProperties", "unevaluatedItems", "$dynamicRef", "$recursiveRef");
+            "dependentSchemas", "dependencies", "contains", "unevaluatedProperties", "unevaluatedItems",
+            "$dynamicRef", "$recursiveRef");
     /** Keywords whose strictest value applies if schemas are combined; true if the largest value is the strictest. */
     private static final Map<String, Boolean> BOUNDS = Map.ofEntries(Map.entry("minimum", true),
             Map.entry("maximum", false),
             Map.entry("exclusiveMinimum", true), Map.entry("exclusiveMaximum", false), Map.entry("minLength", true),
             Map.entry("maxLength", false), Map.entry("minItems", true), Map.entry("maxItems", false),
             Map.entry("minProperties", true), Map.entry("maxProperties", false));
-    private static final Set<String> NOTES = Set.of("title", "description", "default", "examples", "$schema", "$id",
-            "$comment", "deprecated", "readOnly", "writeOnly", "$defs", "definitions");
-    private static final String TIME = "([01]\\d|2[0-3]):[0-5]\\d:[0-5]\\d(\\.\\d{1,9})?(Z|[+-]([01]\\d|2[0-3]):[0-5]\\d)";
-    private static final String LEAP = "(\\d\\d(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)";
-    private static final String DATE = "(\\d{4}-((0[1-9]|1[0-2])-(0[1-9]|1\\d|2[0-8])|(0[13-9]|1[0-2])-(29|30)|(0[13578]|1[02])-31)|"
-            + LEAP + "-02-29)";
-    private static final Map<String, String> FORMATS = Map.of("date", DATE, "time", TIME, "date-time",
-            DATE + "T" + TIME, "uuid", "[0-9a-f]{8}-([0-9a-f]{4}-){3}[0-9a-f]{12}", "ipv4",
-            "((25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)\\.){3}(25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)", "email",
-            "[A-Za-z0-9_+-]{1,32}(\\.[A-Za-z0-9_+-]{1,32}){0,4}@[A-Za-z0-9]{1,32}(-[A-Za-z0-9]{1,32}){0,4}(\\.[A-Za-z]{2,16}){1,4}");
+    /** Keywords that restrict values, without those of the two tables above. All other keywords are notes. */
+    private static final Set<String> RESTRICTIONS = Set.of("$ref", "allOf", "anyOf", "oneOf", "nullable", "const",
+            "enum", "type", "multipleOf", "pattern", "format", "items", "prefixItems", "additionalItems", "uniqueItems",
+            "properties", "required", "additionalProperties", "patternProperties", "propertyNames");
+    private static final List<String> COMBINATIONS = List.of("$ref", "allOf", "anyOf", "oneOf");
+    private static final int MOST_SCHEMAS = 50_000;
 
     private final JsonNode root;
-    private final Map<String, Grammar> references = new HashMap<>();
+    /** The grammars of schemas that can contain themselves. */
+    private final Map<JsonNode, Grammar> combined = new HashMap<>();
+    private int count;
     private int depth;
 
     private JsonSchema(JsonNode root) { this.root = root; }
@@ -55,29 +53,37 @@ public final class JsonSchema {
         if (schema.isBoolean()) { return schema.booleanValue() ? JsonGrammar.ANY_VALUE : Grammar.choice(); }
         if (!schema.isObject()) { throw refused(path, "is " + schema + ", expected a schema: an object or true"); }
         if (++depth > DEPTH) { throw refused(path, "nests more than " + DEPTH + " schemas"); }
+        if (++count > MOST_SCHEMAS) { throw refused("#", "expands to more than " + MOST_SCHEMAS + " schemas"); }
         try {
-            return read(schema.asObject(), path);
+            if (COMBINATIONS.stream().noneMatch(schema::has)) { return expand(schema.asObject(), path); }
+            Grammar.Reference made = new Grammar.Reference();
+            Grammar known = combined.putIfAbsent(schema, made);
+            return known != null ? known : made.to(expand(schema.asObject(), path));
         } finally {
             depth--;
         }
     }
 
-    private Grammar read(ObjectNode schema, String path) {
+    private Grammar expand(ObjectNode schema, String path) {
+        if (schema.has("not") && schema.get("not").isObject() && isPlain(schema.get("not").asObject())) {
+            return Grammar.choice(); // zod writes this for a missing value
+        }
         for (String keyword : REFUSED) {
-            if (schema.has(keyword)) {
+            if (schema.has(keyword) && !isMet(keyword, schema)) {
                 throw refused(path, "has " + keyword + ", which cannot be enforced during generation: remove it and"
                         + " validate the answer afterwards");
             }
         }
-        if (schema.path("uniqueItems").asBoolean(false)) {
-            throw refused(path,
-                    "has uniqueItems, which cannot be enforced during generation: remove it and validate the answer"
-                            + " afterwards");
+        if (schema.path("nullable").asBoolean(false)) {
+            return Grammar.choice(read(without(schema, "nullable"), path), JsonGrammar.NULL);
         }
-        if (schema.has("$ref")) { return reference(schema, path); }
+        if (schema.has("$ref")) {
+            String name = schema.get("$ref").asString("");
+            return read(isPlain(without(schema, "$ref")) ? target(name, path) : resolved(schema, path), name);
+        }
         if (schema.has("allOf")) {
             ObjectNode whole = without(schema, "allOf");
-            for (JsonNode part : schema.get("allOf")) { whole = merged(whole, resolved(part, path), path); }
+            for (JsonNode part : list(schema, "allOf", path)) { whole = merged(whole, resolved(part, path), path); }
             return read(whole, path);
         }
         for (String keyword : List.of("anyOf", "oneOf")) {
@@ -87,9 +93,6 @@ public final class JsonSchema {
                         way -> isPlain(rest) ? way : merged(rest, resolved(way, path), path));
             }
         }
-        if (schema.path("nullable").asBoolean(false)) {
-            return Grammar.choice(read(without(schema, "nullable"), path), JsonGrammar.NULL);
-        }
         if (schema.has("const")) { return constant(schema.get("const")); }
         if (schema.has("enum")) {
             List<JsonNode> values = list(schema, "enum", path);
@@ -97,6 +100,11 @@ public final class JsonSchema {
                     .anyMatch(type -> isOf(type, value))).map(JsonSchema::constant).toList());
         }
         return Grammar.choice(types(schema, path).stream().map(type -> ofType(type, schema, path)).toList());
+    }
+
+    /** Whether all objects of the grammar satisfy a keyword, because they have only declared properties. */
+    private static boolean isMet(String keyword, ObjectNode schema) {
+        return keyword.equals("unevaluatedProperties") && (schema.has("properties") || schema.has("allOf"));
     }
 
     private Grammar ways(List<JsonNode> ways, String path, UnaryOperator<JsonNode> whole) {
@@ -114,24 +122,21 @@ public final class JsonSchema {
         return Grammar.text(JsonMapper.shared().writeValueAsString(value));
     }
 
-    private Grammar reference(ObjectNode schema, String path) {
-        ObjectNode rest = without(schema, "$ref");
-        if (!isPlain(rest)) { return read(merged(rest, resolved(schema, path), path), path); }
-        String name = schema.get("$ref").asString("");
-        Grammar known = references.get(name);
-        if (known != null) { return known; }
-        Grammar.Reference made = new Grammar.Reference();
-        references.put(name, made);
-        return made.to(read(target(name, path), name));
-    }
-
     private JsonNode target(String name, String path) {
         if (!name.equals("#") && !name.startsWith("#/")) {
-            throw refused(path, "refers to " + name + ", expected a location in the same schema, such as #/$defs/name");
+            return named(root, name).orElseThrow(() -> refused(path,
+                    "refers to " + name + ", expected a location in the same schema, such as #/$defs/name"));
         }
-        JsonNode target = root.at(name.substring(1).replace("%25", "%"));
+        JsonNode target = root.at(URLDecoder.decode(name.substring(1).replace("+", "%2B"), StandardCharsets.UTF_8));
         if (target.isMissingNode()) { throw refused(path, "refers to " + name + ", which the schema does not have"); }
         return target;
+    }
+
+    /** Finds a schema by its id, as Jackson refers to it, or by its anchor. */
+    private static Optional<JsonNode> named(JsonNode node, String name) {
+        boolean same = Stream.of("$id", "id").anyMatch(key -> name.equals(node.path(key).stringValue(null)))
+                || name.equals("#" + node.path("$anchor").stringValue(null));
+        return same ? Optional.of(node) : node.valueStream().flatMap(part -> named(part, name).stream()).findFirst();
     }
 
     /** Replaces the reference of a schema by its target. References in nested schemas are not replaced. */
@@ -141,13 +146,30 @@ public final class JsonSchema {
             if (steps > DEPTH) { throw refused(path, "refers to itself"); }
             ObjectNode rest = without(found.asObject(), "$ref");
             JsonNode target = target(found.get("$ref").asString(""), path);
-            found = isPlain(rest) ? target : merged(rest, resolved(target, path), path);
+            found = isPlain(rest) ? target : merged(resolvedTarget(target, path), rest, path);
         }
         if (!found.isObject()) { throw refused(path, "combines " + found + ", expected schemas that are objects"); }
         return found.asObject();
     }
 
-    private static boolean isPlain(ObjectNode schema) { return NOTES.containsAll(schema.propertyNames()); }
+    private ObjectNode resolvedTarget(JsonNode target, String path) {
+        if (++depth > DEPTH) { throw refused(path, "refers to itself"); }
+        try {
+            return resolved(target, path);
+        } finally {
+            depth--;
+        }
+    }
+
+    private static boolean isNote(String keyword) {
+        return !RESTRICTIONS.contains(keyword) && !BOUNDS.containsKey(keyword) && !REFUSED.contains(keyword);
+    }
+
+    /** Whether a schema allows all values. Jackson marks properties with {@code "required": true}. */
+    private static boolean isPlain(ObjectNode schema) {
+        return schema.properties().stream().allMatch(entry -> isNote(entry.getKey())
+                || entry.getKey().equals("required") && entry.getValue().isBoolean());
+    }
 
     private static ObjectNode without(ObjectNode schema, String keyword) {
         ObjectNode rest = schema.deepCopy();
@@ -164,7 +186,7 @@ public final class JsonSchema {
             String keyword = entry.getKey();
             JsonNode incoming = entry.getValue();
             JsonNode existing = both.get(keyword);
-            if (existing == null || NOTES.contains(keyword) || existing.equals(incoming)) {
+            if (existing == null || isNote(keyword) || existing.equals(incoming)) {
                 both.set(keyword, incoming);
             } else if (BOUNDS.containsKey(keyword)) {
                 boolean larger = incoming.asDouble() > existing.asDouble();
@@ -181,6 +203,10 @@ public final class JsonSchema {
                                         JsonNodeFactory.instance.arrayNode()
                                                 .add(properties.get(property.getKey())).add(property.getValue()))
                                 : property.getValue()));
+            } else if (keyword.equals("allOf") && existing.isArray() && incoming.isArray()) {
+                both.putArray(keyword).addAll(existing.asArray()).addAll(incoming.asArray());
+            } else if (keyword.equals("pattern")) { // a lookahead tests the first pattern
+                both.put(keyword, "^(?=" + anywhere(existing.asString("")) + ")" + anywhere(incoming.asString("")));
             } else if (keyword.equals("additionalProperties")) {
                 both.put(keyword, false);
             } else {
@@ -190,6 +216,10 @@ public final class JsonSchema {
             }
         }
         return both;
+    }
+
+    private static String anywhere(String pattern) {
+        return (pattern.startsWith("^") ? "" : "[\\s\\S]*") + "(?:" + pattern + ")";
     }
 
     /** Rejects two schemas if one forbids a property that the other one declares. */
@@ -206,11 +236,11 @@ public final class JsonSchema {
     private static List<String> types(ObjectNode schema, String path) {
         JsonNode type = schema.path("type");
         List<String> all = List.of("object", "array", "string", "number", "boolean", "null");
-        List<String> found = type.isMissingNode()
+        List<String> found = type.isMissingNode() || type.asString("").equals("any")
                 ? Stream.of(Map.entry("properties", "object"), Map.entry("required", "object"),
                         Map.entry("additionalProperties", "object"), Map.entry("items", "array"),
                         Map.entry("prefixItems", "array"), Map.entry("pattern", "string"),
-                        Map.entry("minLength", "string"),
+                        Map.entry("format", "string"), Map.entry("minLength", "string"),
                         Map.entry("maxLength", "string"), Map.entry("minimum", "number"),
                         Map.entry("maximum", "number"))
                         .filter(each -> schema.has(each.getKey())).map(Map.Entry::getValue).limit(1).toList()
@@ -267,10 +297,18 @@ public final class JsonSchema {
                         .asDouble(Double.POSITIVE_INFINITY);
         Optional<BigDecimal> least = bound(schema, above ? "exclusiveMinimum" : "minimum", path);
         Optional<BigDecimal> most = bound(schema, below ? "exclusiveMaximum" : "maximum", path);
-        return least.isEmpty() && most.isEmpty()
+        Optional<BigDecimal> factor = bound(schema, "multipleOf", path);
+        if (schema.has("multipleOf") && factor.filter(each -> each.signum() > 0).isEmpty()) {
+            throw refused(path + "/multipleOf", "is " + schema.get("multipleOf") + ", expected a number above 0");
+        }
+        if (integer && schema.path("format").asString("").equals("int32")) {
+            least = least.or(() -> Optional.of(BigDecimal.valueOf(Integer.MIN_VALUE)));
+            most = most.or(() -> Optional.of(BigDecimal.valueOf(Integer.MAX_VALUE)));
+        }
+        return least.isEmpty() && most.isEmpty() && factor.isEmpty()
                 ? integer ? JsonGrammar.INTEGER : JsonGrammar.NUMBER
                 : NumberInRange.of(integer, least, above || schema.path("exclusiveMinimum").asBoolean(false), most,
-                        below || schema.path("exclusiveMaximum").asBoolean(false));
+                        below || schema.path("exclusiveMaximum").asBoolean(false), factor);
     }
 
     private static Optional<BigDecimal> bound(ObjectNode schema, String keyword, String path) {
@@ -285,29 +323,77 @@ public final class JsonSchema {
     private static Grammar string(ObjectNode schema, String path) {
         int least = count(schema, "minLength", 0, path);
         int most = count(schema, "maxLength", Grammar.ANY, path);
-        Optional<String> pattern = Optional.ofNullable(schema.get("pattern")).map(node -> node.asString(""))
-                .or(() -> Optional.ofNullable(FORMATS.get(schema.path("format").asString("")))
-                        .map(form -> "^(" + form + ")$"));
-        if (pattern.isEmpty()) { return JsonGrammar.string(Grammar.repeat(JsonGrammar.CHARACTER, least, most)); }
-        if (least > 0 || most != Grammar.ANY) {
-            throw refused(path,
-                    "has both a length limit and a pattern or format, but only one can be enforced: express the length"
-                            + " in a pattern");
+        List<String> patterns = new ArrayList<>();
+        if (schema.has("pattern")) { patterns.add(schema.get("pattern").asString("")); }
+        if (schema.has("format")) {
+            StringFormats.pattern(schema.get("format").asString("")).ifPresent(patterns::add);
+            if (patterns.isEmpty()) { // zod has further formats, and defines each by a pattern
+                throw refused(path + "/format", "is " + schema.get("format") + ", expected a pattern beside it, or one"
+                        + " of " + String.join(", ", StringFormats.names()));
+            }
         }
+        if (patterns.isEmpty()) { return JsonGrammar.string(Grammar.repeat(JsonGrammar.CHARACTER, least, most)); }
         try {
-            return JsonGrammar.string(RegexGrammar.of(pattern.get()));
+            return JsonGrammar.string(RegexGrammar.inJson(patterns, least, most));
         } catch (IllegalArgumentException mistake) {
             throw refused(path + "/pattern", "cannot be enforced: " + mistake.getMessage());
         }
     }
 
     private Grammar array(ObjectNode schema, String path) {
-        List<JsonNode> first = schema.has("prefixItems") ? list(schema, "prefixItems", path) : List.of();
-        Grammar item = schema.has("items") ? read(schema.get("items"), path + "/items") : JsonGrammar.ANY_VALUE;
+        boolean old = schema.path("items").isArray(); // a tuple before draft 2020-12
+        String firstKey = old ? "items" : "prefixItems";
+        String restKey = old ? "additionalItems" : "items";
+        List<JsonNode> first = schema.has(firstKey) ? list(schema, firstKey, path) : List.of();
+        Grammar item = schema.has(restKey)
+                ? read(schema.get(restKey), path + "/" + restKey)
+                : first.isEmpty() || schema.path("minItems").asInt(0) > first.size()
+                        ? JsonGrammar.ANY_VALUE
+                        : Grammar.choice();
         int least = count(schema, "minItems", first.size(), path);
         int most = count(schema, "maxItems", Grammar.ANY, path);
+        if (schema.path("uniqueItems").asBoolean(false)) {
+            if (!first.isEmpty()) { throw refused(path, "has uniqueItems and " + firstKey + ": remove one of them"); }
+            return UniqueList.of(item, least, most);
+        }
         return JsonGrammar.list(IntStream.range(0, first.size())
-                .mapToObj(i -> read(first.get(i), path + "/prefixItems/" + i)).toList(), item, least, most);
+                .mapToObj(i -> read(first.get(i), path + "/" + firstKey + "/" + i)).toList(), item, least, most);
+    }
+
+    /** The grammar of property names that satisfy all of these schemas. */
+    private Grammar name(List<JsonNode> schemas, String path) {
+        ObjectNode all = JsonNodeFactory.instance.objectNode().put("type", "string");
+        all.putArray("allOf").addAll(schemas.stream().filter(JsonNode::isObject).toList());
+        return schemas.contains(JsonNodeFactory.instance.booleanNode(false))
+                ? Grammar.choice()
+                : read(all, path + "/propertyNames");
+    }
+
+    private void requireNames(JsonNode schema, Set<String> names, String path) {
+        if (names.isEmpty()) { return; }
+        Automaton allowed = new Automaton(Grammar.optional(name(List.of(schema), path)));
+        for (String name : names) {
+            if (!allowed.matches(JsonMapper.shared().writeValueAsString(name))) {
+                throw refused(path, "has the property " + name + ", which its propertyNames forbid");
+            }
+        }
+    }
+
+    /** A member of an object without named properties. */
+    private Grammar freeMember(ObjectNode schema, String path) {
+        JsonNode names = schema.path("propertyNames");
+        JsonNode patterns = schema.path("patternProperties");
+        if (patterns.size() > 1) { throw refused(path, "has several patternProperties, expected at most one"); }
+        if (patterns.isObject() && !patterns.isEmpty()) {
+            String pattern = patterns.propertyNames().iterator().next();
+            return JsonGrammar.member(
+                    name(List.of(names, JsonNodeFactory.instance.objectNode().put("pattern", pattern)), path),
+                    read(patterns.get(pattern), path + "/patternProperties"));
+        }
+        Grammar value = schema.has("additionalProperties")
+                ? read(schema.get("additionalProperties"), path + "/additionalProperties")
+                : schema.has("properties") ? Grammar.choice() : JsonGrammar.ANY_VALUE;
+        return JsonGrammar.member(name(List.of(names), path), value);
     }
 
     private Grammar object(ObjectNode schema, String path) {
@@ -318,17 +404,20 @@ public final class JsonSchema {
         JsonNode more = schema.path("additionalProperties");
         Set<String> required = schema.path("required").valueStream().map(name -> name.asString(""))
                 .collect(Collectors.toCollection(LinkedHashSet::new));
+        properties.properties().stream().filter(each -> each.getValue().path("required").booleanValue(false))
+                .forEach(each -> required.add(each.getKey())); // as Jackson writes it
         SequencedSet<String> names = new LinkedHashSet<>(
                 properties.isObject() ? properties.propertyNames() : List.of());
         names.addAll(required);
         int least = count(schema, "minProperties", 0, path);
         int most = count(schema, "maxProperties", Grammar.ANY, path);
+        if (schema.has("patternProperties") && !names.isEmpty()) {
+            throw refused(path, "has patternProperties together with named properties: remove one of them");
+        }
+        if (schema.has("propertyNames")) { requireNames(schema.get("propertyNames"), names, path); }
         if (names.isEmpty()) {
-            boolean closed = more.isBoolean() && !more.booleanValue()
-                    || schema.has("properties") && !schema.has("additionalProperties");
-            Grammar value = more.isObject() ? read(more, path + "/additionalProperties") : JsonGrammar.ANY_VALUE;
-            Grammar some = closed ? Grammar.choice() : JsonGrammar.members(JsonGrammar.STRING, value, least, most);
-            return JsonGrammar.object(least == 0 ? Grammar.EMPTY : Grammar.choice(), some);
+            return JsonGrammar.object(least == 0 ? Grammar.EMPTY : Grammar.choice(),
+                    JsonGrammar.separated(freeMember(schema, path), least, most));
         }
         if (least > required.size() || most != Grammar.ANY && most < names.size()) {
             throw refused(path,

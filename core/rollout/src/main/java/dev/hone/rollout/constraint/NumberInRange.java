@@ -18,13 +18,16 @@ final class NumberInRange extends Grammar.Terminal {
     /** Both bounds are inclusive, in units of the last decimal place. */
     private final BigInteger least;
     private final BigInteger most;
+    /** The number is a multiple of it, in the same units. */
+    private final BigInteger step;
     private final Map<Integer, Grammar> next = new HashMap<>();
 
-    private NumberInRange(String written, boolean integer, BigInteger least, BigInteger most) {
+    private NumberInRange(String written, boolean integer, BigInteger least, BigInteger most, BigInteger step) {
         this.written = written;
         this.integer = integer;
         this.least = least;
         this.most = most;
+        this.step = step;
     }
 
     /**
@@ -32,9 +35,10 @@ final class NumberInRange extends Grammar.Terminal {
      * @param above whether the minimum is excluded
      * @param most maximum, if there is one
      * @param below whether the maximum is excluded
+     * @param factor of which the number is a multiple, if there is one; above 0
      */
     static Grammar of(boolean integer, Optional<BigDecimal> least, boolean above, Optional<BigDecimal> most,
-            boolean below) {
+            boolean below, Optional<BigDecimal> factor) {
         BigDecimal steps = BigDecimal.TEN.pow(integer ? 0 : DECIMALS);
         BigInteger end = BigInteger.TEN.pow(WHOLE_DIGITS).multiply(steps.toBigInteger()).subtract(BigInteger.ONE);
         BigInteger from = least.map(number -> {
@@ -47,8 +51,14 @@ final class NumberInRange extends Grammar.Terminal {
             BigInteger down = scaled.setScale(0, RoundingMode.FLOOR).toBigInteger();
             return below && new BigDecimal(down).compareTo(scaled) == 0 ? down.subtract(BigInteger.ONE) : down;
         }).orElse(end);
-        NumberInRange number = new NumberInRange("", integer, from.max(end.negate()), to.min(end));
+        NumberInRange number = new NumberInRange("", integer, from.max(end.negate()), to.min(end),
+                factor.map(each -> smallestWholeMultiple(each.multiply(steps))).orElse(BigInteger.ONE));
         return number.leads("") ? number : choice();
+    }
+
+    private static BigInteger smallestWholeMultiple(BigDecimal number) {
+        BigDecimal plain = number.setScale(Math.max(0, number.scale()), RoundingMode.UNNECESSARY);
+        return plain.unscaledValue().divide(plain.unscaledValue().gcd(BigInteger.TEN.pow(plain.scale())));
     }
 
     @Override
@@ -59,7 +69,7 @@ final class NumberInRange extends Grammar.Terminal {
             String more = written + (char) digit;
             boolean number = INTEGER.matcher(more).matches() || !integer && DECIMAL.matcher(more).matches();
             return number && leads(more)
-                    ? new NumberInRange(more, integer, least, most)
+                    ? new NumberInRange(more, integer, least, most, step)
                     : choice(); // matches no text, so the number ends here
         }) instanceof NumberInRange number ? number : null;
     }
@@ -77,7 +87,7 @@ final class NumberInRange extends Grammar.Terminal {
     private boolean leads(String text) {
         boolean negative = text.startsWith("-");
         String digits = negative ? text.substring(1) : text;
-        if (digits.isEmpty()) { return negative ? least.signum() < 0 : least.compareTo(most) <= 0; }
+        if (digits.isEmpty()) { return negative ? meets(least, BigInteger.ONE.negate()) : meets(least, most); }
         int point = digits.indexOf('.');
         if (point >= 0) {
             int left = DECIMALS - (digits.length() - point - 1);
@@ -99,5 +109,8 @@ final class NumberInRange extends Grammar.Terminal {
         return negative ? meets(last.negate(), first.negate()) : meets(first, last);
     }
 
-    private boolean meets(BigInteger from, BigInteger to) { return from.max(least).compareTo(to.min(most)) <= 0; }
+    private boolean meets(BigInteger from, BigInteger to) {
+        BigInteger last = to.min(most);
+        return from.max(least).compareTo(last.subtract(last.mod(step))) <= 0;
+    }
 }

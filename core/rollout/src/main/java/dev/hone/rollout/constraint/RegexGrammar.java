@@ -1,40 +1,84 @@
 package dev.hone.rollout.constraint;
 
 import module java.base;
+import dev.hone.rollout.constraint.Regexes.Regex;
 
 /**
- * Converts a regular expression in a JSON schema to a grammar of JSON strings. It supports classes, groups,
- * alternatives, repetitions, and anchors at the ends. Without anchors, the expression can match any part of the string,
- * as JSON Schema defines it.
+ * Converts regular expressions to grammars. It supports classes, Unicode properties, groups, alternatives, repetitions,
+ * anchors and lookaheads.
  */
-final class RegexGrammar {
+public final class RegexGrammar {
+    private static final int LONGEST = 4_000;
     private static final int MOST_REPETITIONS = 10_000;
     private static final int DEPTH = 50;
-    private static final Grammar ANYTHING = Grammar.repeat(JsonGrammar.CHARACTER, 0, Grammar.ANY);
+    private static final Pattern GROUP_NAME = Pattern.compile("P?<[A-Za-z_]\\w*>");
+    private static final Pattern COUNTS = Pattern.compile("\\{(\\d{1,5})(,?)(\\d{0,5})}");
 
+    private final Regexes regexes;
     private final String source;
     private int at;
     private int depth;
+    /** Whether a character can precede the current position. */
+    private boolean begun;
+    private boolean anchored;
 
-    private RegexGrammar(String source) { this.source = source; }
+    /**
+     * A part of an expression.
+     *
+     * @param before returns the part followed by the whole rest of the text
+     * @param asserts whether it depends on this rest, as {@code $} and lookaheads do
+     */
+    private record Part(UnaryOperator<Regex> before, boolean asserts) {}
 
-    /** @throws IllegalArgumentException if the expression is invalid or not supported */
-    static Grammar of(String source) {
-        RegexGrammar reader = new RegexGrammar(source);
-        List<Grammar> ways = new ArrayList<>();
+    private RegexGrammar(Regexes regexes, String source) {
+        this.regexes = regexes;
+        this.source = source;
+    }
+
+    /**
+     * Matches the plain texts that the expression matches as a whole.
+     *
+     * @throws IllegalArgumentException if the expression is invalid or not supported
+     */
+    public static Grammar text(String source) {
+        Regexes regexes = new Regexes();
+        return regexes.grammar(new RegexGrammar(regexes, source).read(regexes.empty), Characters::inText);
+    }
+
+    /**
+     * Matches the contents of JSON strings that fit all expressions and a length. Without anchors, an expression can
+     * match any part of the string, as JSON Schema defines it.
+     *
+     * @param most maximum number of characters, or {@link Grammar#ANY}
+     * @throws IllegalArgumentException if an expression is invalid or not supported
+     */
+    static Grammar inJson(List<String> sources, int least, int most) {
+        Regexes regexes = new Regexes();
+        List<Regex> all = new ArrayList<>(List.of(regexes.repeat(regexes.one(Characters.ALL), least, most)));
+        sources.forEach(source -> all.add(new RegexGrammar(regexes, source).read(regexes.anything)));
+        return regexes.grammar(regexes.and(all), Characters::inJson);
+    }
+
+    /** @param around can precede and follow a match */
+    private Regex read(Regex around) {
+        if (source.length() > LONGEST) {
+            throw new IllegalArgumentException(
+                    "the pattern has " + source.length() + " characters, expected at most " + LONGEST);
+        }
+        List<Regex> ways = new ArrayList<>();
         do {
-            boolean fromStart = reader.take('^');
-            Grammar way = reader.sequence();
-            boolean toEnd = reader.take('$');
-            ways.add(Grammar.sequence(fromStart ? Grammar.EMPTY : ANYTHING, way, toEnd ? Grammar.EMPTY : ANYTHING));
-        } while (reader.take('|'));
-        if (reader.at < source.length()) { throw reader.unknown("'" + source.charAt(reader.at) + "'"); }
-        return Grammar.choice(ways);
+            begun = false;
+            anchored = false;
+            Regex way = sequence().before.apply(around);
+            ways.add(anchored ? way : regexes.sequence(around, way));
+        } while (take('|'));
+        if (at < source.length()) { throw unknown("'" + source.charAt(at) + "'"); }
+        return regexes.or(ways);
     }
 
     private IllegalArgumentException unknown(String found) {
         return new IllegalArgumentException("the pattern " + source + " has " + found + " at character " + (at + 1)
-                + ", expected characters, classes, groups, |, repetitions, and ^ or $ at its ends");
+                + ", expected characters, classes, groups, |, repetitions, lookaheads, and ^ or $ at its ends");
     }
 
     private boolean take(char expected) {
@@ -43,28 +87,63 @@ final class RegexGrammar {
         return there;
     }
 
-    private Grammar sequence() {
-        List<Grammar> parts = new ArrayList<>();
-        while (at < source.length() && "|)$".indexOf(source.charAt(at)) < 0) { parts.add(repeated(atom())); }
-        return Grammar.sequence(parts.toArray(Grammar[]::new));
+    private Optional<MatchResult> take(Pattern pattern) {
+        Matcher matcher = pattern.matcher(source).region(at, source.length());
+        if (!matcher.lookingAt()) { return Optional.empty(); }
+        at = matcher.end();
+        return Optional.of(matcher);
     }
 
-    private Grammar atom() {
-        if (take('(')) {
-            if (take('?') && !take(':')) { throw unknown("a special group"); }
-            if (++depth > DEPTH) { throw unknown("more than " + DEPTH + " nested groups"); }
-            List<Grammar> ways = new ArrayList<>();
-            do { ways.add(sequence()); } while (take('|'));
-            depth--;
-            if (!take(')')) { throw unknown("an unclosed group"); }
-            return Grammar.choice(ways);
+    private Part plain(Regex regex) { return new Part(rest -> regexes.sequence(regex, rest), false); }
+
+    private Part sequence() {
+        List<Part> parts = new ArrayList<>();
+        while (at < source.length() && "|)".indexOf(source.charAt(at)) < 0) { parts.add(repeated(atom())); }
+        return new Part(rest -> {
+            Regex all = rest;
+            for (Part part : parts.reversed()) { all = part.before.apply(all); }
+            return all;
+        }, parts.stream().anyMatch(Part::asserts));
+    }
+
+    private Part either(List<Part> ways) {
+        return ways.stream().anyMatch(Part::asserts)
+                ? new Part(rest -> regexes.or(ways.stream().map(way -> way.before.apply(rest)).toList()), true)
+                : plain(regexes.or(ways.stream().map(way -> way.before.apply(regexes.empty)).toList()));
+    }
+
+    private Part atom() {
+        if (take('(')) { return group(); }
+        if (take('$')) { return new Part(rest -> rest.matchesEmpty() ? regexes.empty : regexes.nothing, true); }
+        if (!begun && take('^')) {
+            anchored = true;
+            return new Part(rest -> rest, true);
         }
-        if (take('[')) { return characterClass().inJson(); }
-        if (take('.')) { return Characters.LINE_BREAKS.not().inJson(); }
-        if (take('\\')) { return escaped().inJson(); }
         if ("*+?{^".indexOf(source.charAt(at)) >= 0) { throw unknown("'" + source.charAt(at) + "'"); }
-        int character = next();
-        return Characters.of(character, character).inJson();
+        begun = true;
+        return plain(regexes.one(take('[') ? characterClass() : take('.') ? Characters.LINE_BREAKS.not() : single()));
+    }
+
+    private Part group() {
+        boolean special = take('?');
+        boolean negative = special && take('!');
+        boolean lookahead = negative || special && take('=');
+        if (special && !lookahead && !take(':') && take(GROUP_NAME).isEmpty()) { throw unknown("a special group"); }
+        if (++depth > DEPTH) { throw unknown("more than " + DEPTH + " nested groups"); }
+        boolean before = begun;
+        boolean after = begun;
+        List<Part> ways = new ArrayList<>();
+        do {
+            begun = before;
+            ways.add(sequence());
+            after |= begun;
+        } while (take('|'));
+        depth--;
+        if (!take(')')) { throw unknown("an unclosed group"); }
+        begun = lookahead ? before : after;
+        if (!lookahead) { return either(ways); }
+        Regex ahead = either(ways).before.apply(regexes.anything);
+        return new Part(rest -> regexes.and(List.of(negative ? regexes.not(ahead) : ahead, rest)), true);
     }
 
     private int next() {
@@ -74,7 +153,9 @@ final class RegexGrammar {
         return character;
     }
 
-    private Characters escaped() {
+    /** Reads a character or an escape. */
+    private Characters single() {
+        if (!take('\\')) { return Characters.of(next()); }
         int character = next();
         return switch (character) {
             case 'd' -> Characters.DIGITS;
@@ -82,77 +163,79 @@ final class RegexGrammar {
             case 'w' -> Characters.WORD;
             case 'W' -> Characters.WORD.not();
             case 's' -> Characters.SPACES;
-            case 'S' -> Characters.SPACES.not();
-            case 't' -> Characters.of('\t', '\t');
-            case 'n' -> Characters.of('\n', '\n');
-            case 'r' -> Characters.of('\r', '\r');
+            case 'S' -> Characters.SPACES.or(property("Z")).not();
+            case 'p' -> property(propertyName());
+            case 'P' -> property(propertyName()).not();
+            case 't' -> Characters.of('\t');
+            case 'n' -> Characters.of('\n');
+            case 'r' -> Characters.of('\r');
+            case 'f' -> Characters.of('\f');
             case 'u' -> hexadecimal(4);
             case 'x' -> hexadecimal(2);
             default -> {
                 if (Character.isLetterOrDigit(character)) { throw unknown("\\" + Character.toString(character)); }
-                yield Characters.of(character, character);
+                yield Characters.of(character);
             }
         };
     }
 
+    private String propertyName() {
+        return take(Pattern.compile("\\{([\\w=]+)}")).orElseThrow(() -> unknown("an incomplete property")).group(1);
+    }
+
+    private Characters property(String name) {
+        return Characters.withProperty(name).orElseThrow(() -> unknown("the unknown property " + name));
+    }
+
     private Characters hexadecimal(int digits) {
-        int end = at + digits;
-        if (end > source.length() || !source.substring(at, end).matches("[0-9A-Fa-f]+")) {
-            throw unknown("an incomplete character code");
-        }
-        int character = Integer.parseInt(source, at, end, 16);
-        at = end;
-        return Characters.of(character, character);
+        return Characters.of(Integer.parseInt(take(Pattern.compile("\\p{XDigit}{" + digits + "}"))
+                .orElseThrow(() -> unknown("an incomplete character code")).group(), 16));
     }
 
     private Characters characterClass() {
         boolean negative = take('^');
         Characters all = new Characters(List.of());
         for (boolean first = true; first || !take(']'); first = false) {
-            Characters from = take('\\') ? escaped() : single(next());
-            boolean range = at + 1 < source.length() && source.charAt(at) == '-' && source.charAt(at + 1) != ']';
-            if (!range) {
+            Characters from = single();
+            int low = from.ranges().getFirst().from();
+            if (!from.equals(Characters.of(low)) || source.startsWith("-]", at) || !take('-')) {
                 all = all.or(from);
                 continue;
             }
-            at++;
-            Characters to = take('\\') ? escaped() : single(next());
-            int low = from.ranges().getFirst().from();
-            int high = to.ranges().getFirst().to();
-            if (low > high || from.ranges().size() > 1 || to.ranges().size() > 1) { throw unknown("a wrong range"); }
+            Characters to = single();
+            int high = to.ranges().getFirst().from();
+            if (low > high || !to.equals(Characters.of(high))) { throw unknown("a wrong range"); }
             all = all.or(Characters.of(low, high));
         }
         return negative ? all.not() : all;
     }
 
-    private static Characters single(int character) { return Characters.of(character, character); }
-
-    private Grammar repeated(Grammar item) {
-        if (at >= source.length()) { return item; }
-        Grammar all = switch (source.charAt(at)) {
-            case '*' -> Grammar.repeat(item, 0, Grammar.ANY);
-            case '+' -> Grammar.repeat(item, 1, Grammar.ANY);
-            case '?' -> Grammar.optional(item);
-            case '{' -> counted(item);
-            default -> Grammar.EMPTY;
-        };
-        if (all == Grammar.EMPTY) { return item; }
-        at++;
+    private Part repeated(Part item) {
+        Part all;
+        if (take('?')) {
+            all = either(List.of(plain(regexes.empty), item));
+        } else if (take('*')) {
+            all = repeat(item, 0, Grammar.ANY);
+        } else if (take('+')) {
+            all = repeat(item, 1, Grammar.ANY);
+        } else if (source.startsWith("{", at)) {
+            MatchResult counts = take(COUNTS).orElseThrow(() -> unknown("an invalid repetition count"));
+            int least = Integer.parseInt(counts.group(1));
+            all = repeat(item, least, counts.group(2).isEmpty()
+                    ? least
+                    : counts.group(3).isEmpty() ? Grammar.ANY : Integer.parseInt(counts.group(3)));
+        } else {
+            return item;
+        }
         take('?'); // lazy repetition matches the same texts
         return all;
     }
 
-    private Grammar counted(Grammar item) {
-        Matcher counts = Pattern.compile("\\{(\\d{1,5})(,?)(\\d{0,5})}").matcher(source).region(at, source.length());
-        if (!counts.lookingAt()) { throw unknown("an invalid repetition count"); }
-        int least = Integer.parseInt(counts.group(1));
-        int most = counts.group(2).isEmpty()
-                ? least
-                : counts.group(3).isEmpty() ? Grammar.ANY : Integer.parseInt(counts.group(3));
+    private Part repeat(Part item, int least, int most) {
+        if (item.asserts) { throw unknown("a repeated anchor or lookahead"); }
         if (Math.max(least, most) > MOST_REPETITIONS) {
             throw unknown("more than " + MOST_REPETITIONS + " repetitions");
         }
-        at = counts.end() - 1;
-        return Grammar.repeat(item, least, most);
+        return plain(regexes.repeat(item.before.apply(regexes.empty), least, most));
     }
 }

@@ -21,8 +21,9 @@ public final class TokenTexts {
     private final int[] common;
     /** The index of each id in the sorted tokens; -1 for special tokens. */
     private final int[] places;
+    private final boolean dropsFirstSpace;
 
-    private TokenTexts(SortedMap<byte[], List<Integer>> tokens, int vocabulary) {
+    private TokenTexts(SortedMap<byte[], List<Integer>> tokens, Tokenizer tokenizer) {
         List<Map.Entry<byte[], Integer>> all = tokens.entrySet().stream()
                 .flatMap(entry -> entry.getValue().stream().map(id -> Map.entry(entry.getKey(), id))).toList();
         ids = all.stream().mapToInt(Map.Entry::getValue).toArray();
@@ -32,10 +33,16 @@ public final class TokenTexts {
             int mismatch = Arrays.mismatch(texts[i - 1], texts[i]);
             common[i] = mismatch < 0 ? texts[i].length : mismatch;
         }
-        places = new int[vocabulary];
+        places = new int[tokenizer.vocabulary().size()];
         Arrays.fill(places, -1);
         for (int i = 0; i < ids.length; i++) { places[ids[i]] = i; }
+        dropsFirstSpace = IntStream.range(0, ids.length)
+                .filter(i -> texts[i].length > 1 && texts[i][0] == ' ' && texts[i][1] > ' ').limit(1)
+                .anyMatch(i -> !tokenizer.decode(new int[]{ids[i]}).startsWith(" "));
     }
+
+    /** Whether the tokenizer removes a space at the start of a text, as SentencePiece does. */
+    public boolean dropsFirstSpace() { return dropsFirstSpace; }
 
     public static TokenTexts of(Tokenizer tokenizer) {
         Vocabulary vocabulary = tokenizer.vocabulary();
@@ -51,7 +58,7 @@ public final class TokenTexts {
             form.apply(id).or(() -> decoded.apply(token)).filter(bytes -> bytes.length > 0)
                     .ifPresent(bytes -> tokens.computeIfAbsent(bytes, any -> new ArrayList<>()).add(token));
         }
-        return new TokenTexts(tokens, vocabulary.size());
+        return new TokenTexts(tokens, tokenizer);
     }
 
     /**

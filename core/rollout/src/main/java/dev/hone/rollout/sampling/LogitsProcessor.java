@@ -34,6 +34,13 @@ public interface LogitsProcessor {
     default float[] scores(float[] policy, Written written) { return policy; }
 
     /**
+     * Changes the result of {@link #scores} only for the draw. The policy's log-probs of tokens stay as they are.
+     *
+     * @param scores [V]; do not change them
+     */
+    default float[] biased(float[] scores, Written written) { return scores; }
+
+    /**
      * A second model that reads the same tokens as the policy. Its scores are in {@link Written#guideScores}. It must
      * have the vocabulary of the policy, and it needs memory for a second cache.
      */

@@ -95,6 +95,16 @@ public record Sampler(Sampling sampling, boolean keepsSupport) {
         return new Choice(drawn.token, exact ? policy : drawn.logProb, policy, drawn.support);
     }
 
+    /** Chooses a token from the biased scores. Its log-prob under the policy comes from the original scores. */
+    public Choice choose(float[] scores, float[] biased, Question question) {
+        Choice choice = choose(biased, question);
+        if (biased == scores) { return choice; }
+        double temperature = sampling.greedy() ? 1 : sampling.temperature();
+        Weights own = LogitRows.weigh(scores, temperature);
+        double policy = ((double) scores[choice.token] - own.max()) / temperature - Math.log(own.total());
+        return new Choice(choice.token, choice.logProb, (float) policy, choice.support);
+    }
+
     /** Samples from all tokens except banned ones, using weights that are already computed. */
     private Drawn drawFrom(Weights own, float[] scores, Question question) {
         boolean bans = question.banned.size(scores.length) > 0;
