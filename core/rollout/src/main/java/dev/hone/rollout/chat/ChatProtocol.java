@@ -12,6 +12,7 @@ import dev.hone.rollout.TokenListener;
 import dev.hone.rollout.constraint.GrammarConstraint;
 import dev.hone.rollout.constraint.TokenTexts;
 import dev.hone.rollout.sampling.AllowedTokens;
+import dev.hone.rollout.sampling.LogitsProcessor;
 import dev.hone.rollout.sampling.Sampling;
 import dev.hone.text.Message;
 import dev.hone.text.RenderedText;
@@ -142,7 +143,8 @@ public final class ChatProtocol {
 
     /** A plain text to continue. */
     public Prompt plain(int[] ids, ReplyOptions options) {
-        return new Prompt(ids.clone(), Optional.empty(), form(ReplyFormat.DEFAULT.withoutReasoning(), options, "", ""));
+        return new Prompt(ids.clone(), constraints.of(options.format()).grammar(),
+                form(ReplyFormat.DEFAULT.withoutReasoning(), options, "", ""));
     }
 
     private ReplyReader.Form form(ReplyFormat format, ReplyOptions options, String prompt, String begun) {
@@ -164,6 +166,8 @@ public final class ChatProtocol {
     public Replies ask(Prompt prompt, ReplyOptions options, Requests requests) {
         int length = prompt.ids.length;
         if (length >= positions) { throw new PromptTooLongException(length, positions); }
+        requireKnown("stop_token_ids", options.stopTokens());
+        requireKnown("logit_bias", options.penalties().bias().keySet());
         List<ReplyReader> readers = IntStream.range(0, options.samples())
                 .mapToObj(any -> new ReplyReader(prompt.form)).toList();
         Replies replies = new Replies(readers, length);
@@ -171,8 +175,10 @@ public final class ChatProtocol {
         try {
             for (int sample = 0; sample < options.samples(); sample++) {
                 GenerationConfig config = config(options, prompt.form, seed, length);
-                GenerationConfig constrained = prompt.grammar.map(each -> config
-                        .with(AllowedTokens.WHOLE.withConstraint(new GrammarConstraint(each)))).orElse(config);
+                LogitsProcessor grammar = prompt.grammar.<LogitsProcessor>map(GrammarConstraint::new)
+                        .orElse(LogitsProcessor.NONE);
+                GenerationConfig constrained = config
+                        .with(config.support().withConstraint(options.penalties().with(grammar)));
                 replies.add(sample, requests.submit(new Request(prompt.ids, constrained, new DrawKey(0, sample, 0),
                         options.reported(), Optional.empty()), replies.listener(sample)));
             }
@@ -181,6 +187,11 @@ public final class ChatProtocol {
             throw refused;
         }
         return replies;
+    }
+
+    private void requireKnown(String name, Set<Integer> tokens) {
+        int size = tokenizer.vocabulary().size();
+        tokens.forEach(id -> Sampling.require(id >= 0 && id < size, "a token of " + name, id, "0 to " + (size - 1)));
     }
 
     private GenerationConfig config(ReplyOptions options, ReplyReader.Form form, long seed, int prompt) {
