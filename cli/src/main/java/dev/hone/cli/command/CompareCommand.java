@@ -11,7 +11,8 @@ import dev.hone.eval.ModelTable;
 public final class CompareCommand extends Command {
     @SettingGroup("Compare")
     record Settings(
-            @Setting(required = true, doc = "Folders of two or more evaluations of the same questions.")
+            @Setting(required = true, doc = "Folders of evaluations of the same questions. An evaluation with before"
+                    + " has two models.")
             List<Path> runs,
             @Setting(doc = "File for a page with the table and charts; none = only the table is printed.")
             Optional<Path> page) {}

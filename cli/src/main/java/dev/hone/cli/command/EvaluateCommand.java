@@ -48,8 +48,13 @@ public final class EvaluateCommand extends StageCommand {
                 config.get(EvaluationSettings.class), config.get(JudgeSettings.class), List.of());
     }
 
+    /** Prints the verdict first. The other metrics of rewards and lengths are in evaluation.json. */
     private static void print(Evaluation.Result result, PrintStream out) {
+        out.println(result.headline());
+        out.println();
+        result.scores().forEach(score -> score.lines().forEach(out::println));
         result.after().forEach((name, value) -> {
+            if (!name.startsWith("diversity/")) { return; }
             Double before = result.before().get(name);
             out.println(before == null
                     ? String.format(Locale.ROOT, "%s: %.4f", name, value)
@@ -59,7 +64,5 @@ public final class EvaluateCommand extends StageCommand {
                 "win rate by %s: %.1f %% of %d prompts (95 %% interval %.1f to %.1f %%), ties %.1f %%", wins.by(),
                 100 * wins.rate(), wins.pairs(), 100 * wins.interval().low(), 100 * wins.interval().high(),
                 100 * wins.ties())));
-        out.println();
-        result.scores().forEach(score -> score.lines().forEach(out::println));
     }
 }

@@ -12,9 +12,8 @@ import dev.hone.model.HubConfig;
 import dev.hone.model.HubFolder;
 import dev.hone.model.hub.ModelFolder;
 import dev.hone.model.hub.NewModel;
-import dev.hone.text.data.Dataset;
 import dev.hone.text.data.Passage;
-import dev.hone.text.data.ReadOptions;
+import dev.hone.text.data.Sample;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.tokenizer.AddedTokens;
 import dev.hone.text.tokenizer.BpeSettings;
@@ -22,6 +21,8 @@ import dev.hone.text.tokenizer.BpeTokenizer;
 import dev.hone.text.tokenizer.BpeTrainer;
 import dev.hone.text.tokenizer.Vocabulary;
 import dev.hone.train.checkpoint.RunFiles;
+import dev.hone.train.data.AnyData;
+import dev.hone.train.settings.ColumnSettings;
 import dev.hone.train.settings.SavedDType;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -116,7 +117,7 @@ public final class NewCommand extends Command {
         }
     }
 
-    public NewCommand() { super("new", List.of(Settings.class, Sizes.class, Words.class)); }
+    public NewCommand() { super("new", List.of(Settings.class, Sizes.class, Words.class, ColumnSettings.class)); }
 
     @Override public int run(Call call, Terminal terminal) {
         Settings settings = call.get(Settings.class);
@@ -137,7 +138,11 @@ public final class NewCommand extends Command {
                 .orElseGet(() -> DefaultConfigs.of(settings.family()));
         int positions = sizes.maxPositionEmbeddings().orElse(2048);
         String template = base.path("is_encoder_decoder").asBoolean(false) ? "t5" : "chatml";
-        Vocabulary vocabulary = vocabulary(settings, words, positions, template);
+        List<String> texts = words.tokenizerData().isEmpty()
+                ? List.of()
+                : texts(AnyData.read("tokenizer_data", words.tokenizerData(), call.get(ColumnSettings.class),
+                        terminal::note));
+        Vocabulary vocabulary = vocabulary(settings, words, texts, positions, template);
         ModelFolder.Format format = ModelFolder.Format.of(settings.saveDtype().dtype());
         if (settings.keepWeights()) {
             int rows = HubConfig.read(settings.like().orElseThrow()).count("vocab_size");
@@ -156,16 +161,17 @@ public final class NewCommand extends Command {
         return 0;
     }
 
-    private static Vocabulary vocabulary(Settings settings, Words words, int positions, String template) {
+    private static Vocabulary vocabulary(Settings settings, Words words, List<String> texts, int positions,
+            String template) {
         Path out = settings.out();
         if (words.tokenizerData().isEmpty()) {
             HubFolder.copyCompanions(words.tokenizer().or(settings::like).orElseThrow(), out);
         } else {
             switch (words.tokenizerType()) {
                 case BPE ->
-                    trained(words, BpeSettings.chat(words.vocabSize(), positions, template(template))).write(out);
+                    trained(texts, BpeSettings.chat(words.vocabSize(), positions, template(template))).write(out);
                 case TRIE ->
-                    trained(words, BpeSettings.world(words.vocabSize(), positions, template("rwkv"))).writeTrie(out);
+                    trained(texts, BpeSettings.world(words.vocabSize(), positions, template("rwkv"))).writeTrie(out);
             }
         }
         Vocabulary vocabulary = AddedTokens.add(out, words.addTokens(), words.roles());
@@ -173,14 +179,14 @@ public final class NewCommand extends Command {
         return vocabulary;
     }
 
-    private static BpeTokenizer trained(Words words, BpeSettings settings) {
-        return new BpeTrainer(settings).train(texts(words.tokenizerData()));
+    private static BpeTokenizer trained(List<String> texts, BpeSettings settings) {
+        return new BpeTrainer(settings).train(texts);
     }
 
     private static String template(String name) { return ChatTemplate.named(name).source(); }
 
-    private static List<String> texts(List<String> files) {
-        return Dataset.read(files, ReadOptions.defaults()).samples().stream()
+    private static List<String> texts(List<Sample> samples) {
+        return samples.stream()
                 .flatMap(sample -> Stream.concat(Stream.of(sample.prompt()), sample.answers().stream()))
                 .map(Passage::text).toList();
     }

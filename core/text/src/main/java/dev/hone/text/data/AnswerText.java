@@ -2,6 +2,7 @@ package dev.hone.text.data;
 
 import module java.base;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.StringNode;
 
 /** Reads answers and questions that are objects with further fields: {@code {"response": "…", "model": "…"}}. */
 final class AnswerText {
@@ -31,6 +32,13 @@ final class AnswerText {
                         .filter(name -> SampledColumns.isNumber(value.path(name)))
                         .min(Comparator.comparingInt(name -> part.names().indexOf(Part.normal(name))))
                 : Optional.empty();
+    }
+
+    /** A finite number or a truth value as its text, as a table has it; other values do not change. */
+    static JsonNode written(JsonNode value) {
+        boolean number = value.isIntegralNumber() || value.isNumber() && Double.isFinite(value.doubleValue());
+        if (!number && !value.isBoolean()) { return value; }
+        return StringNode.valueOf(number ? value.decimalValue().toPlainString() : value.toString());
     }
 
     /** The text in an object, or the value itself. */

@@ -2,6 +2,10 @@ package dev.hone.text.data;
 
 import module java.base;
 import dev.hone.text.DataException;
+import dev.hone.text.data.file.JsonText;
+import dev.hone.text.data.file.Row;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The columns that the user has named; all others are detected.
@@ -50,4 +54,51 @@ public record Columns(Map<String, String> demonstrations, Map<String, String> pa
     public static Columns ofParts(Map<String, String> parts) { return new Columns(Map.of(), parts, ""); }
 
     public Columns withSystem(String column) { return new Columns(demonstrations, parts, column); }
+
+    /** All names that the user has given. */
+    Set<String> names() {
+        return Stream.of(demonstrations.values(), parts.values(), List.of(system)).flatMap(Collection::stream)
+                .flatMap(name -> Stream.concat(Stream.of(name), Arrays.stream(name.split("\\+")).map(String::strip)))
+                .filter(name -> !name.isEmpty()).collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Adds a column to a row for each name that refers to a nested field or is spelled differently in the row. */
+    static Row resolved(Row row, Collection<String> names) {
+        for (String name : names) {
+            if (row.fields().has(name)) { continue; }
+            JsonNode value = value(row.fields(), name);
+            if (!value.isMissingNode()) {
+                key(row.fields().propertyNames(), name).ifPresent(row.fields()::remove);
+                row.fields().set(name, value);
+            }
+        }
+        return row;
+    }
+
+    /**
+     * The value that a name refers to; a missing node if there is none. Case does not matter. A dot leads to a field of
+     * an object or to an element of a list: {@code translation.de}, {@code answers.0}.
+     */
+    public static JsonNode value(JsonNode row, String name) {
+        if (row.has(name)) { return row.path(name); }
+        if (row.isArray() && name.matches("\\d{1,9}")) { return row.path(Integer.parseInt(name)); }
+        Optional<String> key = key(row.propertyNames(), name);
+        int dot = name.indexOf('.');
+        if (key.isPresent() || dot < 0) { return row.path(key.orElse(name)); }
+        return value(JsonText.unpacked(value(row, name.substring(0, dot))), name.substring(dot + 1));
+    }
+
+    /** The same as {@link #value}, for the fields of a sample. Lists and objects are JSON text. */
+    public static Optional<String> text(Map<String, String> fields, String name) {
+        if (fields.containsKey(name)) { return Optional.of(fields.get(name)); }
+        ObjectNode row = JsonText.MAPPER.createObjectNode();
+        new TreeMap<>(fields).forEach(row::put);
+        return Optional.of(value(row, name)).filter(value -> !value.isMissingNode() && !value.isNull())
+                .map(value -> value.isString() ? value.stringValue() : value.toString());
+    }
+
+    private static Optional<String> key(Collection<String> keys, String name) {
+        String wanted = Part.normal(name);
+        return keys.stream().filter(key -> Part.normal(key).equals(wanted)).findFirst();
+    }
 }

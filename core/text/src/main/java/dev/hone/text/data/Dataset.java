@@ -35,7 +35,17 @@ public record Dataset(List<Sample> samples, Schema schema, Skipped skipped) {
      *         unusable (with its file, line and field), or no row remains
      */
     public static Dataset read(List<String> inputs, ReadOptions options) {
-        return new DatasetReader(options).read(inputs);
+        return new DatasetReader(options, false).read(inputs);
+    }
+
+    /**
+     * Reads files of any kind, for programs that show or label answers. The kind of each file is detected; the one in
+     * the options is ignored. Each sample has all answers and all fields of its row.
+     *
+     * @throws DataException as {@link #read} does
+     */
+    public static Dataset readAny(List<String> inputs, ReadOptions options) {
+        return new DatasetReader(options.withKind(DataKind.PROMPTS), true).read(inputs);
     }
 
     public int size() { return samples.size(); }

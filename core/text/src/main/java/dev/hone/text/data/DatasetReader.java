@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.text.DataException;
 import dev.hone.text.data.file.BadRowException;
 import dev.hone.text.data.file.DataFiles;
+import dev.hone.text.data.file.JsonText;
 import dev.hone.text.data.file.Row;
 import dev.hone.text.data.file.RowReader;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +18,13 @@ final class DatasetReader {
     /** Rows with more names than this use names as values. */
     private static final int MOST_COLUMNS = 1000;
 
+    /** Parts that every row of a schema has. */
+    private static final List<String> REQUIRED = List.of("chosen", "rejected", "completion", "answers", "messages",
+            "text", "first", "second");
+
     private final ReadOptions options;
+    private final boolean anyKind;
+    private final Set<String> named;
     /** Rows for detecting the schema of the current file: the first ones, and later ones with new columns. */
     private final List<Row> seen = new ArrayList<>();
     private final Set<String> columns = new HashSet<>();
@@ -32,8 +39,11 @@ final class DatasetReader {
     /** Schema of the current file. */
     private @Nullable Schema schema;
 
-    DatasetReader(ReadOptions options) {
+    /** @param anyKind whether to detect the kind of each file and keep all fields, as for {@link Dataset#readAny} */
+    DatasetReader(ReadOptions options, boolean anyKind) {
         this.options = options;
+        this.anyKind = anyKind;
+        this.named = options.columns().names();
         this.samples = new KeptSamples(options.characters());
     }
 
@@ -69,7 +79,7 @@ final class DatasetReader {
     /** Returns false at the end of the file. */
     private boolean readNext(GroupedRows rows) {
         try {
-            Optional<Row> row = rows.next();
+            Optional<Row> row = rows.next().map(read -> Columns.resolved(read, named));
             if (row.isEmpty()) { return false; }
             Schema known = schema;
             if (known != null) {
@@ -108,7 +118,7 @@ final class DatasetReader {
         seen.add(row);
         Schema wider;
         try {
-            wider = new SchemaDetector(seen).detect(options.kind(), options.columns());
+            wider = detect(seen);
         } catch (DataException e) {
             return known; // the row lacks a column; its reader reports that
         }
@@ -134,7 +144,7 @@ final class DatasetReader {
         DialogueFormat format = options.dialogueFormat();
         Schema known;
         try {
-            known = new SchemaDetector(seen).detect(options.kind(), options.columns()).using(options.fields());
+            known = detect(seen).using(options.fields());
         } catch (DataException e) {
             if (first == null) { throw e; }
             return first;
@@ -149,22 +159,45 @@ final class DatasetReader {
         return known;
     }
 
+    private Schema detect(List<Row> rows) {
+        SchemaDetector detector = new SchemaDetector(rows);
+        return anyKind ? detector.any(options.columns()) : detector.detect(options.kind(), options.columns());
+    }
+
     /**
      * Creates the samples of a row. Data with detected turn markers, such as HH-RLHF, contains rows without an answer;
      * these are skipped and counted.
      */
     private void take(Row row, Schema known) {
-        boolean found = options.kind() != DataKind.PROMPTS && options.dialogueFormat() == DialogueFormat.AUTO
+        boolean found = known.shape() != Shape.PROMPT && options.dialogueFormat() == DialogueFormat.AUTO
                 && known.dialogues() != DialogueFormat.NONE;
         try {
-            Map<String, String> fields = row.texts(options.fields());
-            for (Sample read : SampleReader.read(row, own(row, known))) {
-                Sample sample = options.kind() == DataKind.PROMPTS ? read : read.at(row.origin(), fields);
-                samples.add(options.kind() == DataKind.DEMONSTRATIONS ? sample.best() : sample);
+            Schema own = anyKind && !hasParts(row, known) ? alone(row, known) : own(row, known);
+            boolean prompts = own.shape() == Shape.PROMPT;
+            Map<String, String> fields = row.texts(anyKind ? row.fields().propertyNames() : options.fields());
+            for (Sample read : SampleReader.read(row, own)) {
+                Sample sample = prompts && !anyKind ? read : read.at(row.origin(), fields);
+                if (anyKind) {
+                    samples.add(prompts ? sample.withAnswers(unordered(row)) : sample);
+                } else {
+                    samples.add(options.kind() == DataKind.DEMONSTRATIONS ? sample.best() : sample);
+                }
             }
         } catch (BadRowException e) {
             skip(e, options.skipBadRows() || found);
         }
+    }
+
+    private static boolean hasParts(Row row, Schema schema) {
+        return REQUIRED.stream().flatMap(part -> schema.column(part).stream()).allMatch(row.fields()::has);
+    }
+
+    /** The answers in a list without ranks or scores. */
+    private static List<Passage> unordered(Row row) {
+        return Part.ANSWERS.names().stream().map(name -> JsonText.unpacked(Columns.value(row.fields(), name)))
+                .filter(JsonNode::isArray).limit(1).flatMap(JsonNode::valueStream)
+                .map(answer -> AnswerText.written(AnswerText.of(answer))).filter(JsonNode::isString)
+                .map(text -> Passage.assistant(text.stringValue())).toList();
     }
 
     /**
@@ -172,16 +205,18 @@ final class DatasetReader {
      * the expected column is analysed separately.
      */
     private Schema own(Row row, Schema first) {
-        if (options.kind() != DataKind.PROMPTS) { return first; }
+        if (first.shape() != Shape.PROMPT) { return first; }
         Schema known = options.dialogueFormat() == DialogueFormat.AUTO
                 ? first.withDialogues(DialogueFormat.in(List.of(row), first.texts()))
                 : first;
-        if (!options.columns().parts().isEmpty() || row.fields().hasNonNull(known.column("prompt").orElse(""))) {
-            return known;
-        }
+        boolean present = row.fields().hasNonNull(known.column("prompt").orElse(""));
+        return present || options.columns().parts().containsKey("prompt") ? known : alone(row, known);
+    }
+
+    /** The schema of a row whose columns differ from those of its file. */
+    private Schema alone(Row row, Schema known) {
         try {
-            Row present = new Row(row.fields().deepCopy().removeIf(JsonNode::isNull), row.origin());
-            return new SchemaDetector(List.of(present)).detect(DataKind.PROMPTS, options.columns())
+            return detect(List.of(new Row(row.fields().deepCopy().removeIf(JsonNode::isNull), row.origin())))
                     .withDialogues(known.dialogues());
         } catch (DataException e) {
             return known; // the reader reports the missing column

@@ -51,6 +51,16 @@ public enum DialogueFormat {
         return Optional.of(messages);
     }
 
+    /** The turns of a text with the markers of any format. */
+    static Optional<List<Message>> turns(String text) { return HH.split(text).or(() -> HASHES.split(text)); }
+
+    /** The index after the last marker of a reply, in a text with the markers of any format. */
+    static OptionalInt lastReply(String text) {
+        return Stream.of(HH, HASHES).filter(format -> format.begins(text)).limit(1)
+                .flatMap(format -> format.marks.matcher(text).results()).filter(mark -> mark.group(1) == null)
+                .mapToInt(MatchResult::end).max();
+    }
+
     /**
      * The format that most rows of a column have, or {@link #NONE}.
      *

@@ -37,6 +37,7 @@ final class PairReader extends PassageReader {
                     field -> answer("reference"));
         }
         if (isTurns(chosen)) { return shared(turns(chosenField), turns(rejectedField)); }
+        if (!marked && DialogueFormat.turns(chosen.asString("")).isEmpty()) { requirePrompt(); }
         String chosenText = whole(chosenField);
         String rejectedText = whole(rejectedField);
         return marked

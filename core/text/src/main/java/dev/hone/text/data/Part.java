@@ -62,6 +62,11 @@ enum Part {
 
     boolean isNamed(String column) { return names.contains(normal(column)); }
 
+    /** Whether two columns are the better and the worse answer of a pair. */
+    static boolean arePair(String chosen, String rejected) {
+        return CHOSEN.isNamed(chosen) && REJECTED.isNamed(rejected);
+    }
+
     /** Normalises the name of a column for comparisons. */
     static String normal(String column) {
         return column.strip().toLowerCase(Locale.ROOT).replaceAll("[\\s-]+", "_");

@@ -32,11 +32,17 @@ class PassageReader {
         return schema.column(part).orElseThrow(() -> new IllegalStateException("the schema has no " + part));
     }
 
-    /** The prompt; empty if the shape has no prompt or the row has none. */
+    /** The prompt; empty if the shape has no prompt. */
     Passage prompt() {
-        return schema.prompt().stream().noneMatch(row.fields()::hasNonNull)
-                ? withSystem(List.of())
-                : withSystem(promptMessages());
+        requirePrompt();
+        return withSystem(schema.prompt().isEmpty() ? List.of() : promptMessages());
+    }
+
+    /** Refuses a row without a prompt among rows that have one. */
+    final void requirePrompt() {
+        if (!schema.prompt().isEmpty() && schema.prompt().stream().noneMatch(row.fields()::hasNonNull)) {
+            row.required(column("prompt"));
+        }
     }
 
     /**
@@ -117,7 +123,7 @@ class PassageReader {
 
     /** A single answer without its other fields. */
     final JsonNode one(JsonNode value, String field) {
-        JsonNode content = AnswerText.of(value);
+        JsonNode content = AnswerText.written(AnswerText.of(value));
         if (SampledColumns.isTexts(content) && content.size() > 1) {
             throw row.bad(field,
                     "found a list of " + content.size() + " texts, expected one answer: select one, or rename the"

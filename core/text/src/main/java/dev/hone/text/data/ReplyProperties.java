@@ -95,7 +95,7 @@ public record ReplyProperties(List<String> names, double dropout, boolean apart)
         return new Sample(new Passage.Dialogue(turns.subList(0, before), prompt.tools()), before == turns.size()
                 ? List.of()
                 : List.of(new Passage.Dialogue(turns.subList(before, turns.size()))), sample.numbers(), sample.fields(),
-                sample.origin());
+                sample.origin(), sample.expected());
     }
 
     private static Optional<Object> value(String name, Optional<Message> reply, Sample sample) {

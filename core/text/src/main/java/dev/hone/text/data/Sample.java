@@ -7,7 +7,8 @@ import dev.hone.text.Role;
 import dev.hone.text.data.file.Origin;
 
 /**
- * A row of a dataset, independent of its file format. Equality ignores the place of the row.
+ * A row of a dataset, independent of its file format. Equality ignores the place of the row and the expected
+ * answer, which follows from the row.
  *
  * @param prompt the prompt; empty for plain texts
  * @param answers separate answers to the prompt; empty if a dialogue does not end with a reply. For solutions with
@@ -17,13 +18,20 @@ import dev.hone.text.data.file.Origin;
  * @param fields other fields of the row for rewards, such as a reference answer; lists and objects are JSON text.
  *         Prompts have all fields, other samples only the requested ones
  * @param origin place of the row
+ * @param expected the {@link ExpectedAnswer} of a prompt, as text or JSON; empty if there is none
  */
 public record Sample(Passage prompt, List<Passage> answers, Map<Label, List<Double>> numbers,
-        Map<String, String> fields, Origin origin) {
+        Map<String, String> fields, Origin origin, String expected) {
     public Sample {
         answers = List.copyOf(answers);
         numbers = Map.copyOf(numbers);
         fields = Map.copyOf(fields);
+    }
+
+    /** A sample without an expected answer. */
+    public Sample(Passage prompt, List<Passage> answers, Map<Label, List<Double>> numbers, Map<String, String> fields,
+            Origin origin) {
+        this(prompt, answers, numbers, fields, origin, "");
     }
 
     /** A sample without a place. */
@@ -73,7 +81,25 @@ public record Sample(Passage prompt, List<Passage> answers, Map<Label, List<Doub
     /** The same sample with another place and other fields. */
     public Sample at(Origin place) { return at(place, fields); }
 
-    Sample at(Origin place, Map<String, String> others) { return new Sample(prompt, answers, numbers, others, place); }
+    Sample at(Origin place, Map<String, String> others) {
+        return new Sample(prompt, answers, numbers, others, place, expected);
+    }
+
+    /** The same sample with another prompt. */
+    public Sample withPrompt(Passage other) { return new Sample(other, answers, numbers, fields, origin, expected); }
+
+    /** The same sample with other answers. */
+    public Sample withAnswers(List<Passage> others) {
+        return new Sample(prompt, others, numbers, fields, origin, expected);
+    }
+
+    /** The fields for rewards, with the expected answer under the name {@link ExpectedAnswer#FACT}. */
+    public Map<String, String> facts() {
+        if (expected.isEmpty()) { return fields; }
+        Map<String, String> facts = new HashMap<>(fields);
+        facts.put(ExpectedAnswer.FACT, expected);
+        return facts;
+    }
 
     /** The sample with only its best answer and without numbers, as a demonstration. */
     Sample best() {

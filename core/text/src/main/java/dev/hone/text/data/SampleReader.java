@@ -33,7 +33,7 @@ public final class SampleReader extends PassageReader {
             case GRADED -> List.of(graded());
             case SAFETY -> List.of(safety());
             case STEPS -> List.of(steps());
-            case PROMPT -> List.of(onlyPrompt());
+            case PROMPT -> List.of(new PromptReader(row, schema).read());
         };
     }
 
@@ -47,7 +47,7 @@ public final class SampleReader extends PassageReader {
     private Sample promptAndCompletion() {
         String prompt = column("prompt");
         String completion = column("completion");
-        if (schema.prompt().stream().noneMatch(row.fields()::hasNonNull)) { row.required(prompt); }
+        requirePrompt();
         if (marked && row.required(prompt).isString() && row.required(completion).isString()) {
             return conversation(split(row.text(prompt) + row.text(completion), prompt));
         }
@@ -73,7 +73,7 @@ public final class SampleReader extends PassageReader {
             }
             Row inner = new Row(fields, row.origin());
             samples.add(conversation(List.of(withInput(instruction, inner.optionalText("input")),
-                    Message.assistant(inner.text("output")))));
+                    Message.assistant(inner.text(AnswerText.written(inner.required("output")), "output")))));
         }
         return samples;
     }
@@ -93,21 +93,6 @@ public final class SampleReader extends PassageReader {
         }
         Passage.Dialogue whole = withSystem(messages);
         return Sample.dialogue(whole.messages(), whole.tools());
-    }
-
-    /** The prompt before the last replies, and all other fields as text. */
-    private Sample onlyPrompt() {
-        String field = column("prompt");
-        if (schema.prompt().stream().noneMatch(row.fields()::hasNonNull)) { row.required(field); }
-        Passage.Dialogue whole = withSystem(promptMessages());
-        List<Message> messages = new ArrayList<>(whole.messages());
-        while (!messages.isEmpty() && messages.getLast().role() == Role.ASSISTANT) { messages.removeLast(); }
-        if (messages.stream().allMatch(turn -> turn.content().isBlank())) {
-            throw row.bad(field, "no message with text before the reply, expected a prompt");
-        }
-        Map<String, String> others = row.texts(row.fields().propertyNames());
-        others.remove(field);
-        return new Sample(new Passage.Dialogue(messages, whole.tools()), List.of(), Map.of(), others, row.origin());
     }
 
     private Sample ranked() {

@@ -6,6 +6,7 @@ import dev.hone.text.data.file.BadRowException;
 import dev.hone.text.data.file.DataFiles;
 import dev.hone.text.data.file.Row;
 import dev.hone.text.data.file.RowReader;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Detects the meaning of columns for each kind of data. {@link Part} has the names, {@link ShapeReader} the parts of
@@ -32,7 +33,7 @@ public final class SchemaDetector {
      * @throws DataException if an input does not exist or a file is damaged
      */
     public static List<DataKind> kinds(List<String> inputs, ReadOptions options) {
-        List<Row> rows = firstRows(DataFiles.find(inputs));
+        List<Row> rows = firstRows(inputs, options);
         if (rows.isEmpty()) { return List.of(); }
         SchemaDetector detector = new SchemaDetector(rows);
         return Arrays.stream(DataKind.values()).filter(kind -> kind != DataKind.PROMPTS) // almost every row has a prompt
@@ -45,15 +46,56 @@ public final class SchemaDetector {
                 }).map(schema -> DataKind.of(schema.shape())).distinct().sorted().toList();
     }
 
-    private static List<Row> firstRows(List<Path> files) {
+    /**
+     * Checks that the first rows of some files have at least a prompt, and all columns that the user has named.
+     *
+     * @return the names of their columns
+     * @throws DataException with the columns that were found and the settings that name them
+     */
+    public static List<String> requireUsable(List<String> inputs, ReadOptions options) {
+        List<Row> rows = firstRows(inputs, options);
+        if (rows.isEmpty()) { throw new DataException(inputs + " has no readable rows: expected at least one row"); }
+        SchemaDetector detector = new SchemaDetector(rows);
+        detector.any(options.columns());
+        return detector.sampled.all();
+    }
+
+    /**
+     * The schema of rows of any kind: several answers if they are compared, else demonstrations, texts with a score or
+     * prompts. A list of answers without ranks or scores is not assumed to be ordered; it stays a field of its prompt.
+     *
+     * @throws DataException if the columns fit no kind
+     */
+    Schema any(Columns columns) {
+        boolean whole = columns.demonstrations().containsKey("text") || columns.demonstrations().containsKey("messages");
+        List<DataKind> kinds = whole
+                ? List.of(DataKind.DEMONSTRATIONS)
+                : List.of(DataKind.PREFERENCES, DataKind.DEMONSTRATIONS, DataKind.GRADED, DataKind.PROMPTS);
+        for (DataKind kind : kinds) {
+            Optional<Schema> found = find(kind, columns, true).filter(schema -> !isUnordered(schema)
+                    && (whole || columns.parts().entrySet().stream()
+                            .allMatch(part -> schema.reads(part.getKey(), part.getValue()))));
+            if (found.isPresent()) { return found.get(); }
+        }
+        return find(DataKind.DEMONSTRATIONS, columns, false).filter(schema -> columns.parts().isEmpty())
+                .orElseThrow(() -> unknown(DataKind.DEMONSTRATIONS));
+    }
+
+    private static boolean isUnordered(Schema schema) {
+        return schema.shape() == Shape.RANKED && !schema.prompt().isEmpty()
+                && Stream.of("ranks", "best").noneMatch(schema.fields()::containsKey);
+    }
+
+    private static List<Row> firstRows(List<String> inputs, ReadOptions options) {
+        Set<String> names = options.columns().names();
         List<Row> rows = new ArrayList<>();
-        for (Path file : files) {
+        for (Path file : DataFiles.find(inputs)) {
             if (rows.size() == ROWS) { break; }
             try (RowReader reader = DataFiles.open(file, false)) {
                 GroupedRows grouped = new GroupedRows(reader);
                 for (boolean more = true; more && rows.size() < ROWS;) {
                     try {
-                        more = grouped.next().map(rows::add).orElse(false);
+                        more = grouped.next().map(row -> rows.add(Columns.resolved(row, names))).orElse(false);
                     } catch (BadRowException e) {
                         // training reports the error
                     }
@@ -87,9 +129,12 @@ public final class SchemaDetector {
 
     private void requireColumn(String column) {
         int field = column.lastIndexOf('.'); // field in the elements of a list
-        if (!sampled.all().contains(column) && !sampled.all().contains(column.substring(0, Math.max(0, field)))) {
+        String outer = column.substring(0, Math.max(0, field));
+        if (!sampled.all().contains(column) && sampled.values(outer).noneMatch(SampledColumns::isList)) {
+            String inner = sampled.values(outer).findFirst().filter(JsonNode::isObject)
+                    .map(value -> ", and " + outer + " has " + String.join(", ", value.propertyNames())).orElse("");
             throw new DataException(where + ": there is no column " + column + "; the rows have "
-                    + String.join(", ", sampled.all()));
+                    + String.join(", ", sampled.all()) + inner);
         }
     }
 
@@ -112,7 +157,7 @@ public final class SchemaDetector {
         return new DataException(found + hint + ". Expected one of:" + kind.examples() + "\nor name the "
                 + switch (kind) {
                     case DEMONSTRATIONS -> "columns: dataset_text_field for texts, messages_field for dialogues, or"
-                            + " prompt_field and completion_field";
+                            + " prompt_field and completion_field (translation.en is a field inside a column)";
                     case PROMPTS -> "column of the prompts with prompt_field";
                     default -> "columns with the setting columns, such as chosen=better_answer";
                 });

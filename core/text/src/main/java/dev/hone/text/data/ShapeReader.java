@@ -86,6 +86,7 @@ final class ShapeReader {
         unused.removeAll(prompt);
         fields.values().forEach(column -> unused
                 .remove(columns.all().contains(column) ? column : column.substring(0, column.lastIndexOf('.'))));
+        unused.removeIf(column -> named.values().stream().anyMatch(name -> name.startsWith(column + ".")));
         return Optional.of(new Schema(shape, fields, unused, DialogueFormat.NONE, List.of(), prompt, notes, List.of()));
     }
 
@@ -115,8 +116,21 @@ final class ShapeReader {
             case STEPS -> take("steps", Part.STEPS.names(), SampledColumns::isList)
                     && numbers("labels", Part.LABELS) && withPrompt() && !prompt.isEmpty()
                     && note(Schema.Note.NEUTRAL, isSigned(labels()));
-            case PROMPT -> withPrompt() && !prompt.isEmpty() && optional("tools", Part.TOOLS, value -> true);
+            case PROMPT -> withPrompt() && (!prompt.isEmpty() || promptOfAnswers())
+                    && optional("tools", Part.TOOLS, value -> true)
+                    && (!named.containsKey("completion") || take("completion", List.of(), value -> true));
         };
+    }
+
+    /** Finds a prompt that is known only by the column of its answer, or that is the beginning of a pair's answers. */
+    private boolean promptOfAnswers() {
+        Optional<String> column = USUAL.stream()
+                .filter(pair -> pair.stream().allMatch(name -> columns.named(name).isPresent()))
+                .flatMap(pair -> columns.named(pair.getFirst()).stream()).findFirst()
+                .or(() -> free(Part.CHOSEN.names()).filter(chosen -> columns.fits(chosen, SampledColumns::isSpeech)
+                        && columns.all().stream().anyMatch(other -> Part.arePair(chosen, other))).findFirst());
+        column.ifPresent(this::takePrompt);
+        return column.isPresent();
     }
 
     private boolean note(Schema.Note note, boolean holds) {
@@ -195,7 +209,9 @@ final class ShapeReader {
         boolean list = free(Part.ANSWERS.names()).anyMatch(column -> !isAnswer(column));
         return strict && !list && columns.named("text").isEmpty() && withPrompt() && !prompt.isEmpty()
                 && free(Part.COMPLETION.names()).filter(this::isAnswer).findFirst()
-                        .filter(column -> take("completion", List.of(column), SampledColumns::isSpeech)).isPresent();
+                        .filter(column -> take("completion", List.of(Part.normal(column)),
+                                value -> SampledColumns.isSpeech(AnswerText.written(value))))
+                        .isPresent();
     }
 
     /** Whether a column has single answers: a column called output can have texts or lists. */
@@ -234,7 +250,11 @@ final class ShapeReader {
         fields.put("prompt", main);
     }
 
-    private Set<String> taken() { return new HashSet<>(fields.values()); }
+    private Set<String> taken() {
+        Set<String> taken = new HashSet<>(fields.values());
+        if (kind == DataKind.PROMPTS && named.containsKey("completion")) { taken.add(named.get("completion")); }
+        return taken;
+    }
 
     private boolean pair() {
         boolean asked = named.containsKey("chosen") || named.containsKey("rejected");

@@ -245,7 +245,7 @@ final class TurnReader {
                 && !value.path(0).has("text")) {
             return value.toString(); // result of a function
         }
-        if (!value.isArray()) { return row.text(value, at + "." + key); }
+        if (!value.isArray()) { return row.text(AnswerText.written(value), at + "." + key); }
         return value.valueStream().map(part -> {
             if (!part.path("text").isString()) {
                 throw row.unexpected(at + "." + key, part, "parts of type text only");

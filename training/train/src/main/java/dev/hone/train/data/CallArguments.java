@@ -28,9 +28,8 @@ final class CallArguments {
                 || !writes(template.get(), text(ARGUMENTS))) {
             return dataset;
         }
-        return new Dataset(dataset.samples().stream().map(sample -> new Sample(changed(sample.prompt()),
-                sample.answers().stream().map(CallArguments::changed).toList(), sample.numbers(), sample.fields(),
-                sample.origin())).toList(), dataset.schema(), dataset.skipped());
+        return new Dataset(dataset.samples().stream().map(sample -> sample.withPrompt(changed(sample.prompt()))
+                .withAnswers(sample.answers().stream().map(CallArguments::changed).toList())).toList(), dataset.schema(), dataset.skipped());
     }
 
     private static Stream<Message> turns(Sample sample) {

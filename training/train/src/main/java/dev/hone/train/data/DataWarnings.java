@@ -1,6 +1,7 @@
 package dev.hone.train.data;
 
 import module java.base;
+import dev.hone.text.Role;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.DialogueFormat;
@@ -21,7 +22,7 @@ final class DataWarnings {
             Optional<ChatTemplate> template) {
         boolean demonstrations = kind == DataKind.DEMONSTRATIONS;
         Optional<String> form = template.isEmpty()
-                ? Seams.warning(training)
+                ? Seams.warning(training).or(() -> kind == DataKind.PROMPTS ? answered(training) : Optional.empty())
                 : demonstrations ? unwrittenTools(training, template.get()) : unmarked(training);
         return Stream.of(form, UnwrittenCalls.warning(training, template), LostWords.warning(training, template),
                 RewrittenSamples.warning(training, template),
@@ -37,6 +38,21 @@ final class DataWarnings {
                 ? Optional.of("the rows have tools, but the chat template does not render them: choose a template"
                         + " with tool support, or remove the column")
                 : Optional.empty();
+    }
+
+    /** Warns about prompts that are dialogues in plain text and end with a reply. */
+    private static Optional<String> answered(Dataset dataset) {
+        for (DialogueFormat format : List.of(DialogueFormat.HH, DialogueFormat.HASHES)) {
+            long found = dataset.samples().stream().flatMap(sample -> format.split(sample.prompt().text()).stream())
+                    .filter(turns -> turns.size() > 1 && turns.getLast().role() == Role.ASSISTANT).count();
+            if (found > 0) {
+                return Optional.of(String.format(Locale.ROOT,
+                        "%,d prompts are dialogues that end with a reply, which stays in the prompt: to remove it,"
+                                + " choose a chat_template, such as human-assistant",
+                        found));
+            }
+        }
+        return Optional.empty();
     }
 
     /** Warns about dialogues that are written as text although there is a chat template. */

@@ -72,7 +72,7 @@ public final class Mixture {
     }
 
     /** Samples the held-out rows. The result is always the same. */
-    static int[] heldOut(List<DataPart> settings, List<Sample> rows) {
+    public static int[] heldOut(List<DataPart> settings, List<Sample> rows) {
         return of(settings, rows).map(mixture -> mixture.rows(false, 0, 0))
                 .orElseGet(() -> IntStream.range(0, rows.size()).toArray());
     }

@@ -51,6 +51,14 @@ public record PromptText(ModelText modelText, List<PromptRow> training,
                 Mixture.of(data.parts(), samples(training)), List.copyOf(warnings));
     }
 
+    /** Reads the data as questions of an evaluation, which become {@link #training}. Options select rows once. */
+    public static PromptText questions(Path model, DataSettings data) {
+        PromptText all = load(model, data.with(DataFolder.forEvaluation(data.inputs())));
+        List<PromptRow> rows = IntStream.of(Mixture.heldOut(data.parts(), samples(all.training)))
+                .mapToObj(all.training::get).toList();
+        return new PromptText(all.modelText, rows, List.of(), Optional.empty(), all.warnings);
+    }
+
     private static List<PromptRow> heldOut(DataSettings data, List<PromptRow> rows) {
         return IntStream.of(Mixture.heldOut(data.evalParts(), samples(rows)))
                 .mapToObj(rows::get).toList();
@@ -83,8 +91,6 @@ public record PromptText(ModelText modelText, List<PromptRow> training,
                         "nothing", answers)
                 .require(data.assistantOnlyLoss().isEmpty(), "assistant_only_loss", data.assistantOnlyLoss(),
                         "nothing", answers)
-                .require(data.completionField().isEmpty(), "completion_field", data.completionField(), "nothing",
-                        answers + " Rewards read the other columns of a row by name.")
                 .done();
     }
 

@@ -65,14 +65,19 @@ public final class MethodChoice {
             found.add(Supervision.DEMONSTRATIONS);
         }
         if (found.size() == 1) { return found.getFirst(); }
+        DataSettings data = given.get(DataSettings.class);
+        List<String> columns = found.isEmpty()
+                ? SchemaDetector.requireUsable(data.inputs(), data.readOptions())
+                : List.of();
         String names = (found.isEmpty() ? Arrays.stream(Supervision.values()) : found.stream())
                 .map(each -> "hone " + each.method() + " (" + each.title() + ")").collect(Collectors.joining(", "));
         throw new ConfigException(new Problem("train", found.isEmpty()
-                ? "rows without completions, and no reward or teacher"
+                ? "rows without completions, and no reward or teacher (the columns are " + String.join(", ", columns)
+                        + ")"
                 : found.stream().map(Supervision::title).collect(Collectors.joining(" and ")),
                 "exactly one training signal", "", (found.isEmpty()
-                        ? "Give a reward for the model's completions (reward, reward_model), or a teacher_model; hone"
-                                + " data shows the content of the rows. "
+                        ? "Give a reward for the model's completions (reward, reward_model), or a teacher_model; if"
+                                + " a column has the completions, name it with prompt_field and completion_field. "
                         : "") + "Or call the method by its name: " + names + "."));
     }
 

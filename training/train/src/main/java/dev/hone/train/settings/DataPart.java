@@ -38,7 +38,7 @@ public record DataPart(
     }
 
     /** @throws ConfigException with all errors in the entries */
-    static List<DataPart> all(String key, List<String> entries) {
+    public static List<DataPart> all(String key, List<String> entries) {
         List<Problem> problems = new ArrayList<>();
         List<DataPart> parts = new ArrayList<>();
         for (String entry : entries) {

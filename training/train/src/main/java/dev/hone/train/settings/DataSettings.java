@@ -13,7 +13,6 @@ import dev.hone.text.data.DialogueFormat;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.ReplyProperties;
-import dev.hone.text.data.Sample;
 import dev.hone.text.encode.Truncation;
 import dev.hone.text.template.ChatTemplate;
 
@@ -35,7 +34,7 @@ public record DataSettings(
         String messagesField,
         @Setting(doc = "Column with prompts; empty = detected.")
         String promptField,
-        @Setting(doc = "Column with completions; empty = detected.")
+        @Setting(doc = "Column with completions, or with the expected answers of prompts; empty = detected.")
         String completionField,
         @Setting(value = "0", min = 0, doc = "Use the first tokens of each text as the prompt, which the model"
                 + " continues; 0 = whole prompts.")
@@ -138,9 +137,8 @@ public record DataSettings(
         Message first = Message.system(systemPrompt);
         return new Dataset(given.samples().stream().map(sample -> sample.prompt() instanceof Passage.Dialogue prompt
                 && prompt.messages().stream().noneMatch(turn -> turn.role() == Role.SYSTEM)
-                        ? new Sample(new Passage.Dialogue(
-                                Stream.concat(Stream.of(first), prompt.messages().stream()).toList(), prompt.tools()),
-                                sample.answers(), sample.numbers(), sample.fields(), sample.origin())
+                        ? sample.withPrompt(new Passage.Dialogue(
+                                Stream.concat(Stream.of(first), prompt.messages().stream()).toList(), prompt.tools()))
                         : sample)
                 .toList(), given.schema(), given.skipped());
     }
@@ -157,12 +155,18 @@ public record DataSettings(
         String column = !promptField.isEmpty()
                 ? promptField
                 : !messagesField.isEmpty() ? messagesField : datasetTextField;
-        return new ReadOptions(column.isEmpty() ? Columns.detected() : Columns.ofParts(Map.of("prompt", column)),
-                dialogueFormat, skipBadRows, DataKind.PROMPTS);
+        Map<String, String> parts = new HashMap<>(Map.of("prompt", column, "completion", completionField));
+        parts.values().removeIf(String::isEmpty);
+        return new ReadOptions(Columns.ofParts(parts), dialogueFormat, skipBadRows, DataKind.PROMPTS);
     }
 
+    /** The same settings with another column for completions. */
+    public DataSettings withCompletionField(String column) { return with(data, column); }
+
     /** The same settings for other files. */
-    public DataSettings with(List<String> files) {
+    public DataSettings with(List<String> files) { return with(files, completionField); }
+
+    private DataSettings with(List<String> files, String completionField) {
         return new DataSettings(files, evalData, evalSplit, datasetTextField, messagesField, promptField,
                 completionField, promptTokens, dialogueFormat, skipBadRows, chatTemplate, systemPrompt, maxLength, truncationMode,
                 completionOnlyLoss, assistantOnlyLoss, packing, packingStrategy, shuffleDataset, properties,

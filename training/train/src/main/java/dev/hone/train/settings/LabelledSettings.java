@@ -41,13 +41,18 @@ public record LabelledSettings(
 
     public LabelledSettings {
         columns = Map.copyOf(columns);
-        Checks checks = new Checks();
+        Checks checks = requireRoles(columns, new Checks());
+        checks.require(!stepSeparator.isEmpty(), "step_separator", stepSeparator, "some text",
+                "The separator's last token carries the label of a step.").done();
+    }
+
+    /** Adds the checks of the setting {@code columns}. */
+    static Checks requireRoles(Map<String, String> columns, Checks checks) {
         new TreeMap<>(columns).forEach((part, column) -> checks
                 .require(Columns.PARTS.contains(part), "columns", part + "=" + column,
                         "a role before the =, one of " + String.join(", ", new TreeSet<>(Columns.PARTS)))
                 .require(!column.isEmpty(), "columns", part + "=", "a column name after the ="));
-        checks.require(!stepSeparator.isEmpty(), "step_separator", stepSeparator, "some text",
-                "The separator's last token carries the label of a step.").done();
+        return checks;
     }
 
     /** The defaults: detected columns, pairs of the best and any other completion, no skipped rows. */

@@ -45,8 +45,8 @@ dataset_test_split: {test: {}, else: {eval_data: "{data}:<{dataset_config!defaul
 datasets dataset_mixture.datasets:
   rows:
     data:
-      - "{data_files}<(share={weight!1.0})>"
-      - "{path|id}:<{name!default|config!default}/>{split|'train'}<(share={weight!1.0})>"
+      - "<{data_dir}/>{data_files}<(share={weight!1.0})>"
+      - "{path|id}:<{data_dir|name!default|config!default}/>{split|'train'}<(share={weight!1.0})>"
       - "{}"
   else: {data: "{}"}
 test_split_size dataset_mixture.test_split_size: {else: {eval_split: "{}", load_best_model_at_end: false}}
@@ -59,7 +59,7 @@ dataset_mixer:
 dataset_splits: {else: {}}
 dataset_configs: {else: "Name each data set with its configuration: data: ['org/name:CONFIG/SPLIT(share=0.5)', …]."}
 dataset_prompt_column: {prompt: {}, else: {prompt_field: "{}"}}
-datasets.columns datasets.data_dir dataset_mixture.datasets.columns: {else: {}}
+datasets.columns dataset_mixture.datasets.columns: {else: {}}
 streaming: {false: {}, note: "Rows are read once and kept as tokens."}
 dataset_streaming: {false: {}, note: "Rows are read once and kept as tokens."}
 dataset_kwargs dataset_num_proc dataset_batch_size preprocessing_num_workers: {note: "Rows are read and encoded once, before the first step."}

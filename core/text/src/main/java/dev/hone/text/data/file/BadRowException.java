@@ -6,7 +6,7 @@ import dev.hone.text.DataException;
 public final class BadRowException extends DataException {
     private final String problem;
 
-    BadRowException(Origin origin, String problem) {
+    public BadRowException(Origin origin, String problem) {
         super(origin + ": " + problem + "; correct the row, or leave such rows out with skip_bad_rows: true");
         this.problem = origin + ": " + problem;
     }

@@ -43,6 +43,15 @@ final class CsvRows extends RowReader {
         this.usual = usual;
     }
 
+    /** Reads a table without a header. */
+    CsvRows(Path file, Lines lines, HeaderlessTable table) {
+        this(file, lines, table.form().separator());
+        form = table.form();
+        cells = new CellReader(form.separator(), Quotes.DOUBLED, form.spaced());
+        table.columns().forEach(name -> name(name, columns.size() + 1));
+        for (int i = 0; i < form.above(); i++) { lines.text(); }
+    }
+
     @Override public Optional<Row> next() {
         if (columns.isEmpty()) { readHeader(); }
         for (String line = lines.text(); line != null; line = lines.text()) {

@@ -11,6 +11,7 @@ public final class DataFiles {
     /** The kind of a file and its compression. */
     private static final Pattern NAME = Pattern
             .compile("(?:.*\\.)?(?:(parquet)|(jsonl|ndjson|json|csv|tsv|txt)(?:\\.(gz|zst))?)", Pattern.DOTALL);
+    private static final Pattern TABLE = Pattern.compile("(?is).*\\.(csv|tsv|txt)(\\.(gz|zst))?");
     private static final String KNOWN = ".jsonl, .ndjson, .json, .csv, .tsv, .txt (each also as .gz or .zst) and .parquet";
 
     /** Metadata next to the data files: Hugging Face Datasets, Kaggle, Frictionless and ML Commons. */
@@ -136,6 +137,28 @@ public final class DataFiles {
         return ranked && kind.equals("tsv") && !TableForm.hasHeader(first)
                 ? LineRows.rankings(file, lines)
                 : new CsvRows(file, lines, separator);
+    }
+
+    /** Whether the name of a file is that of a table, whose cells are all text. */
+    public static boolean isTable(Path file) {
+        return file.getFileName() != null && TABLE.matcher(file.getFileName().toString()).matches();
+    }
+
+    /**
+     * Opens a table that has no header, if its first row has the expected cells. A title can stand above the rows, and
+     * empty columns or row numbers before the cells.
+     *
+     * @param columns names of the cells
+     * @param isRow whether cells are a row of such a table
+     * @return empty for a table with a header and for other files
+     */
+    public static Optional<RowReader> openWithoutHeader(Path file, List<String> columns,
+            Predicate<List<String>> isRow) {
+        if (!isTable(file)) { return Optional.empty(); }
+        TextFile text = new TextFile(file, String.valueOf(name(file).group(3)));
+        if (text.isParquet()) { return Optional.empty(); }
+        return HeaderlessTable.of(text.head().lines().toList(), columns, isRow)
+                .map(table -> new CsvRows(file, new Lines(file, text.open()), table));
     }
 
     private static RowReader document(TextFile text) {

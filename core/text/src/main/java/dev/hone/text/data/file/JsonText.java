@@ -29,6 +29,22 @@ public final class JsonText {
                 + (message.contains("UTF-8") ? ": the file is not UTF-8 text, save it as UTF-8" : "");
     }
 
+    /** The list or object in a text, in the syntax of JSON or Python; empty for other texts. */
+    public static Optional<JsonNode> container(String text) {
+        String start = text.stripLeading();
+        if (!start.startsWith("[") && !start.startsWith("{")) { return Optional.empty(); }
+        try {
+            return Optional.of(MAPPER.readTree(text));
+        } catch (JacksonException notJson) {
+            return PythonText.read(text);
+        }
+    }
+
+    /** The list or object that a cell has as text; other values do not change. */
+    public static JsonNode unpacked(JsonNode cell) {
+        return cell.isString() ? container(cell.stringValue()).orElse(cell) : cell;
+    }
+
     /** A JSON value in Java's types: String, Number, Boolean, List, Map. */
     public static Object plain(JsonNode value) {
         return value.isNull() ? "" : MAPPER.convertValue(value, Object.class);

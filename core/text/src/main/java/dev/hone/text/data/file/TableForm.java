@@ -11,12 +11,12 @@ import dev.hone.text.data.file.CellReader.Quotes;
  * @param spaced whether a blank follows each separator
  */
 record TableForm(char separator, int above, boolean spaced) {
-    private static final String SEPARATORS = ",;\t|";
+    static final String SEPARATORS = ",;\t|";
     private static final Pattern DECLARED = Pattern.compile("\"?sep=(.)\"?[,;\\s]*", Pattern.CASE_INSENSITIVE);
     /** The number of lines used to distinguish a table from plain text. */
     static final int LOOK = 100;
     /** The most lines that a title and notes have. */
-    private static final int MOST_ABOVE = 20;
+    static final int MOST_ABOVE = 20;
 
     /** @param usual the separator that fits the ending of the file name */
     static TableForm of(List<String> lines, char usual) {

@@ -1,0 +1,33 @@
+package dev.hone.train.data;
+
+import module java.base;
+import dev.hone.text.data.Dataset;
+import dev.hone.text.data.Sample;
+import dev.hone.text.data.file.DataFolder;
+import dev.hone.train.settings.ColumnSettings;
+import dev.hone.train.settings.DataPart;
+
+/** Reads data of any kind with the settings of training, for commands that do not train on it. */
+public final class AnyData {
+    private AnyData() {}
+
+    /**
+     * The samples of some files, each with all answers and fields of its row.
+     *
+     * @param key the setting with the entries, for messages
+     * @param entries files, folders and globs, which can have options such as {@code (size=100)}
+     * @param notes receives warnings and the number of skipped rows
+     */
+    public static List<Sample> read(String key, List<String> entries, ColumnSettings columns, Consumer<String> notes) {
+        List<DataPart> parts = DataPart.all(key, entries);
+        List<String> inputs = parts.stream().map(DataPart::path).toList();
+        DataFolder.notes(inputs).forEach(notes);
+        Dataset read = Dataset.readAny(DataFolder.forTraining(inputs), columns.readOptions());
+        read.schema().warnings().forEach(warning -> notes.accept("warning: " + warning));
+        if (read.skipped().rows() > 0) {
+            notes.accept(String.format(Locale.ROOT, "warning: %,d rows were skipped; the first: %s",
+                    read.skipped().rows(), read.skipped().examples().getFirst()));
+        }
+        return read.part(Mixture.heldOut(parts, read.samples())).samples();
+    }
+}
