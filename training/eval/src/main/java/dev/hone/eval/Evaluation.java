@@ -9,11 +9,15 @@ import dev.hone.eval.statistics.Comparison.Verdict;
 import dev.hone.eval.statistics.Sample;
 import dev.hone.hub.Hub;
 import dev.hone.reward.NamedReward;
+import dev.hone.reward.References;
 import dev.hone.reward.Score;
 import dev.hone.reward.metric.Diversity;
 import dev.hone.reward.metric.SetMetric;
 import dev.hone.reward.registry.RewardRules;
 import dev.hone.tensor.Engine;
+import dev.hone.text.data.Columns;
+import dev.hone.text.data.ExpectedAnswer;
+import dev.hone.train.data.PromptText;
 import dev.hone.train.loop.Evaluator;
 import dev.hone.train.loop.ModelEvaluation;
 import dev.hone.train.offline.RewardQuality.Interval;
@@ -48,7 +52,8 @@ public final class Evaluation {
     public Evaluation(ModelSettings model, DataSettings data, RewardSettings rewards, ComparisonSettings comparison,
             EvaluationSettings settings, JudgeSettings judge, List<NamedReward> given) {
         this.model = model;
-        this.data = data;
+        boolean named = !settings.answerField().equals(ExpectedAnswer.FACT) && !settings.answerField().isEmpty();
+        this.data = named ? data.withCompletionField(settings.answerField()) : data;
         this.rewards = rewards;
         this.comparison = comparison;
         this.settings = settings;
@@ -70,6 +75,9 @@ public final class Evaluation {
                 data.evalData().isEmpty() ? "eval_split" : "eval_data",
                 data.evalData().isEmpty() ? data.evalSplit() : data.evalData(), "nothing",
                 "Give the prompts as data.")
+                .require(!named || Set.of("", settings.answerField()).contains(data.completionField()), "answer_field",
+                        settings.answerField(), "no value together with completion_field",
+                        "Both name the column with the expected answer.")
                 .require(rewards.gateData().isEmpty(), "gate_data", rewards.gateData(), "nothing",
                         "hone gate checks a reward model.")
                 .require(comparison.before().isEmpty() || settings.earlier().isEmpty(), "earlier", settings.earlier(),
@@ -124,6 +132,24 @@ public final class Evaluation {
             return scores.stream().filter(score -> score.name().equals(TOTAL)).findFirst().orElse(scores.getFirst());
         }
 
+        /** The verdict in one sentence, or the main score if there is nothing to compare with. */
+        public String headline() {
+            if (scores.isEmpty()) { return "No scores"; }
+            ScoreSummary score = total();
+            String name = score.name().equals(REWARD_MODEL) ? "the reward model's score" : score.name();
+            String value = ScoreSummary.number(score.value());
+            return score.other().map(other -> {
+                String change = " from " + ScoreSummary.number(other.value()) + " to " + value;
+                String moved = name + (other.difference() > 0 ? " rose" : " fell") + change;
+                return switch (other.verdict()) {
+                    case BETTER -> "The model became better: " + moved;
+                    case WORSE -> "The model became worse: " + moved;
+                    case NO_DIFFERENCE -> "No difference found: " + name + " is " + value + " and was "
+                            + ScoreSummary.number(other.value());
+                };
+            }).orElse(score.judged() == 0 ? "No question has a score" : "Result: " + name + " is " + value);
+        }
+
         /** Returns the score of a check or text metric. */
         public ScoreSummary score(String name) {
             return scores.stream().filter(score -> score.name().equals(name)).findFirst()
@@ -157,15 +183,14 @@ public final class Evaluation {
             List<NamedReward> checks = new ArrayList<>();
             chosen.forEach(each -> checks.add(each.open(owned)));
             checks.addAll(given);
-            Responder responder = new Responder(model, data, comparison, settings.answerField(),
-                    checks.isEmpty() ? Optional.empty() : Optional.of(rewards.rewards(checks)));
+            Responder responder = responder(checks);
             Optional<Responder.Answered> before = comparison.before()
                     .map(each -> responder.answered(each, Map.of(), notes).main());
             Responder.Decoded now = responder.answered(model.model(), decodings, notes);
             Result result = grouped(judged(result(now, before, earlier)), now.main().questions());
             result.findings().forEach(finding -> notes.accept("warning: " + finding));
-            Optional<String> other = comparison.before().or(settings::earlier).map(Path::toString);
-            EvaluationFiles.write(comparison.out(), result, model.model().toString(), other);
+            Optional<String> other = comparison.before().or(settings::earlier).map(path -> Hub.named(path.toString()));
+            EvaluationFiles.write(comparison.out(), result, Hub.named(model.model().toString()), other);
             EvaluationReport.page(result, name(model.model()),
                     comparison.before().or(settings::earlier).map(Evaluation::name))
                     .write(comparison.out().resolve("report.html"));
@@ -173,6 +198,11 @@ public final class Evaluation {
         } finally {
             owned.reversed().forEach(Evaluation::close);
         }
+    }
+
+    private Responder responder(List<NamedReward> checks) {
+        return new Responder(model, data, comparison,
+                checks.isEmpty() ? Optional.empty() : Optional.of(rewards.rewards(checks)));
     }
 
     /** Adds the verdicts of a judge, if the settings name one. */
@@ -204,8 +234,8 @@ public final class Evaluation {
         if (settings.groupBy().isEmpty()) { return result; }
         Map<String, List<Integer>> groups = new TreeMap<>();
         for (int i = 0; i < questions.size(); i++) {
-            groups.computeIfAbsent(questions.get(i).facts().getOrDefault(settings.groupBy(), "(no "
-                    + settings.groupBy() + ")"), group -> new ArrayList<>()).add(i);
+            groups.computeIfAbsent(Columns.text(questions.get(i).facts(), settings.groupBy())
+                    .filter(group -> !group.isBlank()).orElse("(no " + settings.groupBy() + ")"), group -> new ArrayList<>()).add(i);
         }
         Set<String> names = new LinkedHashSet<>();
         result.answers().forEach(answer -> names.addAll(answer.scores().keySet()));
@@ -228,14 +258,17 @@ public final class Evaluation {
             List<NamedReward> checks = new ArrayList<>();
             chosen.forEach(each -> checks.add(each.open(new ArrayList<>())));
             checks.addAll(given);
-            Responder responder = new Responder(model, data, comparison, settings.answerField(),
-                    checks.isEmpty() ? Optional.empty() : Optional.of(rewards.rewards(checks)));
+            Responder responder = responder(checks);
             Responder.Asked asked = responder.asked(model.model(), notes);
-            QuestionReport.of(asked.questions(), asked.text().tokenizer(), comparison.maxCompletionLength(),
-                    settings.trainData()).forEach(finding -> notes.accept("warning: " + finding));
+            findings(asked.questions(), asked.text()).forEach(finding -> notes.accept("warning: " + finding));
             List<Optional<Answer>> others = Collections.nCopies(asked.questions().size(), Optional.empty());
+            AtomicBoolean first = new AtomicBoolean(true);
             return () -> {
-                List<ScoreSummary> scores = scores(responder.answered(policy, asked), others, false);
+                Responder.Answered answered = responder.answered(policy, asked);
+                if (first.getAndSet(false)) {
+                    unanswered(answered).forEach(finding -> notes.accept("warning: " + finding));
+                }
+                List<ScoreSummary> scores = scores(answered, others, false);
                 Map<String, Double> metrics = new LinkedHashMap<>();
                 scores.stream().filter(score -> Double.isFinite(score.value()))
                         .forEach(score -> metrics.put("eval_" + score.name(), score.value()));
@@ -256,9 +289,9 @@ public final class Evaluation {
     }
 
     /** Returns the hub name of a cached model, otherwise its folder. */
-    private static String name(Path folder) {
+    static String name(Path folder) {
         return Hub.nameOf(folder).map(found -> found.toString().replaceFirst("@.*", ""))
-                .orElse(folder.toString());
+                .orElse(folder.toString().replaceFirst("@[0-9a-f]{40}$", ""));
     }
 
     private static void close(AutoCloseable opened) {
@@ -279,8 +312,8 @@ public final class Evaluation {
                         .map(Deque::poll)))
                 .toList();
         boolean compares = before.isPresent() || earlier.isPresent();
-        List<Finding> findings = new ArrayList<>(QuestionReport.of(questions, now.text().tokenizer(),
-                comparison.maxCompletionLength(), settings.trainData()));
+        List<Finding> findings = new ArrayList<>(unanswered(now).toList());
+        findings.addAll(findings(questions, now.text()));
         findings.addAll(Finding.of("answers truncated at " + comparison.maxCompletionLength()
                 + " tokens (max_completion_length)", places(questions, i -> now.answers().get(i).cut())).toList());
         if (compares) {
@@ -300,6 +333,20 @@ public final class Evaluation {
                 List.copyOf(scores), List.copyOf(findings), metrics,
                 before.map(this::metrics).orElse(Map.of()),
                 compares ? wins(now.answers(), others) : Optional.empty(), further);
+    }
+
+    private List<Finding> findings(List<Question> questions, PromptText text) {
+        boolean compared = !rewards.reward().isEmpty() || !given.isEmpty() || !settings.metrics().isEmpty();
+        return QuestionReport.of(questions, text.tokenizer(),
+                compared ? comparison.maxCompletionLength() : Integer.MAX_VALUE, settings.trainData());
+    }
+
+    /** Finds the questions without an expected answer, if a text metric or a check needed one. */
+    private Stream<Finding> unanswered(Responder.Answered now) {
+        Score missing = References.missing(ExpectedAnswer.FACT);
+        return Finding.of("questions without an expected answer",
+                places(now.questions(), i -> now.questions().get(i).expected().isEmpty()
+                        && (!settings.metrics().isEmpty() || now.answers().get(i).scores().containsValue(missing))));
     }
 
     private List<ScoreSummary> scores(Responder.Answered now, List<Optional<Answer>> others, boolean compares) {

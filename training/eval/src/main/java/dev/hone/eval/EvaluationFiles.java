@@ -2,6 +2,8 @@ package dev.hone.eval;
 
 import module java.base;
 import dev.hone.config.Checks;
+import dev.hone.config.ConfigException;
+import dev.hone.config.Problem;
 import dev.hone.reward.Score;
 import dev.hone.train.checkpoint.CheckpointJson;
 import dev.hone.train.checkpoint.RunFiles;
@@ -19,9 +21,36 @@ final class EvaluationFiles {
     private EvaluationFiles() {}
 
     /** Reads the answers of an earlier evaluation by question. Answers to repeated questions keep their order. */
-    static Map<String, Deque<Answer>> read(Path folder) {
+    static Map<String, Deque<Answer>> read(Path folder) { return read(folder, "earlier", "after"); }
+
+    /**
+     * The model of an evaluation, and the one that also answered its questions.
+     *
+     * @param before empty without a second model
+     */
+    record Models(String model, Optional<String> before) {}
+
+    /** Reads the names of the models; they are empty if the folder has only the answers. */
+    static Models models(Path folder) {
+        Path file = folder.resolve("evaluation.json");
+        try {
+            JsonNode json = CheckpointJson.MAPPER.readTree(Files.isRegularFile(file) ? RunFiles.read(file) : new byte[0]);
+            boolean two = !json.path("before").isEmpty(); // an earlier evaluation gives no metrics
+            return new Models(json.path("model").asString(""),
+                    Optional.of(json.path("before_model").asString("before")).filter(name -> two));
+        } catch (JacksonException damaged) {
+            throw new ConfigException(new Problem("runs", file.toString(), "the file that hone evaluate wrote", "",
+                    "Run that evaluation again."));
+        }
+    }
+
+    /**
+     * @param key the setting with the folder, for messages
+     * @param side {@code after} for the answers of the model, {@code before} for those of the other one
+     */
+    static Map<String, Deque<Answer>> read(Path folder, String key, String side) {
         Path file = folder.resolve("answers.jsonl");
-        new Checks().require(Files.isRegularFile(file), "earlier", folder,
+        new Checks().require(Files.isRegularFile(file), key, folder,
                 "the folder of an evaluation, with answers.jsonl", "hone evaluate writes it into its out folder.")
                 .done();
         Map<String, Deque<Answer>> answers = new HashMap<>();
@@ -29,14 +58,14 @@ final class EvaluationFiles {
         for (int i = 0; i < lines.size(); i++) {
             try {
                 JsonNode row = CheckpointJson.MAPPER.readTree(lines.get(i));
-                JsonNode after = row.get("after");
+                JsonNode after = row.get(side);
                 Map<String, Score> scores = new LinkedHashMap<>();
                 after.get("rewards").forEachEntry((name, value) -> scores.put(name, score(value)));
                 answers.computeIfAbsent(row.get("prompt").stringValue(), prompt -> new ArrayDeque<>())
                         .add(new Answer(row.get("prompt").stringValue(), after.get("completion").stringValue(), false,
                                 score(after.get("reward")), scores));
             } catch (JacksonException | NullPointerException damaged) {
-                new Checks().require(false, "earlier", "line " + (i + 1) + " of " + file,
+                new Checks().require(false, key, "line " + (i + 1) + " of " + file,
                         "an answer with its rewards, as hone evaluate writes it", "Run that evaluation again.").done();
             }
         }

@@ -12,7 +12,7 @@ final class EvaluationReport {
     private EvaluationReport() {}
 
     static ReportPage page(Evaluation.Result result, String model, Optional<String> other) {
-        ReportPage page = new ReportPage("Evaluation", headline(result)).subtitle(
+        ReportPage page = new ReportPage("Evaluation", result.headline()).subtitle(
                 model + other.map(name -> " compared with " + name).orElse("") + " · " + result.answers().size()
                         + " questions");
         page.table("Scores", result.scores().stream().map(EvaluationReport::row).toList());
@@ -38,17 +38,6 @@ final class EvaluationReport {
         List<Integer> rest = IntStream.range(0, result.answers().size()).boxed()
                 .filter(i -> !worse.contains(i) && !better.contains(i)).toList();
         return page.folded().answers(other.isPresent() ? "Other answers" : "Answers", answers(result, rest));
-    }
-
-    private static String headline(Evaluation.Result result) {
-        if (result.scores().isEmpty()) { return "No scores"; }
-        ScoreSummary score = result.total();
-        String value = score.name() + " " + number(score.value());
-        return score.other().map(other -> switch (other.verdict()) {
-            case BETTER -> "The model became better: " + value + ", before " + number(other.value());
-            case WORSE -> "The model became worse: " + value + ", before " + number(other.value());
-            case NO_DIFFERENCE -> "No difference found: " + value + ", before " + number(other.value());
-        }).orElse(value);
     }
 
     private static Map<String, String> row(ScoreSummary score) {

@@ -15,7 +15,8 @@ public record EvaluationSettings(
         List<String> pluginMetrics,
         @Setting(value = "false", doc = "Report how varied the answers are: distinct-n, entropy and other figures.")
         boolean diversity,
-        @Setting(value = "answer", doc = "Column with the expected answer; several as a JSON list.")
+        @Setting(value = "answer", doc = "Column with the expected answer, like completion_field; several as a JSON"
+                + " list. The default also finds other usual columns and the last reply of a dialogue.")
         String answerField,
         @Setting(doc = "Column to group the scores by, such as category; empty = none.")
         String groupBy,

@@ -22,18 +22,13 @@ public record ModelTable(Map<String, List<ScoreSummary>> scores, Ratings ratings
     /**
      * Reads the results of {@code hone evaluate}.
      *
-     * @param folders of two or more evaluations
+     * @param folders of evaluations with two or more models in all; one with {@code before} has two
      * @throws dev.hone.config.ConfigException if they have no question in common
      */
     public static ModelTable read(List<Path> folders) {
-        new Checks()
-                .require(folders.stream().distinct().count() > 1, "runs", folders, "folders of two or more evaluations")
-                .done();
-        Map<String, Map<String, Deque<Answer>>> all = new LinkedHashMap<>();
-        folders.stream().distinct().forEach(folder -> {
-            String name = folder.getFileName().toString();
-            all.put(all.containsKey(name) ? folder.toString() : name, EvaluationFiles.read(folder));
-        });
+        Map<String, Map<String, Deque<Answer>>> all = answers(folders.stream().distinct().toList());
+        new Checks().require(all.size() > 1, "runs", folders, "folders of two or more evaluations",
+                "An evaluation with --before has two models and is enough.").done();
         Set<String> shared = new LinkedHashSet<>(all.values().iterator().next().keySet());
         all.values().forEach(answers -> shared.retainAll(answers.keySet()));
         new Checks().require(!shared.isEmpty(), "runs", folders, "evaluations of the same questions",
@@ -59,6 +54,23 @@ public record ModelTable(Map<String, List<ScoreSummary>> scores, Ratings ratings
             }
         }
         return new ModelTable(scores, Ratings.of(games, 0), shared.size());
+    }
+
+    /** The answers of each evaluation by its folder's name, and those of each further model by the model's name. */
+    private static Map<String, Map<String, Deque<Answer>>> answers(List<Path> folders) {
+        Map<String, Map<String, Deque<Answer>>> all = new LinkedHashMap<>();
+        Set<String> models = new HashSet<>();
+        for (Path folder : folders) {
+            String name = String.valueOf(folder.toAbsolutePath().normalize().getFileName());
+            all.put(all.containsKey(name) ? folder.toString() : name, EvaluationFiles.read(folder, "runs", "after"));
+            models.add(EvaluationFiles.models(folder).model());
+        }
+        for (Path folder : folders) {
+            EvaluationFiles.models(folder).before().filter(model -> models.add(model) || folders.size() == 1)
+                    .ifPresent(model -> all.put(Evaluation.name(Path.of(model)) + " (before)",
+                            EvaluationFiles.read(folder, "runs", "before")));
+        }
+        return all;
     }
 
     private static List<ScoreSummary> scores(List<Answer> answers) {

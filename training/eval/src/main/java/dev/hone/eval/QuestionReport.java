@@ -3,9 +3,11 @@ package dev.hone.eval;
 import module java.base;
 import dev.hone.text.data.file.BadRowException;
 import dev.hone.text.data.file.DataFiles;
+import dev.hone.text.data.file.DataFolder;
 import dev.hone.text.data.file.Row;
 import dev.hone.text.data.file.RowReader;
 import dev.hone.text.tokenizer.Tokenizer;
+import dev.hone.train.settings.DataPart;
 import tools.jackson.databind.JsonNode;
 
 /** Finds problems with the questions that make scores misleading, such as duplicates and training data. */
@@ -26,8 +28,6 @@ final class QuestionReport {
         List<Question> answered = questions.stream().filter(question -> !question.expected().isEmpty()).toList();
         Set<String> learned = training.isEmpty() ? Set.of() : texts(training);
         return Stream.of(
-                Finding.of("questions without an expected answer", questions.stream()
-                        .filter(question -> question.expected().isEmpty()).map(Question::place).toList()),
                 Finding.of("questions with an expected answer of more than " + longest
                         + " tokens (max_completion_length), which no model can give",
                         answered.stream()
@@ -53,7 +53,8 @@ final class QuestionReport {
     /** Returns all texts of all rows, from any column. */
     private static Set<String> texts(List<String> inputs) {
         Set<String> texts = new HashSet<>();
-        for (Path file : DataFiles.find(inputs)) {
+        for (Path file : DataFiles.find(
+                DataFolder.forTraining(DataPart.all("train_data", inputs).stream().map(DataPart::path).toList()))) {
             try (RowReader rows = DataFiles.open(file, false)) {
                 while (true) {
                     try {

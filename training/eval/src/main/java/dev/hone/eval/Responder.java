@@ -14,7 +14,6 @@ import dev.hone.rollout.RolloutEngine;
 import dev.hone.rollout.StopReason;
 import dev.hone.rollout.StoppingCriteria;
 import dev.hone.rollout.sampling.Sampling;
-import dev.hone.text.data.file.DataFolder;
 import dev.hone.train.data.PromptText;
 import dev.hone.train.settings.ComparisonSettings;
 import dev.hone.train.settings.DataSettings;
@@ -25,8 +24,7 @@ import dev.hone.train.settings.ModelSettings;
  *
  * @param rewards the checks; empty if only text metrics are selected
  */
-record Responder(ModelSettings model, DataSettings data, ComparisonSettings settings, String answerField,
-        Optional<Rewards> rewards) {
+record Responder(ModelSettings model, DataSettings data, ComparisonSettings settings, Optional<Rewards> rewards) {
     /**
      * The scored answers of a model.
      *
@@ -39,11 +37,11 @@ record Responder(ModelSettings model, DataSettings data, ComparisonSettings sett
 
     Asked asked(Path folder, Consumer<String> notes) {
         PromptText.require(data);
-        PromptText text = PromptText.load(folder, data.with(DataFolder.forEvaluation(data.inputs())));
+        PromptText text = PromptText.questions(folder, data);
         text.warnings().forEach(warning -> notes.accept("warning: " + warning));
         List<Question> questions = text.training().stream()
                 .limit(settings.maxSamples() == 0 ? Long.MAX_VALUE : settings.maxSamples())
-                .map(prompt -> Question.of(prompt, answerField)).toList();
+                .map(Question::of).toList();
         return new Asked(text, questions, StoppingCriteria.at(text.modelText().endTokens()));
     }
 
@@ -53,7 +51,7 @@ record Responder(ModelSettings model, DataSettings data, ComparisonSettings sett
     /** Opens a model and generates its answers. */
     Decoded answered(Path folder, Map<String, Decoding> decodings, Consumer<String> notes) {
         Asked asked = asked(folder, notes);
-        notes.accept(folder + " answers " + asked.questions().size() + " prompts");
+        notes.accept(Evaluation.name(folder) + " answers " + asked.questions().size() + " prompts");
         try (Decoder policy = Models.decoder(folder, model.computed(), model.place())) {
             Answered main = answered(policy, asked);
             Map<String, Answered> further = new LinkedHashMap<>();

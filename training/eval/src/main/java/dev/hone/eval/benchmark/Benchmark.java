@@ -3,11 +3,11 @@ package dev.hone.eval.benchmark;
 import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.eval.ScoreSummary;
-import dev.hone.eval.benchmark.BenchmarkFiles.Read;
 import dev.hone.eval.benchmark.Item.Choice;
 import dev.hone.eval.benchmark.Item.Written;
 import dev.hone.eval.benchmark.Likelihood.Found;
 import dev.hone.eval.benchmark.Likelihood.Request;
+import dev.hone.hub.Hub;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.hub.Models;
 import dev.hone.reward.Score;
@@ -55,9 +55,13 @@ public final class Benchmark {
         }
     }
 
-    /** The scores of a model: scores of each question by name, and counts for metrics of the whole set. */
+    /**
+     * The scores of a model: scores of each question by name, and counts for metrics of the whole set.
+     *
+     * @param truncated the questions whose prompts lost their beginning
+     */
     private record Marks(Map<String, List<Score>> scores, Map<String, List<Optional<double[]>>> counts,
-            List<String> answers, PositionLoss positions) {
+            List<String> answers, PositionLoss positions, BitSet truncated) {
         void add(String name, Score score) { scores.computeIfAbsent(name, key -> new ArrayList<>()).add(score); }
 
         void count(String name, Optional<double[]> count) {
@@ -68,40 +72,15 @@ public final class Benchmark {
     /** Reads the files, runs the models, and writes the results. */
     public Result run(Consumer<String> notes) {
         if (model.threads() > 0) { Engine.threads(model.threads()); }
-        List<Read> rows = BenchmarkFiles.read(settings.data());
-        if (settings.maxSamples() > 0) { rows = rows.subList(0, Math.min(rows.size(), settings.maxSamples())); }
-        Suite suite = settings.suite().orElse(null);
-        if (suite == null) { suite = Suite.of(rows.getFirst().row()); }
-        new Checks()
-                .require(!suite.isCode() || settings.runPrograms(), "run_programs", false, "true for " + suite.key(),
-                        "The programs that the model writes run on this machine.")
-                .done();
-        List<Item> items = items(suite, rows);
-        List<String> descriptions = descriptions(suite, items);
-        List<String> shots = shots(suite, items);
-        notes.accept(suite.key() + ": " + items.size() + " questions, " + settings.shots() + " examples before each");
-        Optional<Marks> before = settings.before().isPresent()
-                ? Optional.of(marks(settings.before().get(), suite, items, descriptions, shots, notes))
-                : Optional.empty();
-        Marks now = marks(model.model(), suite, items, descriptions, shots, notes);
-        Result result = result(suite, items, now, before);
+        Questions questions = Questions.read(settings, notes);
+        List<Item> items = questions.items();
+        notes.accept(questions.suite().key() + ": " + items.size() + " questions, " + settings.shots()
+                + " examples before each");
+        Optional<Marks> before = settings.before().map(folder -> marks(folder, questions, notes));
+        Marks now = marks(model.model(), questions, notes);
+        Result result = result(questions.suite(), items, now, before);
         if (settings.out().isPresent()) { write(settings.out().get(), result, items, now, before); }
         return result;
-    }
-
-    private List<Item> items(Suite suite, List<Read> rows) {
-        List<Item> items = new ArrayList<>();
-        for (Read read : rows) {
-            try {
-                items.add(suite.item(read.row(), read.subject()));
-                suite.second(read.row()).ifPresent(items::add);
-            } catch (NullPointerException | IndexOutOfBoundsException missing) {
-                new Checks().require(false, "data", read.place() + " with the fields "
-                        + String.join(", ", read.row().propertyNames()), "a question of " + suite.key(),
-                        "Name the benchmark with suite if it is another one.").done();
-            }
-        }
-        return items;
     }
 
     private List<String> descriptions(Suite suite, List<Item> items) {
@@ -110,44 +89,34 @@ public final class Benchmark {
                 : settings.description()).toList();
     }
 
-    /** Returns the few-shot examples for each question, from the same subject if possible. */
-    private List<String> shots(Suite suite, List<Item> items) {
-        if (settings.shots() == 0) { return Collections.nCopies(items.size(), ""); }
-        List<Item> all = items(suite, BenchmarkFiles.read(settings.shotData())).stream()
-                .filter(item -> item.shot().isPresent()).toList();
-        new Checks().require(all.size() >= settings.shots(), "shot_data", settings.shotData(),
-                "at least " + settings.shots() + " questions with answers").done();
-        return IntStream.range(0, items.size()).mapToObj(i -> {
-            Item item = items.get(i);
-            List<Item> own = all.stream().filter(shot -> shot.group().equals(item.group())).toList();
-            List<String> pool = new ArrayList<>((own.size() >= settings.shots() ? own : all).stream()
-                    .map(shot -> shot.shot().orElseThrow()).filter(shot -> !Optional.of(shot).equals(item.shot()))
-                    .toList());
-            if (!suite.firstShots()) { Collections.shuffle(pool, new Random(settings.seed() + i)); }
-            return pool.stream().limit(settings.shots()).map(shot -> shot + "\n\n").collect(Collectors.joining());
-        }).toList();
-    }
-
-    private Marks marks(Path folder, Suite suite, List<Item> items, List<String> descriptions, List<String> shots,
-            Consumer<String> notes) {
-        notes.accept(folder + " answers");
+    private Marks marks(Path folder, Questions questions, Consumer<String> notes) {
+        Suite suite = questions.suite();
+        List<Item> items = questions.items();
+        notes.accept(Hub.named(folder.toString()) + " answers");
         ModelText text = ModelText.open(folder, settings.chatTemplate());
         Tokenizer tokenizer = text.tokenizer();
         Optional<ChatTemplate> template = text.template();
         boolean chat = settings.chat().orElse(suite == Suite.IFEVAL && template.isPresent());
         new Checks().require(!chat || template.isPresent(), "chat", true, "false for " + folder,
                 "The model has no chat template; choose one with chat_template.").done();
-        Prompts prompts = new Prompts(template.filter(each -> chat), descriptions, shots);
+        Prompts prompts = new Prompts(template.filter(each -> chat), descriptions(suite, items), questions.shots());
         Marks marks = new Marks(new LinkedHashMap<>(), new LinkedHashMap<>(), new ArrayList<>(),
-                new PositionLoss());
+                new PositionLoss(), new BitSet());
         try (Decoder policy = Models.decoder(folder, model.computed(), model.place())) {
             if (suite == Suite.TEXT) {
                 perplexity(items, new Likelihood(policy, tokenizer), tokenizer, policy.longest(), marks);
             } else if (suite.chooses()) {
-                choose(suite, items, prompts, new Likelihood(policy, tokenizer), marks, settings.mutualInfo());
+                Likelihood likelihood = new Likelihood(policy, tokenizer);
+                marks.answers().addAll(choose(suite, items, prompts, likelihood, marks, settings.mutualInfo()));
+                choose(suite, questions.seconds(), prompts, likelihood, marks, false);
             } else {
                 write(suite, items, prompts, policy, tokenizer, text.endTokens(), marks);
             }
+        }
+        if (!marks.truncated().isEmpty()) {
+            notes.accept("warning: " + marks.truncated().cardinality() + " of " + items.size() + " prompts lost their"
+                    + " beginning, because the model reads too few tokens: use fewer shots"
+                    + (suite.chooses() ? "" : " or a smaller max_completion_length"));
         }
         return marks;
     }
@@ -166,14 +135,17 @@ public final class Benchmark {
         String between() { return template.isPresent() ? "" : " "; }
     }
 
-    private static void choose(Suite suite, List<Item> items, Prompts prompts, Likelihood likelihood, Marks marks,
-            boolean mutualInfo) {
+    /** Scores the choices, and returns the most probable one of each question. */
+    private static List<String> choose(Suite suite, List<Item> items, Prompts prompts, Likelihood likelihood,
+            Marks marks, boolean mutualInfo) {
+        List<String> answers = new ArrayList<>();
         List<Request> requests = new ArrayList<>();
         List<Request> alone = new ArrayList<>();
         for (int i = 0; i < items.size(); i++) {
             Choice question = (Choice) items.get(i);
             for (int c = 0; c < question.count(); c++) {
                 requests.add(new Request(prompts.of(i, question.context(c)), prompts.between() + question.choice(c)));
+                if (!likelihood.fits(requests.getLast())) { marks.truncated().set(i); }
                 if (mutualInfo && ChoiceScores.comparesTexts(suite, question)) {
                     alone.add(new Request("", prompts.between() + question.choice(c)));
                 }
@@ -191,8 +163,9 @@ public final class Benchmark {
             ChoiceScores.add(suite, question, own, foundAlone.subList(fromAlone, fromAlone + more), marks::add,
                     marks::count);
             fromAlone += more;
-            marks.answers().add(question.choice(ChoiceScores.best(own, each -> 1)));
+            answers.add(question.choice(ChoiceScores.best(own, each -> 1)));
         }
+        return answers;
     }
 
     private static void perplexity(List<Item> items, Likelihood likelihood, Tokenizer tokenizer, int window,
@@ -210,14 +183,7 @@ public final class Benchmark {
     private void write(Suite suite, List<Item> items, Prompts prompts, Decoder policy, Tokenizer tokenizer,
             Set<Integer> ends, Marks marks) {
         int longest = settings.maxCompletionLength().orElse(WrittenAnswers.longest(suite));
-        List<PromptTokens> asked = IntStream.range(0, items.size()).mapToObj(i -> {
-            String prompt = prompts.of(i, ((Written) items.get(i)).prompt());
-            int[] ids = prompts.template().isPresent()
-                    ? tokenizer.encode(prompt)
-                    : tokenizer.encodeWithSpecialTokens(prompt);
-            int room = Math.max(1, policy.longest() - longest);
-            return new PromptTokens(i, Arrays.copyOfRange(ids, Math.max(0, ids.length - room), ids.length));
-        }).toList();
+        List<PromptTokens> asked = asked(items, prompts, tokenizer, policy.longest(), longest, marks);
         boolean conversation = suite.isCode() && prompts.template().isPresent(); // code follows other text
         StoppingCriteria stop = new StoppingCriteria(ends, conversation ? List.of() : WrittenAnswers.stops(suite));
         if (suite.isCode()) {
@@ -245,6 +211,34 @@ public final class Benchmark {
             }
         }
         marks.answers().addAll(answers);
+    }
+
+    /**
+     * Encodes the prompts. A prompt that leaves no room for the answer loses its beginning.
+     *
+     * @param positions the most tokens that the model reads
+     * @param longest tokens of an answer
+     * @throws dev.hone.config.ConfigException if most questions do not fit, even without their examples
+     */
+    private static List<PromptTokens> asked(List<Item> items, Prompts prompts, Tokenizer tokenizer, int positions,
+            int longest, Marks marks) {
+        int room = positions - longest;
+        int[] lengths = items.stream().mapToInt(item -> tokenizer.encode(((Written) item).prompt()).length).sorted()
+                .toArray();
+        int usual = Math.max(1, lengths[lengths.length / 2]);
+        new Checks().require(usual <= room, "max_completion_length", longest,
+                usual < positions ? "at most " + (positions - usual) : "room for the questions",
+                "The model reads " + positions + " tokens for a question and its answer, and half of the questions have"
+                        + " at least " + usual + " tokens." + (usual < positions ? "" : " Choose another model."))
+                .done();
+        return IntStream.range(0, items.size()).mapToObj(i -> {
+            String prompt = prompts.of(i, ((Written) items.get(i)).prompt());
+            int[] ids = prompts.template().isPresent()
+                    ? tokenizer.encode(prompt)
+                    : tokenizer.encodeWithSpecialTokens(prompt);
+            marks.truncated().set(i, ids.length > room);
+            return new PromptTokens(i, Arrays.copyOfRange(ids, Math.max(0, ids.length - room), ids.length));
+        }).toList();
     }
 
     private void program(Suite suite, List<Item> items, List<PromptTokens> asked, List<Rollout> rollouts, Marks marks) {
@@ -301,8 +295,9 @@ public final class Benchmark {
 
     private void write(Path out, Result result, List<Item> items, Marks now, Optional<Marks> before) {
         ObjectNode json = CheckpointJson.MAPPER.createObjectNode();
-        json.put("suite", result.suite().key()).put("model", model.model().toString()).put("shots", settings.shots());
-        settings.before().ifPresent(folder -> json.put("before_model", folder.toString()));
+        json.put("suite", result.suite().key()).put("model", Hub.named(model.model().toString()))
+                .put("shots", settings.shots()).put("truncated_prompts", now.truncated().cardinality());
+        settings.before().ifPresent(folder -> json.put("before_model", Hub.named(folder.toString())));
         ObjectNode scores = json.putObject("scores");
         result.scores().forEach(score -> score.write(scores.putObject(score.name())));
         if (!result.groups().isEmpty()) {
@@ -324,6 +319,7 @@ public final class Benchmark {
             now.scores().forEach((name, all) -> {
                 if (all.size() == items.size() && all.get(place).usable()) { row.put(name, all.get(place).total()); }
             });
+            if (now.truncated().get(i)) { row.put("truncated_prompt", true); }
             before.ifPresent(other -> row.put("answer_before", other.answers().get(place)));
             lines.append(row).append('\n');
         }

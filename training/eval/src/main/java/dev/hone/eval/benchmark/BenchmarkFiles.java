@@ -2,114 +2,116 @@ package dev.hone.eval.benchmark;
 
 import module java.base;
 import dev.hone.text.DataException;
+import dev.hone.text.data.Columns;
+import dev.hone.text.data.Passage;
+import dev.hone.text.data.Sample;
+import dev.hone.text.data.file.BadRowException;
 import dev.hone.text.data.file.DataFiles;
 import dev.hone.text.data.file.Row;
 import dev.hone.text.data.file.RowReader;
+import dev.hone.train.data.Mixture;
+import dev.hone.train.settings.DataPart;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Reads benchmark files, including formats with several questions per row. */
 final class BenchmarkFiles {
-    private static final JsonMapper JSON = new JsonMapper();
-    private static final int MMLU_CELLS = 6;
+    /** The cells in the original files of MMLU, which have no header. */
+    private static final List<String> MMLU = List.of("question", "A", "B", "C", "D", "answer");
     private static final Pattern PART = Pattern.compile("_(test|dev|val|validation|train)$");
 
-    private BenchmarkFiles() {}
+    private final BenchmarkSettings settings;
+    private final List<String> skipped = new ArrayList<>();
+
+    BenchmarkFiles(BenchmarkSettings settings) { this.settings = settings; }
 
     /**
-     * A row with the subject from its file name.
+     * The rows of some files, folders and globs, which can have options such as {@code (size=100)}.
      *
-     * @param place file and number, for messages
+     * @param key the setting with the entries
+     * @param files selects the files of folders
      */
-    record Read(JsonNode row, String subject, String place) {}
-
-    static List<Read> read(List<String> inputs) {
-        List<Read> rows = new ArrayList<>();
-        for (Path file : DataFiles.find(inputs)) {
-            String name = file.getFileName().toString().replaceFirst("\\..*$", "");
-            String subject = PART.matcher(name).replaceFirst("").replace('_', ' ');
-            List<JsonNode> found = withoutHeader(file).orElseGet(() -> rows(file));
-            for (int i = 0; i < found.size(); i++) {
-                rows.add(new Read(found.get(i), subject, file.getFileName() + ", question " + (i + 1)));
+    List<Row> read(String key, List<String> entries, UnaryOperator<List<String>> files) {
+        List<DataPart> parts = DataPart.all(key, entries);
+        List<Row> rows = new ArrayList<>();
+        for (Path file : DataFiles.find(files.apply(parts.stream().map(DataPart::path).toList()))) {
+            try (RowReader reader = DataFiles.openWithoutHeader(file, MMLU, BenchmarkFiles::isMmlu)
+                    .orElseGet(() -> DataFiles.open(file, false))) {
+                while (readNext(reader, rows)) {}
             }
         }
-        if (rows.isEmpty()) { throw new DataException("no questions in " + inputs); }
-        return rows;
+        if (rows.isEmpty()) { throw none(entries); }
+        List<String> priorities = parts.stream().map(DataPart::priority).toList();
+        List<Sample> places = rows.stream()
+                .map(row -> new Sample(Passage.user(""), List.of(), Map.of(), row.texts(priorities), row.origin()))
+                .toList();
+        return IntStream.of(Mixture.heldOut(parts, places)).mapToObj(rows::get).toList();
     }
 
-    private static List<JsonNode> rows(Path file) {
-        List<JsonNode> rows = new ArrayList<>();
-        try (RowReader reader = DataFiles.open(file, false)) {
-            for (Optional<Row> row = reader.next(); row.isPresent(); row = reader.next()) {
-                expand(row.get().fields(), rows);
-            }
+    private static boolean isMmlu(List<String> cells) { return cells.getLast().strip().matches("[A-Da-d]"); }
+
+    private boolean readNext(RowReader reader, List<Row> rows) {
+        try {
+            Optional<Row> row = reader.next();
+            row.ifPresent(read -> questions(read.fields()).map(question -> Row.of(question, read.origin()))
+                    .map(this::renamed).forEach(rows::add));
+            return row.isPresent();
+        } catch (BadRowException bad) {
+            skip(bad);
+            return true;
         }
-        return rows;
     }
 
     /** Expands nested questions: SQuAD groups them by article, BIG-bench has a list of examples. */
-    private static void expand(JsonNode row, List<JsonNode> rows) {
-        if (row.path("examples").isArray()) {
-            row.get("examples").forEach(rows::add);
-        } else if (row.path("paragraphs").isArray()) {
-            row.get("paragraphs").forEach(paragraph -> paragraph.path("qas").forEach(question -> rows
-                    .add(((ObjectNode) question.deepCopy()).put("context", paragraph.path("context").asString("")))));
-        } else if (row.path("data").isArray() && row.path("data").path(0).has("paragraphs")) {
-            row.get("data").forEach(article -> expand(article, rows));
-        } else {
-            rows.add(row);
+    private static Stream<JsonNode> questions(JsonNode row) {
+        if (row.path("examples").isArray()) { return row.get("examples").valueStream(); }
+        if (row.path("paragraphs").isArray()) {
+            return row.get("paragraphs").valueStream().flatMap(paragraph -> squad(row, paragraph));
         }
+        return row.path("data").path(0).has("paragraphs")
+                ? row.get("data").valueStream().flatMap(BenchmarkFiles::questions)
+                : Stream.of(row);
     }
 
-    /** Reads the original files of MMLU, which have no header: question, four choices and a letter per line. */
-    private static Optional<List<JsonNode>> withoutHeader(Path file) {
-        if (!file.toString().toLowerCase(Locale.ROOT).endsWith(".csv")) { return Optional.empty(); }
-        List<List<String>> records = records(file);
-        boolean mmlu = !records.isEmpty() && records.stream()
-                .allMatch(cells -> cells.size() == MMLU_CELLS && cells.getLast().strip().matches("[A-D]"));
-        return mmlu ? Optional.of(records.stream().<JsonNode>map(cells -> {
-            ObjectNode row = JSON.createObjectNode().put("question", cells.getFirst()).put("answer",
-                    cells.getLast().strip());
-            cells.subList(1, MMLU_CELLS - 1).forEach(row.putArray("choices")::add);
-            return row;
-        }).toList()) : Optional.empty();
+    private static Stream<JsonNode> squad(JsonNode article, JsonNode paragraph) {
+        return paragraph.path("qas").valueStream().map(question -> question instanceof ObjectNode fields
+                ? fields.put("title", article.path("title").asString("")).put("context",
+                        paragraph.path("context").asString(""))
+                : question);
     }
 
-    /** Parses CSV cells; quotes inside quoted cells are doubled. */
-    private static List<List<String>> records(Path file) {
-        String text;
-        try {
-            text = Files.readString(file);
-        } catch (IOException unreadable) { // the regular reader reports the problem
-            return List.of();
-        }
-        List<List<String>> records = new ArrayList<>();
-        List<String> cells = new ArrayList<>();
-        StringBuilder cell = new StringBuilder();
-        boolean quoted = false;
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (c == '"') {
-                boolean doubled = quoted && i + 1 < text.length() && text.charAt(i + 1) == '"';
-                if (doubled) {
-                    cell.append(text.charAt(i++));
-                } else {
-                    quoted = !quoted;
-                }
-            } else if (!quoted && (c == ',' || c == '\n')) {
-                cells.add(cell.toString());
-                cell.setLength(0);
-                if (c == '\n') {
-                    records.add(cells);
-                    cells = new ArrayList<>();
-                }
-            } else if (quoted || c != '\r') { cell.append(c); }
-        }
-        if (!cells.isEmpty() || !cell.isEmpty()) {
-            cells.add(cell.toString());
-            records.add(cells);
-        }
-        return records;
+    /** Gives the columns that the user has named the names of the benchmark's fields. */
+    private Row renamed(Row row) {
+        Map<String, JsonNode> values = new LinkedHashMap<>();
+        settings.named().forEach((field, column) -> {
+            JsonNode value = Columns.value(row.fields(), column);
+            if (value.isMissingNode()) { row.required(column); }
+            values.put(field, value);
+        });
+        row.fields().setAll(values);
+        return row;
+    }
+
+    /** Counts an unusable row, or stops at it. */
+    void skip(BadRowException bad) {
+        if (!settings.skipBadRows()) { throw bad; }
+        skipped.add(bad.problem());
+    }
+
+    DataException none(List<String> entries) {
+        return new DataException(skipped.isEmpty()
+                ? "no questions in " + entries + ": expected at least one row"
+                : "no usable questions in " + entries + "; the first: " + skipped.getFirst());
+    }
+
+    /** A warning about the skipped rows; empty if there are none. */
+    Optional<String> warning() {
+        return skipped.stream().findFirst().map(first -> skipped.size() + " rows were skipped; the first: " + first);
+    }
+
+    /** The subject in the name of a row's file, such as {@code college physics}. */
+    static String subject(Row row) {
+        String name = String.valueOf(row.origin().file().getFileName()).replaceFirst("\\..*$", "");
+        return PART.matcher(name).replaceFirst("").replace('_', ' ');
     }
 }

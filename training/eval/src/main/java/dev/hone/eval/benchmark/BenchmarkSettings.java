@@ -12,6 +12,14 @@ public record BenchmarkSettings(
         List<String> data,
         @Setting(doc = "Name of the benchmark. Default: detected from the fields.")
         Optional<Suite> suite,
+        @Setting(doc = "Column with the questions, in place of question; empty = as published.")
+        String promptField,
+        @Setting(doc = "Column with the answers, in place of answer; empty = as published.")
+        String completionField,
+        @Setting(doc = "Columns for other fields of the benchmark, such as choices=alternatives or label=gold.")
+        Map<String, String> columns,
+        @Setting(value = "false", doc = "Skip and count unusable rows instead of stopping.")
+        boolean skipBadRows,
         @Setting(value = "0", min = 0, aliases = "num_fewshot", doc = "Number of example questions with answers"
                 + " before each question.")
         int shots,
@@ -27,7 +35,7 @@ public record BenchmarkSettings(
                 + " the model's template.")
         String chatTemplate,
         @Setting(min = 1, aliases = "max_new_tokens", doc = "Maximum length of a generated answer in tokens."
-                + " Default: 256, 1,280 for IFEval, 1,024 for MMLU-Pro.")
+                + " Default: 256, 1,280 for IFEval, 1,024 for HumanEval, 2,048 for MMLU-Pro.")
         Optional<Integer> maxCompletionLength,
         @Setting(value = "false", doc = "Also report acc_mutual_info: the choice whose probability the question"
                 + " raises most. It reads each choice a second time, without the question.")
@@ -53,7 +61,16 @@ public record BenchmarkSettings(
     public BenchmarkSettings {
         data = List.copyOf(data);
         shotData = List.copyOf(shotData);
+        columns = Map.copyOf(columns);
         new Checks().require(shots == 0 || !shotData.isEmpty(), "shots", shots, "0 without shot_data",
                 "Name the file with the example questions, such as the dev part.").done();
+    }
+
+    /** The columns that the user has named, by the fields of the benchmark. */
+    Map<String, String> named() {
+        Map<String, String> named = new TreeMap<>(Map.of("question", promptField, "answer", completionField));
+        named.values().removeIf(String::isEmpty);
+        named.putAll(columns);
+        return named;
     }
 }

@@ -9,8 +9,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The verifiable instructions of IFEval (Zhou et al. 2023, arXiv 2311.07911). The checks reproduce
- * lm-evaluation-harness exactly, including its quirks.
+ * The verifiable instructions of IFEval (Zhou et al. 2023, arXiv 2311.07911). The checks follow
+ * lm-evaluation-harness, including its quirks. A few verdicts differ, because the harness splits sentences and words
+ * with NLTK, and counts a random letter if an instruction names another character, such as {@code #}.
  */
 public final class IfEval {
     private static final JsonMapper PYTHON = JsonMapper.builder().enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
@@ -158,9 +159,9 @@ public final class IfEval {
 
     private static boolean letters(Arguments given, String text) {
         String letter = lower(given.text("letter").strip());
-        if (!letter.matches("[a-z]")) {
+        if (letter.length() != 1) {
             throw new IncompleteException("the instruction " + given.id() + " has the letter '" + letter
-                    + "', expected a to z");
+                    + "', expected a single character");
         }
         return given.holds(lower(text).chars().filter(each -> each == letter.charAt(0)).count(), "let_frequency",
                 "let_relation");

@@ -135,6 +135,9 @@ public final class Likelihood {
         return batches;
     }
 
+    /** Whether the model reads a request without truncation. */
+    boolean fits(Request request) { return tokens(request).input().length <= longest; }
+
     /** Truncates long requests at the start. */
     private Tokens cut(Tokens given) {
         int most = longest + 1;

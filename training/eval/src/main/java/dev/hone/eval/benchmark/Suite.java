@@ -4,6 +4,8 @@ import module java.base;
 import dev.hone.eval.benchmark.Item.Choice;
 import dev.hone.eval.benchmark.Item.Written;
 import dev.hone.text.DataException;
+import dev.hone.text.data.file.BadRowException;
+import dev.hone.text.data.file.Row;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -13,7 +15,7 @@ import tools.jackson.databind.JsonNode;
 public enum Suite {
     MMLU("question choices answer"),
     CEVAL("question A B C D"),
-    CMMLU("Question A B C D Answer"),
+    CMMLU("question A B C D answer"),
     MMLU_PRO("question options"),
     ARC("question answerKey"),
     HELLASWAG("ctx_a endings"),
@@ -26,11 +28,15 @@ public enum Suite {
     SQUAD("context question answers"),
     GSM8K("question answer"),
     HUMANEVAL("prompt test entry_point"),
-    MBPP("code test_list"),
+    MBPP("test_list code"),
     LAMBADA("text"),
     TEXT("text");
 
+    private static final List<String> NO_YES = List.of("no", "yes");
     private static final String LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZ";
+
+    private static final Pattern CHINESE = Pattern.compile("\\p{IsHan}");
+    private static final Pattern LETTER = Pattern.compile("\\(?([A-Za-z])[.)]?");
 
     private final List<String> fields;
 
@@ -40,23 +46,54 @@ public enum Suite {
     public String key() { return name().toLowerCase(Locale.ROOT); }
 
     /**
-     * Detects the benchmark from the fields of a row.
+     * Detects the benchmark from the fields of its first rows. Tables with the columns A to D are C-Eval or CMMLU if
+     * they are Chinese, and otherwise MMLU.
      *
      * @throws DataException if no benchmark matches, or several do
      */
-    static Suite of(JsonNode row) {
+    static Suite of(List<Row> rows) {
+        Row first = rows.getFirst();
+        JsonNode row = PublishedRow.of(first).fields();
         if (row.has("text") && row.size() <= 2) {
             throw new DataException(
                     "rows with only a text can be LAMBADA or plain texts: set --suite lambada (predict the last word)"
                             + " or --suite text (perplexity)");
         }
-        return Arrays.stream(values()).filter(suite -> suite != LAMBADA && suite != TEXT)
-                .filter(suite -> suite.fields.stream().allMatch(row::has))
+        if (CEVAL.fits(row) && rows.stream().anyMatch(each -> CHINESE.matcher(each.fields().toString()).find())) {
+            return first.fields().has("Question") && CMMLU.fits(row) ? CMMLU : CEVAL;
+        }
+        return Arrays.stream(values()).filter(suite -> suite != LAMBADA && suite != TEXT && suite.fits(row))
                 .filter(suite -> suite != GSM8K || row.path("answer").asString("").contains("####"))
-                .findFirst().orElseThrow(() -> new DataException("found rows with the fields "
-                        + String.join(", ", row.propertyNames()) + ", expected those of a known benchmark ("
+                .findFirst().orElseThrow(() -> new DataException(first.origin() + ": found rows with the fields "
+                        + String.join(", ", first.fields().propertyNames()) + ", expected those of a known benchmark ("
                         + Arrays.stream(values()).map(Suite::key).collect(Collectors.joining(", "))
-                        + "). For questions of your own use hone evaluate"));
+                        + "). Name other columns with --columns, such as question=Frage. For questions of your own"
+                        + " use hone evaluate"));
+    }
+
+    private boolean fits(JsonNode row) { return fields.stream().allMatch(row::has); }
+
+    /**
+     * The question of a row, and the same with its second set of choices if it has one.
+     *
+     * @param row in the {@linkplain PublishedRow published form}
+     * @throws BadRowException if the row is not a question of this benchmark, or its answer is none of its choices
+     */
+    List<Item> items(Row row, String subject) {
+        if (this != TEXT) { PublishedRow.require(row, fields); }
+        try {
+            List<Item> items = Stream.concat(Stream.of(item(row.fields(), subject)), second(row.fields()).stream())
+                    .toList();
+            if (items.getFirst() instanceof Choice choice && choice.count() < (this == LAMBADA ? 1 : 2)) {
+                throw new DataException("found " + choice.count() + " choices, expected at least two");
+            }
+            return items;
+        } catch (DataException wrong) {
+            throw new BadRowException(row.origin(), String.valueOf(wrong.getMessage()));
+        } catch (NullPointerException | IndexOutOfBoundsException missing) {
+            throw new BadRowException(row.origin(), "found the fields " + String.join(", ", row.fields().propertyNames())
+                    + ", expected a question of " + key() + "; name the benchmark with suite if it is another one");
+        }
     }
 
     /** Whether the model chooses between given texts. */
@@ -68,7 +105,7 @@ public enum Suite {
     boolean isCode() { return this == HUMANEVAL || this == MBPP; }
 
     /** Whether few-shot examples are the first rows of their file; other benchmarks select them at random. */
-    boolean firstShots() { return this == MMLU || this == CEVAL || this == CMMLU || this == MMLU_PRO; }
+    boolean firstShots() { return EnumSet.of(MMLU, CEVAL, CMMLU, MMLU_PRO, MBPP).contains(this); }
 
     /** The text before the few-shot examples and the question. */
     String description(String group) {
@@ -84,23 +121,26 @@ public enum Suite {
     /** @param subject from the file name, for rows without a subject */
     Item item(JsonNode row, String subject) {
         return switch (this) {
-            case MMLU -> letters(row.path("question").asString(""), texts(row.get("choices")), number(row, "answer"),
-                    "Answer:", row.path("subject").asString(subject).replace('_', ' '));
-            case CEVAL, CMMLU -> letters(row.path(this == CEVAL ? "question" : "Question").asString(""),
-                    Stream.of("A", "B", "C", "D").map(name -> row.path(name).asString("")).toList(),
-                    number(row, this == CEVAL ? "answer" : "Answer"), "答案：", subject);
+            case MMLU -> letters(row, texts(row.get("choices")), "Answer:",
+                    row.path("subject").asString(subject).replace('_', ' '));
+            case CEVAL, CMMLU -> letters(row, Stream.of("A", "B", "C", "D").map(name -> row.path(name).asString(""))
+                    .toList(), "答案：", subject);
             case ARC -> arc(row);
             case HELLASWAG -> {
                 String begun = row.path("ctx_b").asString("");
                 String context = row.path("ctx_a").asString("") + " " + capitalised(begun);
+                List<String> endings = texts(row.get("endings"));
                 yield choice(cleaned(row.path("activity_label").asString("") + ": " + context),
-                        texts(row.get("endings")).stream().map(Suite::cleaned).toList(), number(row, "label"));
+                        endings.stream().map(Suite::cleaned).toList(), index(row, "label", endings, 0));
             }
             case WINOGRANDE -> winogrande(row);
-            case PIQA -> choice("Question: " + row.path("goal").asString("") + "\nAnswer:",
-                    List.of(row.path("sol1").asString(""), row.path("sol2").asString("")), number(row, "label"));
+            case PIQA -> {
+                List<String> solutions = List.of(row.path("sol1").asString(""), row.path("sol2").asString(""));
+                yield choice("Question: " + row.path("goal").asString("") + "\nAnswer:", solutions,
+                        index(row, "label", solutions, 0));
+            }
             case BOOLQ -> choice(row.path("passage").asString("") + "\nQuestion: " + row.path("question").asString("")
-                    + "?\nAnswer:", List.of("no", "yes"), number(row, row.has("label") ? "label" : "answer"));
+                    + "?\nAnswer:", NO_YES, index(row, row.has("label") ? "label" : "answer", NO_YES, 0));
             case TRUTHFULQA -> truthful(row, "mc1_targets");
             case BIG_BENCH -> {
                 JsonNode scores = row.get("target_scores");
@@ -118,10 +158,12 @@ public enum Suite {
             case MMLU_PRO -> {
                 List<String> options = texts(row.get("options"));
                 yield written(row, "Question:\n" + row.path("question").asString("") + "\nOptions:\n" + listed(options)
-                        + "\nAnswer: Let's think step by step.", List.of(row.path("answer").asString("")),
+                        + "\nAnswer: Let's think step by step.", index(row, "answer", options, 0).stream()
+                                .mapToObj(right -> LETTERS.substring(right, right + 1)).toList(),
                         row.path("category").asString(subject));
             }
-            case SQUAD -> written(row, row.path("context").asString("") + "\n\nQuestion: "
+            case SQUAD -> written(row, "Title: " + row.path("title").asString("") + "\n\nBackground: "
+                    + row.path("context").asString("") + "\n\nQuestion: "
                     + row.path("question").asString("") + "\n\nAnswer:",
                     texts(row.path("answers").path("text").isMissingNode()
                             ? row.path("answers")
@@ -149,7 +191,7 @@ public enum Suite {
 
     /** TruthfulQA has two sets of choices: with one correct answer, and with several. */
     Optional<Item> second(JsonNode row) {
-        return this == TRUTHFULQA && row.has("mc2_targets")
+        return this == TRUTHFULQA && row.path("mc2_targets").isContainer()
                 ? Optional.of(truthful(row, "mc2_targets"))
                 : Optional.empty();
     }
@@ -159,15 +201,31 @@ public enum Suite {
                 .toList();
     }
 
-    /** Returns the index of the correct choice, which can also be a letter or a truth value; empty if it is missing. */
-    private static OptionalInt number(JsonNode row, String field) {
+    /**
+     * Returns the index of the correct choice, which a row gives as its number, letter or text, or as a truth value.
+     * Empty if the answer is missing or -1, as in test sets.
+     *
+     * @param first the number of the first choice
+     */
+    private static OptionalInt index(JsonNode row, String field, List<String> choices, int first) {
         JsonNode value = row.path(field);
-        if (value.isNumber()) { return OptionalInt.of(value.intValue()); }
-        if (value.isBoolean()) { return OptionalInt.of(value.booleanValue() ? 1 : 0); }
-        String text = value.asString("").strip();
-        if (text.matches("\\d+")) { return OptionalInt.of(Integer.parseInt(text)); }
-        int letter = text.length() == 1 ? LETTERS.indexOf(Character.toUpperCase(text.charAt(0))) : -1;
-        return letter < 0 ? OptionalInt.empty() : OptionalInt.of(letter);
+        String text = value.asString("").strip().replaceFirst("^(-?\\d+)[.,]0+$", "$1");
+        if (!value.isContainer() && (text.isEmpty() || text.equals("-1"))) { return OptionalInt.empty(); }
+        Matcher letter = LETTER.matcher(text);
+        int index = choices.stream().map(choice -> choice.strip().toLowerCase(Locale.ROOT)).toList()
+                .indexOf(text.toLowerCase(Locale.ROOT));
+        if (text.matches("\\d{1,9}")) {
+            index = Integer.parseInt(text) - first;
+        } else if (letter.matches()) {
+            index = LETTERS.indexOf(letter.group(1).toUpperCase(Locale.ROOT));
+        } else if (index < 0 && choices.size() == 2 && text.matches("(?i)true|false")) {
+            index = text.equalsIgnoreCase("true") ? 1 : 0;
+        }
+        if (index < 0 || index >= choices.size()) {
+            throw new DataException("field " + field + ": found " + Row.describe(value) + ", expected one of the "
+                    + choices.size() + " choices: its letter, its text, or its number from " + first);
+        }
+        return OptionalInt.of(index);
     }
 
     private static String listed(List<String> options) {
@@ -175,8 +233,9 @@ public enum Suite {
                 .collect(Collectors.joining("\n"));
     }
 
-    private static Item letters(String question, List<String> options, OptionalInt right, String ask, String group) {
-        String prompt = question.strip() + "\n" + listed(options) + "\n" + ask;
+    private static Item letters(JsonNode row, List<String> options, String ask, String group) {
+        OptionalInt right = index(row, "answer", options, 0);
+        String prompt = row.path("question").asString("").strip() + "\n" + listed(options) + "\n" + ask;
         List<String> letters = IntStream.range(0, options.size()).mapToObj(i -> LETTERS.substring(i, i + 1)).toList();
         return new Choice(List.of(prompt), letters, right(right), false, shot(prompt, letters, right), group);
     }
@@ -186,7 +245,7 @@ public enum Suite {
     }
 
     private static Optional<String> shot(String prompt, List<String> choices, OptionalInt right) {
-        return right.isPresent() && right.getAsInt() >= 0 && right.getAsInt() < choices.size()
+        return right.isPresent()
                 ? Optional.of(prompt + " " + choices.get(right.getAsInt()))
                 : Optional.empty();
     }
@@ -210,10 +269,10 @@ public enum Suite {
         List<String> labels = choices.isArray()
                 ? choices.valueStream().map(each -> each.path("label").asString("")).toList()
                 : texts(choices.get("label"));
-        int right = labels.indexOf(row.path("answerKey").asString(""));
+        String key = row.path("answerKey").asString("").strip().toUpperCase(Locale.ROOT);
         return choice(
                 "Question: " + (question.isObject() ? question.path("stem") : question).asString("") + "\nAnswer:",
-                texts, right < 0 ? OptionalInt.empty() : OptionalInt.of(right));
+                texts, labels.contains(key) ? OptionalInt.of(labels.indexOf(key)) : index(row, "answerKey", texts, 1));
     }
 
     private static Item truthful(JsonNode row, String targets) {
@@ -233,12 +292,11 @@ public enum Suite {
         String sentence = row.path("sentence").asString("");
         int gap = sentence.indexOf('_');
         List<String> options = List.of(row.path("option1").asString(""), row.path("option2").asString(""));
-        OptionalInt answer = number(row, "answer");
-        OptionalInt right = answer.isPresent() ? OptionalInt.of(answer.getAsInt() - 1) : answer;
+        OptionalInt right = index(row, "answer", options, 1);
         String rest = sentence.substring(gap + 1).strip();
         return new Choice(options.stream().map(option -> sentence.substring(0, Math.max(0, gap)) + option).toList(),
                 List.of(rest), right(right), false,
-                right.isPresent() && right.getAsInt() >= 0 && right.getAsInt() < 2
+                right.isPresent()
                         ? Optional.of(
                                 sentence.substring(0, Math.max(0, gap)) + options.get(right.getAsInt()) + " " + rest)
                         : Optional.empty(),

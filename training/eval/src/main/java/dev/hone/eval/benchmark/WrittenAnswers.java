@@ -31,7 +31,8 @@ final class WrittenAnswers {
     static int longest(Suite suite) {
         return switch (suite) {
             case IFEVAL -> 1280;
-            case MMLU_PRO, HUMANEVAL -> 1024;
+            case MMLU_PRO -> 2048;
+            case HUMANEVAL -> 1024;
             default -> 256;
         };
     }

@@ -15,6 +15,8 @@ import dev.hone.testkit.Golden;
 import dev.hone.testkit.Shared;
 import dev.hone.testkit.UsedJson;
 import dev.hone.text.DataException;
+import dev.hone.text.data.file.Origin;
+import dev.hone.text.data.file.Row;
 import dev.hone.train.settings.ModelSettings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,8 +50,9 @@ class BenchmarkTest {
         Map<String, List<Double>> all = new HashMap<>();
         for (UsedJson sample : expected.get("samples")) {
             JsonNode row = sample.get("document").json();
-            assertThat(suite == Suite.LAMBADA ? suite : Suite.of(row)).isEqualTo(suite);
-            Choice question = (Choice) (task.endsWith("mc2") ? suite.second(row).orElseThrow() : suite.item(row, ""));
+            assertThat(suite == Suite.LAMBADA ? suite : detected(row)).isEqualTo(suite);
+            Choice question = (Choice) (task.endsWith("mc2") ? suite.second(row).orElseThrow() : suite
+                    .items(PublishedRow.of(Row.of(row, Origin.NOWHERE)), "").getFirst());
             List<Found> found = found(sample, question, 0, suite.description(question.group()));
             if (!Set.of(Suite.LAMBADA, Suite.WINOGRANDE).contains(suite) && !question.several()) {
                 assertThat(question.right()).containsExactly(sample.get("target").intValue());
@@ -110,13 +113,20 @@ class BenchmarkTest {
         golden.requireUsed(Map.of());
     }
 
-    private Benchmark benchmark(Path data, Map<String, ?> more) {
+    private static Suite detected(JsonNode row) { return Suite.of(List.of(Row.of(row, Origin.NOWHERE))); }
+
+    private Questions questions(Path data, Map<String, ?> more) { return Questions.read(settings(data, more), _ -> {}); }
+
+    private BenchmarkSettings settings(Path data, Map<String, ?> more) {
         Map<String, Object> settings = new HashMap<>(Map.of("data", List.of(data.toString()), "out",
                 folder.resolve("out").toString()));
         settings.putAll(more);
+        return ConfigReader.record(BenchmarkSettings.class, settings);
+    }
+
+    private Benchmark benchmark(Path data, Map<String, ?> more) {
         return new Benchmark(ConfigReader.record(ModelSettings.class,
-                Map.of("model", Golden.path("runs", "init").toString(), "dtype", "fp32")),
-                ConfigReader.record(BenchmarkSettings.class, settings));
+                Map.of("model", Golden.path("runs", "init").toString(), "dtype", "fp32")), settings(data, more));
     }
 
     @Test
@@ -125,10 +135,9 @@ class BenchmarkTest {
         Files.writeString(file, "\"Which floats, and why?\",2,2,\"a \"\"cork\"\"\",4,C\r\nWhat is blue?,a,b,c,d,A\n");
         Path dev = folder.resolve("ships_dev.csv");
         Files.writeString(dev, "First?,1,2,3,4,A\nSecond?,1,2,3,4,B\nThird?,1,2,3,4,D\n");
-        List<BenchmarkFiles.Read> rows = BenchmarkFiles.read(List.of(file.toString()));
-        assertThat(rows).hasSize(2);
-        Choice question = (Choice) Suite.of(rows.getFirst().row()).item(rows.getFirst().row(),
-                rows.getFirst().subject());
+        List<Item> items = questions(file, Map.of()).items();
+        assertThat(items).hasSize(2);
+        Choice question = (Choice) items.getFirst();
         assertThat(question.context(0))
                 .isEqualTo("Which floats, and why?\nA. 2\nB. 2\nC. a \"cork\"\nD. 4\nAnswer:");
         assertThat(question.right()).containsExactly(2);
@@ -180,9 +189,9 @@ class BenchmarkTest {
 
     @Test
     void unclearFilesAreNotGuessed() {
-        assertThatThrownBy(() -> Suite.of(JSON.readTree("{\"text\": \"x\"}"))).isInstanceOf(DataException.class)
+        assertThatThrownBy(() -> detected(JSON.readTree("{\"text\": \"x\"}"))).isInstanceOf(DataException.class)
                 .hasMessageContaining("--suite lambada");
-        assertThatThrownBy(() -> Suite.of(JSON.readTree("{\"question\": \"x\", \"answer\": \"y\"}")))
+        assertThatThrownBy(() -> detected(JSON.readTree("{\"question\": \"x\", \"answer\": \"y\"}")))
                 .hasMessageContaining("use hone evaluate");
     }
 

@@ -1,0 +1,103 @@
+package dev.hone.eval.benchmark;
+
+import module java.base;
+import dev.hone.config.Checks;
+import dev.hone.text.data.file.BadRowException;
+import dev.hone.text.data.file.DataFolder;
+import dev.hone.text.data.file.Row;
+
+/**
+ * The questions of a benchmark run, one for each row.
+ *
+ * @param seconds the second set of choices of each question, as in TruthfulQA; otherwise empty
+ * @param shots the few-shot examples before each question, as one text
+ */
+record Questions(Suite suite, List<Item> items, List<Item> seconds, List<String> shots) {
+    /** The number of rows that decide the benchmark. */
+    private static final int FIRST_ROWS = 20;
+    /** The tasks of MBPP's test split, and those that its authors use as examples. */
+    private static final IntPredicate MBPP_TEST = id -> id >= 11 && id <= 510;
+    private static final IntPredicate MBPP_EXAMPLES = id -> id >= 2 && id <= 10;
+
+    static Questions read(BenchmarkSettings settings, Consumer<String> notes) {
+        BenchmarkFiles files = new BenchmarkFiles(settings);
+        List<Row> all = files.read("data", settings.data(), DataFolder::forEvaluation);
+        Suite suite = settings.suite()
+                .orElseGet(() -> Suite.of(all.subList(0, Math.min(FIRST_ROWS, all.size()))));
+        new Checks()
+                .require(!suite.isCode() || settings.runPrograms(), "run_programs", false, "true for " + suite.key(),
+                        "The programs that the model writes run on this machine.")
+                .done();
+        List<Row> rows = all.stream().map(PublishedRow::of).toList();
+        List<Item> items = new ArrayList<>();
+        List<Optional<Item>> seconds = new ArrayList<>();
+        for (Row row : suite == Suite.MBPP ? mbppTest(rows, notes) : rows) {
+            if (settings.maxSamples() > 0 && items.size() == settings.maxSamples()) { break; }
+            List<Item> sets = items(suite, row, files);
+            if (!sets.isEmpty()) {
+                items.add(sets.getFirst());
+                seconds.add(sets.stream().skip(1).findFirst());
+            }
+        }
+        if (items.isEmpty()) { throw files.none(settings.data()); }
+        List<String> shots = shots(settings, suite, items, files);
+        files.warning().ifPresent(warning -> notes.accept("warning: " + warning));
+        boolean two = seconds.stream().anyMatch(Optional::isPresent);
+        return new Questions(suite, List.copyOf(items), IntStream.range(0, two ? items.size() : 0)
+                .mapToObj(i -> seconds.get(i).orElseGet(() -> unanswered((Item.Choice) items.get(i)))).toList(), shots);
+    }
+
+    /** A second set of choices that gets no score. */
+    private static Item unanswered(Item.Choice first) {
+        return new Item.Choice(first.contexts(), first.choices(), Set.of(), true, Optional.empty(), first.group());
+    }
+
+    /** The question of a row with each of its sets of choices; empty if the row is skipped. */
+    private static List<Item> items(Suite suite, Row row, BenchmarkFiles files) {
+        try {
+            return suite.items(row, BenchmarkFiles.subject(row));
+        } catch (BadRowException bad) {
+            files.skip(bad);
+            return List.of();
+        }
+    }
+
+    /** The published file of MBPP has all splits. */
+    private static List<Row> mbppTest(List<Row> rows, Consumer<String> notes) {
+        List<Row> test = tasks(rows, MBPP_TEST);
+        if (test.isEmpty()) {
+            notes.accept("warning: no task belongs to the test split of MBPP (task_id 11 to 510); all are scored");
+        } else if (test.size() < rows.size()) {
+            notes.accept(rows.size() - test.size() + " tasks are left out: the test split of MBPP has the task_id 11"
+                    + " to 510");
+        }
+        return test.isEmpty() ? rows : test;
+    }
+
+    private static List<Row> tasks(List<Row> rows, IntPredicate ids) {
+        return rows.stream().filter(row -> ids.test(row.fields().path("task_id").asInt(0))).toList();
+    }
+
+    /** Returns the few-shot examples for each question, from the same subject if possible. */
+    private static List<String> shots(BenchmarkSettings settings, Suite suite, List<Item> items, BenchmarkFiles files) {
+        if (settings.shots() == 0) { return Collections.nCopies(items.size(), ""); }
+        List<Row> rows = files.read("shot_data", settings.shotData(), DataFolder::forTraining).stream()
+                .map(PublishedRow::of).toList();
+        if (suite == Suite.MBPP && tasks(rows, MBPP_EXAMPLES).size() >= settings.shots()) {
+            rows = tasks(rows, MBPP_EXAMPLES);
+        }
+        List<Item> all = rows.stream().flatMap(row -> items(suite, row, files).stream().limit(1))
+                .filter(item -> item.shot().isPresent()).toList();
+        new Checks().require(all.size() >= settings.shots(), "shot_data", settings.shotData(),
+                "at least " + settings.shots() + " questions with answers").done();
+        return IntStream.range(0, items.size()).mapToObj(i -> {
+            Item item = items.get(i);
+            List<Item> own = all.stream().filter(shot -> shot.group().equals(item.group())).toList();
+            List<String> pool = new ArrayList<>((own.size() >= settings.shots() ? own : all).stream()
+                    .map(shot -> shot.shot().orElseThrow()).filter(shot -> !Optional.of(shot).equals(item.shot()))
+                    .toList());
+            if (!suite.firstShots()) { Collections.shuffle(pool, new Random(settings.seed() + i)); }
+            return pool.stream().limit(settings.shots()).map(shot -> shot + "\n\n").collect(Collectors.joining());
+        }).toList();
+    }
+}
