@@ -214,7 +214,7 @@ public final class Evaluation {
                     .toArray();
             PairJudge.Result found = PairJudge.compare(asked,
                     Arrays.stream(both).mapToObj(i -> new PairJudge.Pair(result.answers().get(i).question(),
-                            result.answers().get(i).text(), result.others().get(i).orElseThrow().text(),
+                            result.answers().get(i).finalAnswer(), result.others().get(i).orElseThrow().finalAnswer(),
                             String.join("\n", result.expected().get(i)))).toList(),
                     judge.judgeInstruction());
             ScoreSummary score = ScoreSummary.of(JUDGE, found.scores(), List.of()).with(String.format(Locale.ROOT,
@@ -316,6 +316,8 @@ public final class Evaluation {
         findings.addAll(findings(questions, now.text()));
         findings.addAll(Finding.of("answers truncated at " + comparison.maxCompletionLength()
                 + " tokens (max_completion_length)", places(questions, i -> now.answers().get(i).cut())).toList());
+        findings.addAll(Finding.of("answers that end inside their reasoning or have a malformed tool call, and count"
+                + " as empty", places(questions, now.malformed()::get)).toList());
         if (compares) {
             findings.addAll(Finding.of("questions that the earlier evaluation does not have",
                     places(questions, i -> others.get(i).isEmpty())).toList());
@@ -336,7 +338,7 @@ public final class Evaluation {
     }
 
     private List<Finding> findings(List<Question> questions, PromptText text) {
-        boolean compared = !rewards.reward().isEmpty() || !given.isEmpty() || !settings.metrics().isEmpty();
+        boolean compared = !rewards.reward().isEmpty() || !given.isEmpty() || !settings.allMetrics().isEmpty();
         return QuestionReport.of(questions, text.tokenizer(),
                 compared ? comparison.maxCompletionLength() : Integer.MAX_VALUE, settings.trainData());
     }
@@ -346,7 +348,7 @@ public final class Evaluation {
         Score missing = References.missing(ExpectedAnswer.FACT);
         return Finding.of("questions without an expected answer",
                 places(now.questions(), i -> now.questions().get(i).expected().isEmpty()
-                        && (!settings.metrics().isEmpty() || now.answers().get(i).scores().containsValue(missing))));
+                        && (!settings.allMetrics().isEmpty() || now.answers().get(i).scores().containsValue(missing))));
     }
 
     private List<ScoreSummary> scores(Responder.Answered now, List<Optional<Answer>> others, boolean compares) {
@@ -364,7 +366,7 @@ public final class Evaluation {
     private Map<String, Double> metrics(Responder.Answered answered) {
         Map<String, Double> metrics = new LinkedHashMap<>(answered.metrics());
         if (settings.diversity()) {
-            Diversity.of(answered.answers().stream().map(Answer::text).toList(), true)
+            Diversity.of(answered.answers().stream().map(Answer::finalAnswer).toList(), true)
                     .forEach((name, value) -> metrics.put("diversity/" + name, value));
         }
         return metrics;
@@ -394,7 +396,7 @@ public final class Evaluation {
             List<List<String>> expected) {
         return IntStream.range(0, answers.size()).mapToObj(i -> answers.get(i)
                 .filter(answer -> !expected.get(i).isEmpty())
-                .map(answer -> metric.counts(answer.text(), expected.get(i)))).toList();
+                .map(answer -> metric.counts(answer.finalAnswer(), expected.get(i)))).toList();
     }
 
     private Optional<Wins> wins(List<Answer> answers, List<Optional<Answer>> others) {

@@ -5,6 +5,7 @@ import dev.hone.config.Checks;
 import dev.hone.config.ConfigException;
 import dev.hone.config.Problem;
 import dev.hone.reward.Score;
+import dev.hone.text.template.ReplyFormat;
 import dev.hone.train.checkpoint.CheckpointJson;
 import dev.hone.train.checkpoint.RunFiles;
 import tools.jackson.core.JacksonException;
@@ -61,9 +62,11 @@ final class EvaluationFiles {
                 JsonNode after = row.get(side);
                 Map<String, Score> scores = new LinkedHashMap<>();
                 after.get("rewards").forEachEntry((name, value) -> scores.put(name, score(value)));
-                answers.computeIfAbsent(row.get("prompt").stringValue(), prompt -> new ArrayDeque<>())
-                        .add(new Answer(row.get("prompt").stringValue(), after.get("completion").stringValue(), false,
-                                score(after.get("reward")), scores));
+                String question = row.get("prompt").stringValue();
+                String text = after.get("completion").stringValue();
+                answers.computeIfAbsent(question, prompt -> new ArrayDeque<>())
+                        .add(new Answer(question, text, false, score(after.get("reward")), scores,
+                                after.path("answer").asString(ReplyFormat.DEFAULT.read(text).answer())));
             } catch (JacksonException | NullPointerException damaged) {
                 new Checks().require(false, key, "line " + (i + 1) + " of " + file,
                         "an answer with its rewards, as hone evaluate writes it", "Run that evaluation again.").done();
@@ -118,6 +121,7 @@ final class EvaluationFiles {
 
     private static void write(ObjectNode json, Answer answer) {
         json.put("completion", answer.text());
+        if (!answer.finalAnswer().equals(answer.text())) { json.put("answer", answer.finalAnswer()); }
         if (answer.cut()) { json.put("cut", true); }
         put(json, "reward", answer.total());
         ObjectNode rewards = json.putObject("rewards");

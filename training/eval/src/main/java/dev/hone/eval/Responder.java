@@ -9,6 +9,7 @@ import dev.hone.reward.Rewards;
 import dev.hone.reward.Score;
 import dev.hone.rollout.GenerationConfig;
 import dev.hone.rollout.PromptTokens;
+import dev.hone.rollout.ReplyDecoder;
 import dev.hone.rollout.Rollout;
 import dev.hone.rollout.RolloutEngine;
 import dev.hone.rollout.StopReason;
@@ -29,8 +30,10 @@ record Responder(ModelSettings model, DataSettings data, ComparisonSettings sett
      * The scored answers of a model.
      *
      * @param metrics of rewards and lengths, under the names of training
+     * @param malformed the answers that end inside their reasoning or have a broken tool call
      */
-    record Answered(PromptText text, List<Question> questions, List<Answer> answers, Map<String, Double> metrics) {}
+    record Answered(PromptText text, List<Question> questions, List<Answer> answers, Map<String, Double> metrics,
+            BitSet malformed) {}
 
     /** The encoded questions and the stopping criteria. */
     record Asked(PromptText text, List<Question> questions, StoppingCriteria stop) {}
@@ -42,7 +45,7 @@ record Responder(ModelSettings model, DataSettings data, ComparisonSettings sett
         List<Question> questions = text.training().stream()
                 .limit(settings.maxSamples() == 0 ? Long.MAX_VALUE : settings.maxSamples())
                 .map(Question::of).toList();
-        return new Asked(text, questions, StoppingCriteria.at(text.modelText().endTokens()));
+        return new Asked(text, questions, text.modelText().stop(List.of()));
     }
 
     /** The answers of a model with the evaluation's own sampling, and with each further decoding by name. */
@@ -76,10 +79,10 @@ record Responder(ModelSettings model, DataSettings data, ComparisonSettings sett
         List<Rollout> rollouts = new RolloutEngine(policy, text.words()).generate(
                 questions.stream().map(each -> new PromptTokens(each.prompt().index(), each.prompt().ids())).toList(),
                 new GenerationConfig(settings.maxCompletionLength(), 1, sampling, asked.stop()));
+        ReplyDecoder replies = text.modelText().replies();
         List<RewardInput> inputs = IntStream.range(0, questions.size()).mapToObj(i -> {
             Question question = questions.get(i);
-            return RewardInput.of(question.prompt().prompt().messages(), rollouts.get(i), question.facts())
-                    .after(question.prompt().opening());
+            return RewardInput.of(question.prompt().prompt().prompt(), rollouts.get(i), question.facts(), replies);
         }).toList();
         RewardScores scores = rewards.map(each -> each.score(inputs)).orElse(RewardScores.NONE);
         Map<String, Double> metrics = new LinkedHashMap<>(rewards.isPresent() ? scores.metrics() : Map.of());
@@ -89,8 +92,11 @@ record Responder(ModelSettings model, DataSettings data, ComparisonSettings sett
             scores.byName().forEach((name, all) -> each.put(name, all.get(i)));
             return new Answer(questions.get(i).text(), inputs.get(i).completion(),
                     rollouts.get(i).stop() == StopReason.LENGTH,
-                    rewards.isPresent() ? scores.totals().get(i) : Score.unusable("no check"), each);
+                    rewards.isPresent() ? scores.totals().get(i) : Score.unusable("no check"), each,
+                    inputs.get(i).answer());
         }).toList();
-        return new Answered(text, questions, answers, metrics);
+        BitSet malformed = new BitSet();
+        IntStream.range(0, inputs.size()).filter(i -> inputs.get(i).parts().isMalformed()).forEach(malformed::set);
+        return new Answered(text, questions, answers, metrics, malformed);
     }
 }

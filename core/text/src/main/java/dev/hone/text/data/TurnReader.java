@@ -251,7 +251,7 @@ final class TurnReader {
                 throw row.unexpected(at + "." + key, part, "parts of type text only");
             }
             return part.path("text").stringValue();
-        }).collect(Collectors.joining());
+        }).collect(Collectors.joining("\n"));
     }
 
     private String key(JsonNode turn, List<String> keys, String at) {

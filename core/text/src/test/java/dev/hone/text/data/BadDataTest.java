@@ -47,8 +47,8 @@ class BadDataTest {
                 .hasMessageContaining("line 2: field completion: it is missing; the row has prompt, complete");
         refused("a.jsonl", GOOD + "{\"prompt\": \"p\", \"completion\": null}")
                 .hasMessageContaining("line 2: field completion: found null");
-        refused("a.jsonl", GOOD + "{\"prompt\": \"p\", \"completion\": 42}")
-                .hasMessageContaining("field completion: found the number 42, expected text");
+        refused("a.jsonl", GOOD + "{\"prompt\": \"p\", \"completion\": NaN}")
+                .hasMessageContainingAll("field completion: found the number", "expected text");
         refused("a.jsonl", "{\"instruction\": \"i\", \"instances\": []}")
                 .hasMessageContaining("field instances: found a list of 0");
         refused("a.jsonl", "{\"instruction\": \"i\", \"instances\": [{\"input\": \"\"}]}")

@@ -17,6 +17,7 @@ import dev.hone.reward.code.ProgramLimits;
 import dev.hone.rollout.GenerationConfig;
 import dev.hone.rollout.ModelText;
 import dev.hone.rollout.PromptTokens;
+import dev.hone.rollout.ReplyDecoder;
 import dev.hone.rollout.Rollout;
 import dev.hone.rollout.RolloutEngine;
 import dev.hone.rollout.StoppingCriteria;
@@ -24,6 +25,7 @@ import dev.hone.rollout.sampling.Sampling;
 import dev.hone.tensor.Engine;
 import dev.hone.text.Message;
 import dev.hone.text.template.ChatTemplate;
+import dev.hone.text.template.ReplyParts;
 import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.train.checkpoint.CheckpointJson;
 import dev.hone.train.checkpoint.RunFiles;
@@ -58,10 +60,11 @@ public final class Benchmark {
     /**
      * The scores of a model: scores of each question by name, and counts for metrics of the whole set.
      *
+     * @param reasoning of each written answer
      * @param truncated the questions whose prompts lost their beginning
      */
     private record Marks(Map<String, List<Score>> scores, Map<String, List<Optional<double[]>>> counts,
-            List<String> answers, PositionLoss positions, BitSet truncated) {
+            List<String> answers, List<String> reasoning, PositionLoss positions, BitSet truncated) {
         void add(String name, Score score) { scores.computeIfAbsent(name, key -> new ArrayList<>()).add(score); }
 
         void count(String name, Optional<double[]> count) {
@@ -101,7 +104,7 @@ public final class Benchmark {
                 "The model has no chat template; choose one with chat_template.").done();
         Prompts prompts = new Prompts(template.filter(each -> chat), descriptions(suite, items), questions.shots());
         Marks marks = new Marks(new LinkedHashMap<>(), new LinkedHashMap<>(), new ArrayList<>(),
-                new PositionLoss(), new BitSet());
+                new ArrayList<>(), new PositionLoss(), new BitSet());
         try (Decoder policy = Models.decoder(folder, model.computed(), model.place())) {
             if (suite == Suite.TEXT) {
                 perplexity(items, new Likelihood(policy, tokenizer), tokenizer, policy.longest(), marks);
@@ -110,7 +113,7 @@ public final class Benchmark {
                 marks.answers().addAll(choose(suite, items, prompts, likelihood, marks, settings.mutualInfo()));
                 choose(suite, questions.seconds(), prompts, likelihood, marks, false);
             } else {
-                write(suite, items, prompts, policy, tokenizer, text.endTokens(), marks);
+                write(suite, items, prompts, policy, text, marks, notes);
             }
         }
         if (!marks.truncated().isEmpty()) {
@@ -180,37 +183,46 @@ public final class Benchmark {
         }
     }
 
-    private void write(Suite suite, List<Item> items, Prompts prompts, Decoder policy, Tokenizer tokenizer,
-            Set<Integer> ends, Marks marks) {
+    private void write(Suite suite, List<Item> items, Prompts prompts, Decoder policy, ModelText text, Marks marks,
+            Consumer<String> notes) {
+        Tokenizer tokenizer = text.tokenizer();
         int longest = settings.maxCompletionLength().orElse(WrittenAnswers.longest(suite));
         List<PromptTokens> asked = asked(items, prompts, tokenizer, policy.longest(), longest, marks);
         boolean conversation = suite.isCode() && prompts.template().isPresent(); // code follows other text
-        StoppingCriteria stop = new StoppingCriteria(ends, conversation ? List.of() : WrittenAnswers.stops(suite));
-        if (suite.isCode()) {
-            program(suite, items, asked, new RolloutEngine(policy, tokenizer::decodeWithoutSpecialTokens)
-                    .generate(asked, new GenerationConfig(longest, settings.samples(), settings.samples() == 1
-                            ? Sampling.GREEDY
-                            : Sampling.of(settings.temperature(), settings.seed()), stop)),
-                    marks);
-            return;
+        StoppingCriteria stop = text.stop(conversation ? List.of() : WrittenAnswers.stops(suite));
+        int samples = suite.isCode() ? settings.samples() : 1;
+        List<Rollout> rollouts = new RolloutEngine(policy, tokenizer::decodeWithoutSpecialTokens).generate(asked,
+                new GenerationConfig(longest, samples,
+                        samples == 1 ? Sampling.GREEDY : Sampling.of(settings.temperature(), settings.seed()), stop));
+        ReplyDecoder decoder = text.replies();
+        List<List<ReplyParts>> replies = Stream.<List<ReplyParts>>generate(ArrayList::new).limit(items.size()).toList();
+        rollouts.forEach(rollout -> replies.get(rollout.prompt()).add(decoder.read(rollout)));
+        long malformed = replies.stream().flatMap(List::stream).filter(ReplyParts::isMalformed).count();
+        if (malformed > 0) {
+            notes.accept("warning: " + malformed + " of " + rollouts.size() + " replies end inside their reasoning or"
+                    + " have a malformed tool call, and count as wrong; max_completion_length is " + longest);
         }
-        GenerationConfig greedy = new GenerationConfig(longest, 1, Sampling.GREEDY, stop);
-        List<String> answers = new RolloutEngine(policy, tokenizer::decodeWithoutSpecialTokens).generate(asked, greedy)
-                .stream().map(rollout -> rollout.text().orElse("")).toList();
-        for (int i = 0; i < items.size(); i++) {
-            Written question = (Written) items.get(i);
-            if (suite == Suite.IFEVAL) {
-                instructions(question, answers.get(i), marks);
-            } else if (question.expected().isEmpty() && suite != Suite.SQUAD) {
-                List.copyOf(WrittenAnswers
-                        .scores(suite, new Written("", List.of("#"), question.row(), Optional.empty(), ""),
-                                "")
-                        .keySet()).forEach(name -> marks.add(name, ChoiceScores.NO_ANSWER));
-            } else {
-                WrittenAnswers.scores(suite, question, answers.get(i)).forEach(marks::add);
+        if (suite.isCode()) {
+            program(suite, items, replies, marks);
+        } else {
+            for (int i = 0; i < items.size(); i++) {
+                score(suite, (Written) items.get(i), replies.get(i).getFirst(), marks);
             }
         }
-        marks.answers().addAll(answers);
+        replies.forEach(each -> marks.answers().add(each.getFirst().answer()));
+        replies.forEach(each -> marks.reasoning().add(each.getFirst().reasoning()));
+    }
+
+    private static void score(Suite suite, Written question, ReplyParts reply, Marks marks) {
+        if (suite == Suite.IFEVAL) {
+            instructions(question, reply.answer(), marks);
+        } else if (question.expected().isEmpty() && suite != Suite.SQUAD) {
+            WrittenAnswers.scores(suite, new Written("", List.of("#"), question.row(), Optional.empty(), ""), "")
+                    .keySet().forEach(name -> marks.add(name, ChoiceScores.NO_ANSWER));
+        } else { // an empty answer can be right in SQuAD, a malformed reply cannot
+            WrittenAnswers.scores(suite, question, reply.answer())
+                    .forEach((name, score) -> marks.add(name, reply.isMalformed() ? Score.of(0) : score));
+        }
     }
 
     /**
@@ -241,17 +253,14 @@ public final class Benchmark {
         }).toList();
     }
 
-    private void program(Suite suite, List<Item> items, List<PromptTokens> asked, List<Rollout> rollouts, Marks marks) {
-        List<List<String>> answers = asked.stream().map(prompt -> rollouts.stream()
-                .filter(rollout -> rollout.prompt() == prompt.index()).map(rollout -> rollout.text().orElse(""))
-                .toList())
+    private void program(Suite suite, List<Item> items, List<List<ReplyParts>> replies, Marks marks) {
+        List<List<String>> answers = replies.stream().map(each -> each.stream().map(ReplyParts::answer).toList())
                 .toList();
         CodeSettings python = new CodeSettings("python", "", "", settings.sandbox(), "", ProgramLimits.DEFAULT);
         try (CodeRunner runner = new CodeRunner(python)) {
             new ProgramTests(runner).scores(suite, items.stream().map(Written.class::cast).toList(), answers)
                     .forEach(scores -> scores.forEach(marks::add));
         }
-        answers.forEach(each -> marks.answers().add(each.getFirst()));
     }
 
     private static void instructions(Written question, String answer, Marks marks) {
@@ -319,6 +328,9 @@ public final class Benchmark {
             now.scores().forEach((name, all) -> {
                 if (all.size() == items.size() && all.get(place).usable()) { row.put(name, all.get(place).total()); }
             });
+            if (i < now.reasoning().size() && !now.reasoning().get(i).isEmpty()) {
+                row.put("reasoning", now.reasoning().get(i));
+            }
             if (now.truncated().get(i)) { row.put("truncated_prompt", true); }
             before.ifPresent(other -> row.put("answer_before", other.answers().get(place)));
             lines.append(row).append('\n');

@@ -62,11 +62,18 @@ class IfEvalTest {
     }
 
     @Test
+    void otherCharactersCountLikeLetters() {
+        var arguments = JSON.readTree("{\"letter\": \"#\", \"let_frequency\": 2, \"let_relation\": \"at least\"}");
+        assertThat(IfEval.check("keywords:letter_frequency", arguments, "#sea #boat").strict()).isTrue();
+        assertThat(IfEval.check("keywords:letter_frequency", arguments, "#sea boat").strict()).isFalse();
+    }
+
+    @Test
     void missingArgumentsAreNamed() {
         assertThatThrownBy(() -> IfEval.check("keywords:existence", JSON.readTree("{\"keywords\": null}"), "x"))
                 .hasMessage("the instruction keywords:existence has no keywords");
-        assertThatThrownBy(() -> IfEval.check("keywords:letter_frequency", JSON.readTree("{\"letter\": \"#\"}"), "x"))
-                .hasMessageContaining("expected a to z");
+        assertThatThrownBy(() -> IfEval.check("keywords:letter_frequency", JSON.readTree("{\"letter\": \"ab\"}"), "x"))
+                .hasMessageContaining("expected a single character");
         assertThatThrownBy(() -> IfEval.check("a:b", JSON.createObjectNode(), "x")).hasMessageContaining("a:b");
     }
 }

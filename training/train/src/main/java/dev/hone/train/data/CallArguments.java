@@ -23,7 +23,7 @@ final class CallArguments {
     /** Returns the samples unchanged, or with arguments as JSON text if the template supports only text. */
     static Dataset fit(Dataset dataset, Optional<ChatTemplate> template) {
         boolean calls = dataset.samples().stream().flatMap(CallArguments::turns)
-                .anyMatch(turn -> turn.extras().containsKey("tool_calls"));
+                .anyMatch(Message::hasToolCalls);
         if (!calls || template.isEmpty() || writes(template.get(), ARGUMENTS)
                 || !writes(template.get(), text(ARGUMENTS))) {
             return dataset;
@@ -51,25 +51,10 @@ final class CallArguments {
 
     private static Passage changed(Passage passage) {
         return passage instanceof Passage.Dialogue dialogue
-                ? new Passage.Dialogue(dialogue.messages().stream().map(turn -> turn.extras().containsKey("tool_calls")
-                        ? new Message(turn.role(), turn.content(), changed(turn.extras()))
+                ? new Passage.Dialogue(dialogue.messages().stream().map(turn -> turn.hasToolCalls()
+                        ? turn.withArgumentsAsText(CallArguments::text)
                         : turn).toList(), dialogue.tools())
                 : passage;
-    }
-
-    /** Copies the fields and converts {@code arguments} to text at any depth. */
-    private static Map<String, Object> changed(Map<?, ?> fields) {
-        Map<String, Object> changed = new LinkedHashMap<>();
-        fields.forEach((name, value) -> {
-            if (value != null) { changed.put(String.valueOf(name), changed(String.valueOf(name), value)); }
-        });
-        return changed;
-    }
-
-    private static Object changed(String name, Object value) {
-        if (name.equals("arguments")) { return value instanceof String ? value : text(value); }
-        if (value instanceof Map<?, ?> inner) { return changed(inner); }
-        return value instanceof List<?> list ? list.stream().map(each -> changed("", each)).toList() : value;
     }
 
     /** JSON with spaces after commas and colons, as OpenAI and Python write it. */

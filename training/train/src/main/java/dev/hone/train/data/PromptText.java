@@ -2,7 +2,6 @@ package dev.hone.train.data;
 
 import module java.base;
 import dev.hone.config.Checks;
-import dev.hone.reward.RewardInput;
 import dev.hone.rollout.ModelText;
 import dev.hone.rollout.sampling.TokenText;
 import dev.hone.text.data.DataKind;
@@ -27,9 +26,6 @@ import dev.hone.train.settings.DataSettings;
  */
 public record PromptText(ModelText modelText, List<PromptRow> training,
         List<PromptRow> evaluation, Optional<Mixture> mixture, List<String> warnings) {
-    /** Number of tokens at the end of a prompt in which open tags are detected. */
-    private static final int OPENING = 24;
-
     /** Reads and encodes the prompts. */
     public static PromptText load(Path model, DataSettings data) {
         ModelText modelText = ModelText.open(model, data.chatTemplate());
@@ -107,11 +103,8 @@ public record PromptText(ModelText modelText, List<PromptRow> training,
                     encoded.counts().tooLong()));
         }
         warnings.addAll(DataWarnings.of(read, Optional.empty(), DataKind.PROMPTS, template));
-        return IntStream.range(0, encoded.size()).mapToObj(i -> {
-            int[] ids = encoded.examples().get(i).packed().ids();
-            String end = tokenizer.decode(Arrays.copyOfRange(ids, Math.max(0, ids.length - OPENING), ids.length));
-            return new PromptRow(i, read.samples().get(encoded.places()[i]), ids, RewardInput.opening(end));
-        }).toList();
+        return IntStream.range(0, encoded.size()).mapToObj(i -> new PromptRow(i,
+                read.samples().get(encoded.places()[i]), encoded.examples().get(i).packed().ids())).toList();
     }
 
     /** Decodes completions. An untrained policy can sample ids that the vocabulary does not have; they are ignored. */
