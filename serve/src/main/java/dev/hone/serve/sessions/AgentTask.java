@@ -1,7 +1,6 @@
 package dev.hone.serve.sessions;
 
 import module java.base;
-import dev.hone.serve.Json;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
 
@@ -26,13 +25,7 @@ public record AgentTask(String session, String apiKey, int row, int sample, List
     public String baseUrl() { return session + "/v1"; }
 
     /** The messages in the form of OpenAI's API. */
-    List<Map<String, Object>> json() {
-        return messages.stream().map(message -> {
-            Map<String, Object> json = Json.object("role", message.role().text(), "content", message.content());
-            json.putAll(message.extras());
-            return json;
-        }).toList();
-    }
+    List<Map<String, Object>> json() { return messages.stream().map(Message::toMap).toList(); }
 
     /** The last message of the user. */
     public String prompt() {

@@ -5,7 +5,6 @@ import dev.hone.rollout.Rollout;
 import dev.hone.rollout.StopReason;
 import dev.hone.rollout.chat.ChatRequest;
 import dev.hone.rollout.chat.Reply;
-import dev.hone.rollout.constraint.ToolCall;
 import dev.hone.rollout.sampling.TokenText;
 import dev.hone.serve.Json;
 import dev.hone.text.Message;
@@ -71,20 +70,13 @@ final class Recording {
 
     /** Whether a message is a reply as the client received it. Ids of tool calls and the order of arguments can differ. */
     private static boolean isReply(Message message, Reply reply) {
-        List<?> given = message.extras().get("tool_calls") instanceof List<?> list ? list : List.of();
         return message.role() == Role.ASSISTANT && message.content().strip().equals(reply.text().strip())
-                && given.stream().map(call -> function(Json.MAPPER.valueToTree(call))).toList()
-                        .equals(reply.calls().stream().map(Recording::function).toList());
+                && calls(message).equals(calls(reply.toMessage()));
     }
 
-    private static Map<String, JsonNode> function(JsonNode call) {
-        JsonNode function = call.path("function");
-        return Map.of("name", function.path("name"), "arguments", function.path("arguments"));
-    }
-
-    private static Map<String, JsonNode> function(ToolCall call) {
-        return Map.of("name", Json.MAPPER.valueToTree(call.name()), "arguments",
-                Json.MAPPER.valueToTree(call.arguments()));
+    private static List<JsonNode> calls(Message message) {
+        return message.toolCalls().stream()
+                .<JsonNode>map(call -> Json.MAPPER.valueToTree(List.of(call.name(), call.arguments()))).toList();
     }
 
     /** The length of the first prompt of the row that a call with these tokens extends or begins. */

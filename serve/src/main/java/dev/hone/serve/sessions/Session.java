@@ -10,12 +10,10 @@ import dev.hone.rollout.Rollout;
 import dev.hone.rollout.StopReason;
 import dev.hone.rollout.chat.ChatRequest;
 import dev.hone.rollout.chat.Replies;
-import dev.hone.rollout.chat.Reply;
 import dev.hone.serve.ApiException;
 import dev.hone.serve.Json;
 import dev.hone.serve.openai.ChatRoute;
 import dev.hone.text.Message;
-import dev.hone.text.Role;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -260,17 +258,7 @@ final class Session {
         int known = task.messages().size();
         boolean same = messages.size() >= known && messages.subList(0, known).equals(task.messages());
         return Stream.concat(messages.subList(same ? known : 0, messages.size()).stream(),
-                Stream.of(message(last.reply()))).toList();
-    }
-
-    private static Message message(Reply reply) {
-        Map<String, Object> extras = new LinkedHashMap<>();
-        if (!reply.reasoning().isEmpty()) { extras.put("reasoning_content", reply.reasoning()); }
-        if (!reply.calls().isEmpty()) {
-            extras.put("tool_calls", reply.calls().stream().map(call -> Json.object("type", "function", "function",
-                    Json.object("name", call.name(), "arguments", call.arguments()))).toList());
-        }
-        return new Message(Role.ASSISTANT, reply.text(), extras);
+                Stream.of(last.reply().toMessage())).toList();
     }
 
     private Map<String, Double> metrics(int rows) {

@@ -105,9 +105,8 @@ final class SessionModel implements AutoCloseable {
         List<Message> messages = request.messages();
         int[] ids = call.ids();
         List<?> tools = request.choice().kind() == ChatRequest.ToolChoice.Kind.NONE ? List.of() : request.tools();
-        ConversationRenderer renderer = request.variables().isEmpty()
-                ? ConversationRenderer.ofTexts(rules.policy.template()).withTools(tools)
-                : ConversationRenderer.of(rules.policy.template(), tools, request.variables());
+        ConversationRenderer renderer = ConversationRenderer.ofTexts(rules.policy.template()).withTools(tools)
+                .withVariables(request.variables());
         TurnWriter writer = new TurnWriter(rules.policy.tokenizer().vocabulary(), renderer, rules.protocol::encode,
                 rules.generation.stop().tokens());
         try {
@@ -163,7 +162,8 @@ final class SessionModel implements AutoCloseable {
                 : own.support().withConstraint(constraint);
         Set<Integer> ends = Stream.of(own, asked).flatMap(each -> each.stop().tokens().stream())
                 .collect(Collectors.toSet());
-        return new GenerationConfig(length, 1, own.sampling(), new StoppingCriteria(ends, asked.stop().strings()),
+        StoppingCriteria stop = new StoppingCriteria(ends, asked.stop().strings(), asked.stop().replies());
+        return new GenerationConfig(length, 1, own.sampling(), stop,
                 support.withMinNewTokens(Math.min(support.minNewTokens(), length)),
                 Math.min(own.shortestLimit(), length));
     }
