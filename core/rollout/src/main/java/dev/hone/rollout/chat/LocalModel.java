@@ -29,10 +29,15 @@ public final class LocalModel implements AutoCloseable {
     private final Path folder;
     private final GenerationDefaults defaults;
     private final ChatProtocol protocol;
-    private final Map<String, Adapter> adapters = new ConcurrentHashMap<>();
+    private final Function<Path, ModelText> texts;
+    private final Map<String, Added> adapters = new ConcurrentHashMap<>();
     private final EngineThread engine;
 
-    private LocalModel(Path folder, ModelText text, EngineThread engine) {
+    /** An adapter with the chat template, end tokens and defaults of its training. */
+    private record Added(Adapter weights, ChatProtocol protocol) {}
+
+    private LocalModel(Path folder, ModelText text, Function<Path, ModelText> texts, EngineThread engine) {
+        this.texts = texts;
         this.folder = folder;
         this.defaults = text.defaults();
         this.protocol = new ChatProtocol(text.tokenizer(), text.template(), defaults, engine.engine().positions());
@@ -46,12 +51,18 @@ public final class LocalModel implements AutoCloseable {
      * @param waiting maximum number of waiting requests; more are refused
      */
     public static LocalModel open(Path folder, Supplier<Decoder> weights, String chatTemplate, int waiting) {
-        ModelText text = ModelText.open(folder, chatTemplate);
+        return open(folder, weights, each -> ModelText.open(each, chatTemplate), waiting);
+    }
+
+    /** @param texts opens the text side of the model and of each adapter that is added */
+    public static LocalModel open(Path folder, Supplier<Decoder> weights, Function<Path, ModelText> texts,
+            int waiting) {
+        ModelText text = texts.apply(folder);
         EngineThread engine = EngineThread.start(weights, decoder -> new RolloutEngine(decoder,
                 RolloutEngine.EngineLimits.of(decoder.device()).serving(waiting),
                 Optional.of(text.tokenizer()::decodeWithoutSpecialTokens)));
         try {
-            return new LocalModel(folder, text, engine);
+            return new LocalModel(folder, text, texts, engine);
         } catch (RuntimeException refused) {
             engine.close();
             throw refused;
@@ -67,6 +78,9 @@ public final class LocalModel implements AutoCloseable {
 
     public Optional<ChatTemplate> template() { return protocol.prompts().template(); }
 
+    /** The chat template of an adapter, or of the model if no adapter is named. */
+    public Optional<ChatTemplate> template(Optional<String> adapter) { return protocol(adapter).prompts().template(); }
+
     public GenerationDefaults defaults() { return defaults; }
 
     /** The maximum number of tokens in prompt and reply. */
@@ -78,20 +92,22 @@ public final class LocalModel implements AutoCloseable {
     public Set<String> adapters() { return Collections.unmodifiableSet(new TreeSet<>(adapters.keySet())); }
 
     /**
-     * Opens a LoRA adapter. Only requests that contain its name use it.
+     * Opens a LoRA adapter. Only requests that contain its name use it, together with its own chat template.
      *
      * @throws ModelException if the adapter belongs to another model
      */
     public void addAdapter(String name, Path adapter) {
         engine.requireOpen();
         Adapter.requireMergeable(Adapter.spec(adapter));
+        ModelText text = texts.apply(adapter);
+        ChatProtocol own = new ChatProtocol(text.tokenizer(), text.template(), text.defaults(), positions());
         adapters.put(name, engine.call(model -> {
             Optional<Adapter> before = Adapter.of(model);
             Adapter opened = Adapter.load(model, adapter);
             engine.own(opened);
             opened.off();
             before.ifPresent(Adapter::on);
-            return opened;
+            return new Added(opened, own);
         }));
     }
 
@@ -132,20 +148,30 @@ public final class LocalModel implements AutoCloseable {
      * @throws IllegalArgumentException if a schema is not supported
      * @throws dev.hone.rollout.QueueFullException if too many requests wait
      */
-    public Replies ask(ChatRequest request) { return ask(protocol.prompt(request), request.options()); }
+    public Replies ask(ChatRequest request) {
+        return ask(protocol(request.options().adapter()).prompt(request), request.options());
+    }
 
     /** Starts to continue a text, given as tokens. */
     public Replies complete(int[] prompt, ReplyOptions options) {
-        return ask(protocol.plain(prompt, options), options);
+        return ask(protocol(options.adapter()).plain(prompt, options), options);
     }
 
     /** The prompt tokens of a conversation. */
-    public int[] tokens(ChatRequest request) { return protocol.tokens(request); }
+    public int[] tokens(ChatRequest request) { return protocol(request.options().adapter()).tokens(request); }
+
+    private Added added(String name) {
+        return Optional.ofNullable(adapters.get(name)).orElseThrow(
+                () -> new ModelException("there is no adapter " + name + ", expected one of " + adapters()));
+    }
+
+    private ChatProtocol protocol(Optional<String> adapter) {
+        return adapter.map(name -> added(name).protocol).orElse(protocol);
+    }
 
     private Replies ask(ChatProtocol.Prompt prompt, ReplyOptions options) {
-        Optional<Adapter> adapter = options.adapter().map(name -> Optional.ofNullable(adapters.get(name)).orElseThrow(
-                () -> new ModelException("there is no adapter " + name + ", expected one of " + adapters())));
-        return protocol.ask(prompt, options,
+        Optional<Adapter> adapter = options.adapter().map(name -> added(name).weights);
+        return protocol(options.adapter()).ask(prompt, options,
                 (request, listener) -> engine.submit(adapter.map(request::with).orElse(request), listener));
     }
 
