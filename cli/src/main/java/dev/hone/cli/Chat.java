@@ -3,10 +3,12 @@ package dev.hone.cli;
 import module java.base;
 import dev.hone.rollout.Conversation;
 import dev.hone.rollout.DrawKey;
+import dev.hone.rollout.Rollout;
 import dev.hone.rollout.RolloutEngine;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
 import dev.hone.text.encode.PromptEncoder;
+import dev.hone.text.template.ReplyParts;
 
 /** A chat with a local model. Answers are printed as they are generated; Ctrl-C ends the answer, not the chat. */
 public final class Chat extends Turns implements AutoCloseable {
@@ -28,16 +30,21 @@ public final class Chat extends Turns implements AutoCloseable {
         this.engine = generator.engine();
     }
 
-    @Override String reply(BooleanSupplier stopped) {
+    @Override Message reply(BooleanSupplier stopped) {
         return write(fitting(), new ReplyStream(generator.model().tokenizer(), generator.config().stop(), terminal,
                 stopped));
     }
 
-    private String write(int[] ids, ReplyStream stream) {
+    private Message write(int[] ids, ReplyStream stream) {
         // each prompt has its own number, so that a repeated question can have another answer
         Conversation next = engine.converse(ids, DrawKey.of(asked++));
         try {
-            return stream.print(engine, next.reply(generator.config(), stream));
+            CompletableFuture<Rollout> reply = next.reply(generator.config(), stream);
+            String printed = stream.print(engine, reply);
+            if (reply.isCancelled() || !encoder.isChat()) { return Message.assistant(printed); }
+            // the template decides whether later prompts contain the reasoning
+            ReplyParts parts = generator.model().text().replies().read(reply.resultNow());
+            return Message.assistant(parts.text()).withReasoning(parts.reasoning());
         } finally {
             close();
             last = Optional.of(next);
@@ -66,9 +73,5 @@ public final class Chat extends Turns implements AutoCloseable {
 
     private int[] encoded() { return encoder.encode(encoder.isChat() ? messages() : List.of(turns.getLast())); }
 
-    public static Map<String, Object> json(Message message) {
-        Map<String, Object> json = Results.row("role", message.role().text(), "content", message.content());
-        json.putAll(message.extras());
-        return json;
-    }
+    public static Map<String, Object> json(Message message) { return message.toMap(); }
 }

@@ -33,20 +33,26 @@ public record LoadedModel<M extends Model>(M model, ModelText text) implements A
      */
     public static LoadedModel<Decoder> open(ModelSettings settings, WeightSettings weights, String chatTemplate,
             Consumer<String> notes) {
-        return open(settings, chatTemplate, notes, () -> Models.decoder(settings.model(), settings.computed(),
+        return open(settings, weights, chatTemplate, Map.of(), notes);
+    }
+
+    /** @param variables of the template, as the setting {@code chat_template_kwargs} has them */
+    public static LoadedModel<Decoder> open(ModelSettings settings, WeightSettings weights, String chatTemplate,
+            Map<String, String> variables, Consumer<String> notes) {
+        return open(settings, chatTemplate, variables, notes, () -> Models.decoder(settings.model(), settings.computed(),
                 settings.place(), weights.quantisation().form));
     }
 
     public static LoadedModel<RewardModel> reward(ModelSettings settings, String chatTemplate, Consumer<String> notes) {
-        return open(settings, chatTemplate, notes,
+        return open(settings, chatTemplate, Map.of(), notes,
                 () -> Models.reward(settings.model(), settings.computed(), settings.place()));
     }
 
     private static <M extends Model> LoadedModel<M> open(ModelSettings settings, String chatTemplate,
-            Consumer<String> notes, Supplier<M> weights) {
+            Map<String, String> variables, Consumer<String> notes, Supplier<M> weights) {
         requireFolder(settings.model());
         HubConfig config = HubConfig.read(settings.model());
-        ModelText text = ModelText.open(settings.model(), chatTemplate);
+        ModelText text = ModelText.open(settings.model(), chatTemplate, variables);
         Decoder.requireFits(text.tokenizer().vocabulary(), config)
                 .ifPresent(warning -> notes.accept("warning: " + warning));
         if (settings.threads() > 0) { Engine.threads(settings.threads()); }

@@ -3,6 +3,7 @@ package dev.hone.cli;
 import module java.base;
 import module java.net.http;
 import dev.hone.model.ModelException;
+import dev.hone.text.Message;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -84,10 +85,10 @@ public final class RemoteChat extends Turns implements AutoCloseable {
         }
     }
 
-    @Override String reply(BooleanSupplier stopped) {
+    @Override Message reply(BooleanSupplier stopped) {
         Map<String, Object> body = new LinkedHashMap<>(options);
         body.put("model", model);
-        body.put("messages", messages().stream().map(Chat::json).toList());
+        body.put("messages", messages().stream().map(Message::toMap).toList());
         body.put("stream", true);
         HttpResponse<Stream<String>> response = send(
                 request("/chat/completions").header("Content-Type", "application/json")
@@ -112,7 +113,7 @@ public final class RemoteChat extends Turns implements AutoCloseable {
             throw new ModelException("the connection to " + url + " broke: " + broken.getMessage(), broken);
         }
         terminal.result("");
-        return text.toString();
+        return Message.assistant(text.toString());
     }
 
     @Override public void close() { client.shutdownNow(); }

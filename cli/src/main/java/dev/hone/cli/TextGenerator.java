@@ -9,8 +9,8 @@ import dev.hone.model.backbone.PrepackedWeights;
 import dev.hone.model.head.QValueHeads;
 import dev.hone.rollout.GenerationConfig;
 import dev.hone.rollout.GenerationDefaults;
+import dev.hone.rollout.ModelText;
 import dev.hone.rollout.RolloutEngine;
-import dev.hone.rollout.StoppingCriteria;
 import dev.hone.rollout.sampling.AllowedTokens;
 import dev.hone.rollout.sampling.Choices;
 import dev.hone.rollout.sampling.Perturbed;
@@ -50,7 +50,7 @@ public record TextGenerator(LoadedModel<Decoder> model, PromptEncoder prompts, G
                     + " scores; 0 = off. Otherwise 1.")
             Optional<Double> ilqlBeta,
             @Setting(doc = "Texts that end a completion, in addition to the model's end tokens. They are"
-                    + " removed from it.")
+                    + " removed from it, and do not count inside reasoning.")
             List<String> stop,
             @Setting(doc = "Requested properties of each reply, for models trained with properties:"
                     + " quality=0.9,length=3.")
@@ -59,8 +59,8 @@ public record TextGenerator(LoadedModel<Decoder> model, PromptEncoder prompts, G
             long seed) {
         private static final int MAX_NEW_TOKENS = 256;
 
-        /** @param ends tokens that end a completion, in addition to the stop texts */
-        private GenerationConfig generation(GenerationDefaults defaults, Set<Integer> ends, int samples) {
+        private GenerationConfig generation(ModelText text, int samples) {
+            GenerationDefaults defaults = text.defaults();
             Sampling theirs = defaults.sampling();
             Sampling sampling = new Sampling(temperature.orElse(theirs.temperature()), topK.orElse(theirs.topK()),
                     topP.orElse(theirs.topP()), minP.orElse(theirs.minP()),
@@ -68,7 +68,7 @@ public record TextGenerator(LoadedModel<Decoder> model, PromptEncoder prompts, G
             int longest = maxNewTokens.or(defaults::maxNewTokens).orElse(MAX_NEW_TOKENS);
             new Checks().require(minNewTokens <= longest, "min_new_tokens", minNewTokens,
                     "at most max_new_tokens, " + longest, "Lower min_new_tokens, or raise max_new_tokens.").done();
-            return new GenerationConfig(longest, samples, sampling, new StoppingCriteria(ends, stop))
+            return new GenerationConfig(longest, samples, sampling, text.stop(stop))
                     .with(AllowedTokens.WHOLE.withMinNewTokens(minNewTokens));
         }
     }
@@ -79,16 +79,22 @@ public record TextGenerator(LoadedModel<Decoder> model, PromptEncoder prompts, G
      */
     public static TextGenerator open(ModelSettings files, WeightSettings weights, String chatTemplate,
             Settings sampling, int samples, List<String> choices, Consumer<String> notes) {
+        return open(files, weights, chatTemplate, Map.of(), sampling, samples, choices, notes);
+    }
+
+    /** @param variables of the template, as the setting {@code chat_template_kwargs} has them */
+    public static TextGenerator open(ModelSettings files, WeightSettings weights, String chatTemplate,
+            Map<String, String> variables, Settings sampling, int samples, List<String> choices,
+            Consumer<String> notes) {
         LoadedModel.requireFolder(files.model());
         boolean able = QValueHeads.areIn(files.model());
         double beta = sampling.ilqlBeta().orElse(able ? USUAL_BETA : 0);
         new Checks().require(beta == 0 || able, "ilql_beta", beta, "no value, or 0, for " + files.model(),
                 "The model's folder has no " + QValueHeads.FILE + "; hone ilql trains models with Q heads.").done();
-        LoadedModel<Decoder> model = LoadedModel.open(files, weights, chatTemplate, notes);
+        LoadedModel<Decoder> model = LoadedModel.open(files, weights, chatTemplate, variables, notes);
         try {
             PromptEncoder prompts = model.prompts().asking(sampling.properties(), model.template());
-            GenerationConfig config = among(choices, sampling.generation(model.text().defaults(),
-                    model.text().endTokens(), samples), model.tokenizer());
+            GenerationConfig config = among(choices, sampling.generation(model.text(), samples), model.tokenizer());
             if (beta == 0) { return new TextGenerator(model, prompts, config, Optional.empty()); }
             QValueHeads heads = QValueHeads.forWriting(files.model(), model.model());
             AllowedTokens allowed = config.support();

@@ -14,7 +14,7 @@ abstract class Turns implements Dialogue {
     Turns(Optional<String> system) { this.system = system; }
 
     /** Generates and prints the answer to the last turn. */
-    abstract String reply(BooleanSupplier stopped);
+    abstract Message reply(BooleanSupplier stopped);
 
     @Override public final void reset() { turns.clear(); }
 
@@ -37,7 +37,7 @@ abstract class Turns implements Dialogue {
     @Override public final Optional<Integer> answer(String question) {
         turns.add(Message.user(question));
         try (Interrupts interrupts = Interrupts.listen(signal -> {})) {
-            turns.add(Message.assistant(reply(interrupts::requested)));
+            turns.add(reply(interrupts::requested));
             return interrupts.exitCode().filter(code -> code != INTERRUPT);
         } catch (RuntimeException refused) {
             turns.removeLast();

@@ -12,9 +12,10 @@ import dev.hone.config.Checks;
 import dev.hone.config.Nearest;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
-import dev.hone.model.backbone.PrepackedWeights;
 import dev.hone.model.ModelException;
+import dev.hone.model.backbone.PrepackedWeights;
 import dev.hone.text.DataException;
+import dev.hone.text.Message;
 import dev.hone.train.settings.ModelSettings;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -24,13 +25,15 @@ public final class ChatCommand extends Command {
     record Settings(
             @Setting(doc = "Base URL of an OpenAI-compatible server, instead of a model folder: --url"
                     + " http://127.0.0.1:8000/v1. Works with system, model (its name there), max_new_tokens,"
-                    + " temperature, seed and api_key_env.")
+                    + " temperature, seed, chat_template_kwargs and api_key_env.")
             Optional<String> url,
             @Setting(doc = "System message of the chat.")
             Optional<String> system,
             @Setting(files = true, doc = "Chat template: a built-in name, a .jinja file, or none for plain"
                     + " text; empty = the model's template.")
-            String chatTemplate) {}
+            String chatTemplate,
+            @Setting(doc = "Variables of the chat template, such as enable_thinking=false.")
+            Map<String, String> chatTemplateKwargs) {}
 
     public ChatCommand() {
         super("chat", List.of(ModelSettings.class, WeightSettings.class, Settings.class,
@@ -52,7 +55,7 @@ public final class ChatCommand extends Command {
                 .done();
         ModelSettings files = call.get(ModelSettings.class);
         try (TextGenerator generator = TextGenerator.open(files, call.get(WeightSettings.class),
-                settings.chatTemplate(),
+                settings.chatTemplate(), settings.chatTemplateKwargs(),
                 call.get(TextGenerator.Settings.class), 1, List.of(), terminal::note);
                 PrepackedWeights _ = generator.prepacked();
                 Chat chat = new Chat(generator, settings.system(), terminal)) {
@@ -151,7 +154,7 @@ public final class ChatCommand extends Command {
 
         private String json() {
             return new JsonMapper().writeValueAsString(
-                    Map.of("messages", chat.messages().stream().map(Chat::json).toList()));
+                    Map.of("messages", chat.messages().stream().map(Message::toMap).toList()));
         }
     }
 }

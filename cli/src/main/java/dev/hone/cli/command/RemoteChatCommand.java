@@ -7,6 +7,7 @@ import dev.hone.cli.Terminal;
 import dev.hone.config.Checks;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
+import dev.hone.text.template.TemplateVariables;
 
 /** {@code hone chat --url}: a conversation with a model on a server. {@link ChatCommand} hands over to it. */
 final class RemoteChatCommand extends Command {
@@ -26,7 +27,9 @@ final class RemoteChatCommand extends Command {
                     + " setting.")
             Optional<Double> temperature,
             @Setting(doc = "Seed of the sampling; the same seed gives the same text. Default: a new seed each time.")
-            Optional<Long> seed) {
+            Optional<Long> seed,
+            @Setting(doc = "Variables of the chat template, such as enable_thinking=false.")
+            Map<String, String> chatTemplateKwargs) {
         Settings {
             new Checks().require(url.isEmpty() || url.matches("https?://[^\\s/]+(/.*)?"), "url", url,
                     "an address that begins with http:// or https://").done();
@@ -41,6 +44,9 @@ final class RemoteChatCommand extends Command {
         settings.maxNewTokens().ifPresent(tokens -> options.put("max_tokens", tokens));
         settings.temperature().ifPresent(value -> options.put("temperature", value));
         settings.seed().ifPresent(value -> options.put("seed", value));
+        if (!settings.chatTemplateKwargs().isEmpty()) {
+            options.put(TemplateVariables.NAME, TemplateVariables.of(settings.chatTemplateKwargs()));
+        }
         Optional<String> key = Optional.ofNullable(System.getenv(settings.apiKeyEnv())).filter(text -> !text.isBlank());
         try (RemoteChat chat = new RemoteChat(settings.url(), key, settings.model(), settings.system(), options,
                 terminal)) {

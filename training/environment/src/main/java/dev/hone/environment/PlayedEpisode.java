@@ -137,7 +137,8 @@ final class PlayedEpisode {
                     : task.tools();
             List<Message> messages = Episode.joined(task.messages(), opening);
             UnwrittenTools.check(form.template(), messages, tools);
-            TurnWriter writer = new TurnWriter(form.tokenizer(), form.template(), tools, form.ends());
+            TurnWriter writer = new TurnWriter(form.tokenizer(), form.template().withVariables(task.variables()), tools,
+                    form.ends());
             return new Start(opening, messages, tools, writer, opening.isEmpty() && tools.equals(task.tools())
                     ? task.promptIds()
                     : writer.prompt(messages));

@@ -11,12 +11,20 @@ import dev.hone.text.Message;
  * @param tools of the row, as JSON values; see {@link dev.hone.text.data.Passage.Dialogue#tools}
  * @param promptIds tokens of the prompt
  * @param facts other columns of the row as text, such as {@code answer}
+ * @param variables of the chat template for this row, such as {@code enable_thinking}
  */
-public record Task(int index, List<Message> messages, List<?> tools, int[] promptIds, Map<String, String> facts) {
+public record Task(int index, List<Message> messages, List<?> tools, int[] promptIds, Map<String, String> facts,
+        Map<String, Object> variables) {
     public Task {
         messages = List.copyOf(messages);
         tools = List.copyOf(tools);
         facts = Map.copyOf(facts);
+        variables = Map.copyOf(variables);
+    }
+
+    /** A task without variables of the chat template. */
+    public Task(int index, List<Message> messages, List<?> tools, int[] promptIds, Map<String, String> facts) {
+        this(index, messages, tools, promptIds, facts, Map.of());
     }
 
     /** A task without tools. */

@@ -112,6 +112,52 @@ class EpisodePlayerTest {
         assertThat(episode.metrics()).containsEntry("tools/call_frequency", 5.0).containsEntry("tools/failures", 5.0);
     }
 
+    private static Episode expecting(String calls, String... replies) {
+        Task task = new Task(0, List.of(Message.user("Fill up.")), List.of(new AnnotatedTools(Stock.class).json()),
+                new int[]{1, 2}, Map.of("answers", calls));
+        try (EpisodePlayer player = new EpisodePlayer(Environments.named("tools"))) {
+            return player.play(List.of(task), policy.policy(), policy.replies(800, 1, replies)).getFirst();
+        }
+    }
+
+    private static List<String> results(Episode episode) {
+        return episode.turns().stream().filter(turn -> turn.role() == Role.TOOL).map(Message::content).toList();
+    }
+
+    @Test
+    void eachExpectedCallOfAToolHasItsOwnResult() {
+        Episode episode = expecting("""
+                [{"name": "add", "arguments": {"article": "nut", "pieces": 2}, "result": "7 nuts"},
+                 {"name": "add", "arguments": {"article": "bolt", "pieces": 2}, "result": "5 bolts"}]""",
+                ADD + ADD.replace("bolt", "nut"), "Done.");
+        assertThat(results(episode)).containsExactly("5 bolts", "7 nuts");
+        assertThat(episode.reward()).contains(Score.of(true));
+    }
+
+    @Test
+    void brokenCallsAreWrongIfNoCallIsExpected() {
+        assertThat(expecting("[]", "Use <code>add()</code>.").reward()).contains(Score.of(true));
+        for (String broken : List.of(ADD.replace("add", "remove"), ADD.replace("}}", "}"), "<think>So " + ADD)) {
+            Episode episode = expecting("[]", broken, "Sorry.");
+            assertThat(results(episode)).singleElement().asString().startsWith("{\"error\"");
+            assertThat(episode.reward()).as(broken).contains(Score.of(false));
+        }
+    }
+
+    @Test
+    void theModelReadsAllLinesOfAnError() {
+        Episode episode = play(EnvironmentFactory.of(Picky.class), ADD, "No.");
+        assertThat(results(episode)).containsExactly("{\"error\":\"1 validation error\\npieces: must be odd\"}");
+    }
+
+    /** Explains its errors after the first line, like Python's servers. */
+    public static class Picky {
+        @Tool("Adds pieces")
+        public String add(@Arg("article") String article, @Arg("pieces") int pieces) {
+            throw new IllegalArgumentException("1 validation error\npieces: must be odd");
+        }
+    }
+
     /** A class with one tool that does what a test needs. */
     private static EnvironmentFactory tool(Callable<String> work) {
         return (task, seed) -> new Environment() {

@@ -106,7 +106,7 @@ public final class ExampleEncoder {
         if (!(sample.prompt() instanceof Passage.Dialogue prompt)) {
             return document(sample.answers().getFirst().text(), among);
         }
-        if (renderer != null) { return rendered(sample.messages(), renderer.withTools(prompt.tools())); }
+        if (renderer != null) { return rendered(sample.messages(), prompt.renderer(renderer)); }
         if (sample.answers().isEmpty()) {
             throw new DataException(
                     "the dialogue does not end with a reply of the assistant: expected a prompt with its"
@@ -200,7 +200,7 @@ public final class ExampleEncoder {
         Packed packed = fitted.example().packed();
         if (Arrays.equals(packed.sequence(0).ids(), packed.sequence(1).ids())) {
             boolean calls = sample.answers().stream().flatMap(answer -> answer.messages().stream())
-                    .anyMatch(turn -> turn.extras().containsKey("tool_calls"));
+                    .anyMatch(Message::hasToolCalls);
             throw new LeftOutException(subject + " the same text (" + packed.length(0) + " tokens with the prompt); "
                     + (calls && !sample.answers().getFirst().equals(sample.answers().get(1))
                             ? "the chat template does not write their tool calls: choose another one"

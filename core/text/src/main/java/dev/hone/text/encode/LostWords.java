@@ -13,12 +13,12 @@ import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.Origin;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.template.ConversationRenderer;
+import dev.hone.text.template.ReplyFormat;
 
 /** Finds words in the data that the chat template does not write, so that the model cannot learn them. */
 public final class LostWords {
     private static final int MOST_ROWS = 5000;
     private static final int EXCERPT_LENGTH = 40;
-    private static final Set<String> REASONING = Set.of("reasoning_content", "thinking", "reasoning");
     private static final Pattern MARK = Pattern.compile("<[^<>\\s]+>");
 
     /** Types of lost words. */
@@ -78,7 +78,7 @@ public final class LostWords {
         for (List<Message> answer : answers) {
             List<Message> turns = Stream.concat(prompt.messages().stream(), answer.stream()).toList();
             try {
-                RenderedText text = renderer.withTools(prompt.tools()).render(turns, answer.isEmpty());
+                RenderedText text = prompt.renderer(renderer).render(turns, answer.isEmpty());
                 losses(turns, text).forEach((kind, words) -> losses.add(new Loss(sample.origin(), kind, words)));
             } catch (TemplateException refused) {
                 return List.of(); // the encoder reports it
@@ -114,7 +114,8 @@ public final class LostWords {
     }
 
     private static Optional<Kind> kind(Field field, boolean reply, boolean earlier) {
-        if (REASONING.contains(field.name()) || reply && field.text().contains("</think>")) {
+        if (Message.REASONING_FIELDS.contains(field.name())
+                || reply && ReplyFormat.DEFAULT.mentionsReasoning(field.text())) {
             return Optional.of(earlier ? Kind.EARLIER_REASONING : Kind.REASONING);
         }
         return switch (field.name()) {

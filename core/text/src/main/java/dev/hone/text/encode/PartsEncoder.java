@@ -21,7 +21,7 @@ record PartsEncoder(Tokenizer tokenizer, @Nullable ConversationRenderer renderer
         if (renderer != null && prompt instanceof Passage.Dialogue dialogue
                 && answers.stream().allMatch(Passage.Dialogue.class::isInstance)) {
             return rendered(dialogue.messages(), answers.stream().map(Passage::messages).toList(),
-                    renderer.withTools(dialogue.tools()));
+                    dialogue.renderer(renderer));
         }
         String text = singleTurn(prompt, Role.USER);
         int[] ids = plain.prompt(text);
@@ -74,7 +74,7 @@ record PartsEncoder(Tokenizer tokenizer, @Nullable ConversationRenderer renderer
     /** Plain text with the tokenizer's begin token. */
     int[] promptAlone(Passage prompt) {
         return renderer != null && prompt instanceof Passage.Dialogue dialogue
-                ? tokenizer.encode(renderer.withTools(dialogue.tools()).render(dialogue.messages(), true).text())
+                ? tokenizer.encode(dialogue.renderer(renderer).render(dialogue.messages(), true).text())
                 : plain.prompt(singleTurn(prompt, Role.USER));
     }
 

@@ -62,7 +62,6 @@ public final class PromptEncoder {
      * @throws DataException for several messages, or tools, without a template
      */
     public int[] encode(Passage.Dialogue conversation) {
-        return parts.promptAlone(
-                new Passage.Dialogue(conversation.messages().stream().map(asking).toList(), conversation.tools()));
+        return parts.promptAlone(conversation.with(conversation.messages().stream().map(asking).toList()));
     }
 }

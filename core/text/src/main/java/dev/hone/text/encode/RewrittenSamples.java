@@ -48,7 +48,7 @@ public final class RewrittenSamples {
                 .allMatch(i -> answers.get(i).equals(sample.answers().get(i).messages()))) {
             return sample;
         }
-        return new Sample(new Passage.Dialogue(turns, prompt.tools()), answers.stream()
+        return new Sample(prompt.with(turns), answers.stream()
                 .<Passage>map(answer -> new Passage.Dialogue(answer.subList(shared.size(), answer.size()))).toList(),
                 sample.numbers(), sample.fields(), sample.origin());
     }

@@ -177,7 +177,7 @@ public final class ChatTemplate {
      * @param variables JSON values, such as {@code enable_thinking}
      * @throws TemplateException if a name belongs to the conversation, such as {@code messages}
      */
-    public ChatTemplate withVariables(Map<String, ?> variables) {
+    public ChatTemplate withVariables(Map<String, ? extends @Nullable Object> variables) {
         if (variables.isEmpty()) { return this; }
         Map<String, Object> all = new LinkedHashMap<>(defaults);
         all.putAll(TemplateVariables.checked(variables));

@@ -20,6 +20,7 @@ import dev.hone.text.TextSources.Piece;
  */
 final class ReplyFinder {
     private static final Pattern NEXT_MARK = Pattern.compile("\\s*(?:" + ReplyFrame.MARK + ")");
+    private static final Pattern LAST_MARK = Pattern.compile("(?:" + ReplyFrame.MARK + ")\\s*\\z");
     private static final Pattern OPENED = Pattern.compile("<(\\w+)>\\s*\\z");
 
     private final ConversationRenderer renderer;
@@ -104,9 +105,25 @@ final class ReplyFinder {
             }
         }
         // the reply does not continue the prompt, so only the common beginning of all replies is excluded
-        int header = frame.header().isBlank() ? -1 : gap.indexOf(frame.header());
+        int header = frame.header().isBlank() ? -1 : lastHeader(gap, common);
         int start = header < 0 ? common : Math.min(common, header + frame.header().length());
+        Matcher opened = OPENED.matcher(head);
+        String close = opened.find() ? "</" + opened.group(1) + ">" : "";
+        if (!close.isEmpty() && gap.startsWith(close, start) && endsQuestion(close)) {
+            return place.here() + start + close.length();
+        }
         return behindHeader(place.here() + withoutOpened(gap, start), words);
+    }
+
+    /** Whether the template writes a mark as the end of a question: a reply without a question does not get it. */
+    private boolean endsQuestion(String mark) {
+        return rendered(List.of(Message.assistant("Answer"), Message.user("Question")), false)
+                .filter(whole -> !whole.text().contains(mark)).isPresent();
+    }
+
+    /** The header of a reply in the text before its words. Replies without words can stand before it. */
+    private int lastHeader(String gap, int common) {
+        return Math.max(gap.indexOf(frame.header()), gap.lastIndexOf(frame.header(), common - frame.header().length()));
     }
 
     /**
@@ -191,10 +208,15 @@ final class ReplyFinder {
             return after.substring(end).isBlank() ? text.length() : words + end;
         }
         if (!usual.isBlank() && after.startsWith(usual)) { return words + usual.length(); }
-        int end = words + ReplyFrame.common(tail(message, last), after);
+        String tail = tail(message, last);
+        int end = words + ReplyFrame.common(tail, after);
         Matcher mark = NEXT_MARK.matcher(usual);
         boolean ended = mark.lookingAt() && text.substring(words, end).contains(mark.group().strip());
-        boolean goesOn = behind && messages.get(sources.message(pieces.get(to))).role() == Role.ASSISTANT;
+        // a tool call can have its own end token
+        ended |= !usual.isBlank() && after.startsWith(tail) && LAST_MARK.matcher(tail).find()
+                && pieces.stream().skip(to).noneMatch(piece -> sources.message(piece) == message);
+        boolean goesOn = behind && messages.get(sources.message(pieces.get(to))).role() == Role.ASSISTANT
+                && (frame.header().isBlank() || after.indexOf(frame.header()) <= end - words);
         Matcher next = NEXT_MARK.matcher(text).region(end, words + after.length());
         // without an end token, the model stops at the marker of the next message
         return !ended && !goesOn && next.lookingAt() ? next.end() : end;
@@ -225,7 +247,13 @@ final class ReplyFinder {
             return Optional.of(new Span(start, start + frame.end().length()));
         }
         int end = text.equals(whole.text()) ? text.length() : silentPlace(whole);
-        return end > start ? Optional.of(new Span(start, end)) : Optional.empty();
+        if (end > start) { return Optional.of(new Span(start, end)); }
+        // some templates end the last reply with another token than earlier ones
+        Matcher mark = NEXT_MARK.matcher(text).region(start, text.length());
+        return !frame.end().isBlank() && !frame.header().isBlank() && text.startsWith(frame.header(),
+                start - frame.header().length()) && mark.lookingAt()
+                        ? Optional.of(new Span(start, mark.end()))
+                        : Optional.empty();
     }
 
     private int silentPlace(RenderedText shorter) {

@@ -3,14 +3,12 @@ package dev.hone.text.template;
 import module java.base;
 import dev.hone.text.TemplateException;
 import dev.hone.text.template.jinja.JinjaValue;
+import org.jspecify.annotations.Nullable;
 
 /** The variables that users give to a chat template with {@code chat_template_kwargs}. */
 public final class TemplateVariables {
     /** The name of the setting and of the column. */
     public static final String NAME = "chat_template_kwargs";
-    /** Help text of the setting. */
-    public static final String DOC = "Variables of the chat template, such as enable_thinking=false. A column or a"
-            + " request with the same name overrides them.";
 
     private static final System.Logger LOG = System.getLogger(TemplateVariables.class.getName());
     private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
@@ -37,11 +35,10 @@ public final class TemplateVariables {
     }
 
     /** Converts the texts of a setting: truth values, null, numbers, lists and objects get their JSON types. */
-    static Map<String, Object> of(Map<String, String> setting) {
-        Map<String, Object> variables = new LinkedHashMap<>();
-        setting.forEach((name, text) -> variables.put(name,
-                Objects.requireNonNullElse(ArgumentTypes.untyped(text), JinjaValue.None.NONE)));
-        return checked(variables);
+    public static Map<String, @Nullable Object> of(Map<String, String> setting) {
+        Map<String, @Nullable Object> variables = new LinkedHashMap<>();
+        setting.forEach((name, text) -> variables.put(name, ArgumentTypes.untyped(text)));
+        return variables;
     }
 
     /**

@@ -10,7 +10,6 @@ import dev.hone.text.RenderedText;
 import dev.hone.text.Role;
 import dev.hone.text.Span;
 import dev.hone.text.TemplateException;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.JsonNode;
@@ -24,17 +23,6 @@ class PublishedTemplatesTest {
     private static final TypeReference<List<Map<String, Object>>> OBJECTS = new TypeReference<>() {
     };
 
-    private static Path folder = Path.of("");
-    private static JsonNode golden = JSON.createObjectNode();
-
-    @BeforeAll
-    static void read() throws IOException {
-        Optional<Path> found = Shared.path("golden/templates");
-        assumeTrue(found.isPresent(), "the published templates are not here");
-        folder = found.orElseThrow();
-        golden = JSON.readTree(folder.resolve("cases.json").toFile());
-    }
-
     /** One dialogue with one template. */
     private record Case(String name, ChatTemplate template, JsonNode dialogue, JsonNode wanted, JsonNode others) {
         List<Map<String, Object>> messages() { return JSON.convertValue(dialogue.path("messages"), OBJECTS); }
@@ -47,6 +35,17 @@ class PublishedTemplatesTest {
     }
 
     private static List<Case> cases() throws IOException {
+        List<Case> cases = new ArrayList<>(cases("golden/templates"));
+        cases.addAll(cases("golden/templates-next"));
+        assertThat(cases).hasSizeGreaterThan(1000);
+        return cases;
+    }
+
+    private static List<Case> cases(String name) throws IOException {
+        Optional<Path> found = Shared.path(name);
+        assumeTrue(found.isPresent(), "the published templates are not here");
+        Path folder = found.orElseThrow();
+        JsonNode golden = JSON.readTree(folder.resolve("cases.json").toFile());
         Clock clock = Clock.fixed(LocalDateTime.parse(golden.path("strftime_now").asString()).toInstant(ZoneOffset.UTC),
                 ZoneOffset.UTC);
         List<Case> cases = new ArrayList<>();
@@ -57,7 +56,6 @@ class PublishedTemplatesTest {
             all.properties().forEach(one -> cases.add(new Case(each.getKey() + " / " + one.getKey(), template,
                     golden.path("dialogues").path(one.getKey()), one.getValue(), all)));
         }
-        assertThat(cases).hasSizeGreaterThan(1000);
         return cases;
     }
 

@@ -13,6 +13,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Replies in templates without generation marks: what is trained on stands between ⟦ and ⟧. */
 class ReplyFinderTest {
+    private static final List<Message> WITH_CALL = List.of(Message.user("Sum?"),
+            Message.assistant("").withToolCalls(List.of(new Message.Call("a", "add", Map.of()))),
+            new Message(Role.TOOL, "4"), Message.assistant("Four."));
     private static final Message THOUGHT = new Message(Role.ASSISTANT, "Four.", Map.of("reasoning_content", "2 + 2"));
     private static final List<Message> TALK = List.of(Message.user("Sum?"), THOUGHT, Message.user("Sure?"),
             new Message(Role.ASSISTANT, "Yes.", Map.of("reasoning", "I count")));
@@ -49,6 +52,10 @@ class ReplyFinderTest {
             # reasoning in the newest reply alone, which the prompt opens
             <{{ m.role }}>{{ '<think>' ~ m.thinking ~ '</think>' if loop.last and m.thinking }}{{ m.content }}</s>{% endfor %}{{ '<assistant><think>' if add_generation_prompt }} ¦ \
             <user>Sum?</s><assistant>⟦Four.</s>⟧<user>Sure?</s><assistant><think>⟦I count</think>Yes.</s>⟧
+            # the question ends with the prompt, which closes the reasoning of earlier replies
+            {% if m.role == 'user' %}<user>{{ m.content }}</s>{% if add_generation_prompt or not loop.last %}<assistant>{{ '<think>' if loop.revindex < 3 else '</think>' }}{% endif %}\
+            {% else %}{{ m.thinking ~ '</think>' if loop.last }}{{ m.content }}</s>{% endif %}{% endfor %} ¦ \
+            <user>Sum?</s><assistant></think>⟦Four.</s>⟧<user>Sure?</s><assistant><think>⟦I count</think>Yes.</s>⟧
             # a prompt that closes an empty thinking block, as every reply has one
             <{{ m.role }}>{{ '<think>' ~ m.reasoning_content ~ '</think>' if m.role == 'assistant' }}{{ m.content }}</s>{% endfor %}\
             {{ '<assistant><think></think>' if add_generation_prompt }} ¦ \
@@ -64,6 +71,22 @@ class ReplyFinderTest {
                 + "{{ '<assistant>' if add_generation_prompt }}{{ '<note>' ~ messages[1].content if messages|length > 3 }}";
         assertThat(learned(summary, TALK))
                 .startsWith("<user>Sum?</s><assistant>⟦Four.</s>⟧<user>Sure?</s><assistant>⟦Yes.");
+    }
+
+    @Test
+    void aCallKeepsItsOwnEndToken() {
+        String source = LOOP + "<start>{{ m.role }}:{{ m.content }}{% if m.tool_calls %}{{ m.tool_calls[0].function.name }}"
+                + "<call>{% else %}<end>{% endif %}{% endfor %}{{ '<start>assistant:' if add_generation_prompt }}";
+        assertThat(learned(source, WITH_CALL)).isEqualTo("<start>user:Sum?<end><start>assistant:⟦add<call>⟧"
+                + "<start>tool:4<end><start>assistant:⟦Four.<end>⟧");
+    }
+
+    @Test
+    void aCallThatIsNotWrittenDoesNotJoinTheNextReply() {
+        String source = LOOP + "{% if m.role != 'tool' %}<{{ m.role }}>{{ m.content }}{{ '</s>' if loop.last and"
+                + " m.role == 'assistant' else '<end>' }}{% endif %}{% endfor %}"
+                + "{{ '<assistant><think>' if add_generation_prompt }}";
+        assertThat(learned(source, WITH_CALL)).isEqualTo("<user>Sum?<end><assistant>⟦<end>⟧<assistant>⟦Four.</s>⟧");
     }
 
     @Test

@@ -117,4 +117,18 @@ class TextRulesTest {
         assertThat(Rule.score("text_metric(metric=" + metric + ")", "the cat sat on the mat",
                 "[\"nothing\", \"the cat sat on the mat\"]")).isCloseTo(metric.equals("ter") ? 0 : 1, within(1e-12));
     }
+
+    @Test
+    void reasoningIsNeverTheAnswer() {
+        Map<String, String> facts = Map.of("answer", "42");
+        for (String rule : new String[]{"exact_match(marked=true)", "numeric_match", "regex(pattern=42)",
+                "words(present=42)", "numeric_match(tag=answer)"}) {
+            String right = rule.contains("tag") ? "<answer>42</answer>" : "The answer is 42";
+            RewardInput input = RewardInput.text("p", "", facts).after("assistant\n<think>\n");
+            assertThat(Rule.of(rule).score(input.answered("7</think>" + right))).as(rule).isEqualTo(Score.of(1));
+            for (String wrong : new String[]{right, right + "</think>", right + "</think>7"}) {
+                assertThat(Rule.of(rule).score(input.answered(wrong))).as(rule + " " + wrong).isEqualTo(Score.of(0));
+            }
+        }
+    }
 }

@@ -218,9 +218,11 @@ public record RolloutCollector(Writer writer, Optional<Player> player, Drawing d
     }
 
     public static Task task(PromptRow prompt, int index) {
-        return new Task(index, prompt.prompt().messages(),
-                prompt.prompt().prompt() instanceof Passage.Dialogue dialogue ? dialogue.tools() : List.of(),
-                prompt.ids(), prompt.prompt().fields());
+        Passage.Dialogue asked = prompt.prompt().prompt() instanceof Passage.Dialogue dialogue
+                ? dialogue
+                : new Passage.Dialogue(List.of());
+        return new Task(index, prompt.prompt().messages(), asked.tools(), prompt.ids(), prompt.prompt().fields(),
+                asked.variables());
     }
 
     /** The scores of all rewards and costs by name. A completion with an unknown cost has no total. */
