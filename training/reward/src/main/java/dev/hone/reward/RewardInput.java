@@ -5,6 +5,7 @@ import dev.hone.rollout.ReplyDecoder;
 import dev.hone.rollout.Rollout;
 import dev.hone.rollout.StopReason;
 import dev.hone.text.Message;
+import dev.hone.text.data.Columns;
 import dev.hone.text.data.Passage;
 import dev.hone.text.template.ReplyFormat;
 import dev.hone.text.template.ReplyParts;
@@ -91,8 +92,8 @@ public record RewardInput(List<Message> messages, String prompt, String completi
     /** The answer, followed by one line of JSON for each tool call. */
     public String answerWithCalls() { return parts.answerWithCalls(); }
 
-    /** A column of the row. */
-    public Optional<String> fact(String name) { return Optional.ofNullable(facts.get(name)); }
+    /** A column of the row. Case does not matter, and {@code meta.level} is a field inside a column. */
+    public Optional<String> fact(String name) { return Columns.text(facts, name); }
 
     /** The same prompt with another text as the completion, without tokens. */
     public RewardInput answered(String text) {
