@@ -11,6 +11,10 @@ import tools.jackson.databind.JsonNode;
 /** Runs the Python programs of HumanEval and MBPP with their tests. */
 record ProgramTests(CodeRunner python) {
     private static final List<Integer> KS = List.of(1, 10, 100);
+    /** Completes the function that a prompt has begun. */
+    private static final String STUB = "\n    pass\n";
+    /** These imports must be the first statements of a program. */
+    private static final Pattern FUTURE = Pattern.compile("(?m)^from __future__ import .*\\n");
 
     /**
      * pass@1, pass@10 and pass@100 of each question, as far as there are enough programs.
@@ -40,25 +44,43 @@ record ProgramTests(CodeRunner python) {
             Thread.currentThread().interrupt();
             throw new CancellationException("interrupted while programs run");
         } catch (ExecutionException e) {
-            if (!(e.getCause() instanceof UnavailableException missing)) {
-                throw new IllegalStateException(e.getCause());
+            Throwable cause = e.getCause();
+            if (!(cause instanceof UnavailableException || cause instanceof IllegalArgumentException)) {
+                throw new IllegalStateException(cause);
             }
-            scores.put("pass@1", Score.unusable(String.valueOf(missing.getMessage())));
+            scores.put("pass@1", Score.unusable(String.valueOf(cause.getMessage())));
         }
         return scores;
     }
 
     private boolean passes(Suite suite, JsonNode row, String answer) {
-        String code = python.codeIn(answer);
         if (suite == Suite.MBPP) {
-            String first = row.path("test_setup_code").asString("") + "\n"
-                    + lines(row.path("test_imports")) + "\n";
-            return python.test(code, first + lines(row.path("test_list"))).succeeded();
+            String tests = row.path("test_setup_code").asString("") + "\n" + lines(row.path("test_imports")) + "\n"
+                    + lines(row.path("test_list"));
+            python.requireFailure("", List.of(tests));
+            return python.test(python.codeIn(answer, tests), tests).succeeded();
         }
+        String prompt = row.path("prompt").asString("");
         String name = row.path("entry_point").asString("");
-        boolean whole = Pattern.compile("(?m)^def\\s+" + Pattern.quote(name) + "\\b").matcher(code).find();
-        return python.test(whole ? code : row.path("prompt").asString("") + code,
-                row.path("test").asString("") + "\ncheck(" + name + ")").succeeded();
+        String tests = row.path("test").asString("") + "\ncheck(" + name + ")";
+        python.requireFailure(prompt + STUB, List.of(tests));
+        return python.test(program(prompt, name, python.codeIn(answer, name)), tests).succeeded();
+    }
+
+    /**
+     * The prompt always comes first, as in lm-eval, because it has the imports and helpers. A whole function replaces the
+     * one that the prompt has begun.
+     */
+    private static String program(String prompt, String name, String code) {
+        Matcher definition = Pattern.compile("(?m)^([ \\t]*)def\\s+" + Pattern.quote(name) + "\\b").matcher(code);
+        String first = code.lines().filter(line -> !line.isBlank()).findFirst().orElse("");
+        boolean indented = first.startsWith(" ") || first.startsWith("\t");
+        if (definition.find() && (!indented || first.startsWith(definition.group()))) {
+            String whole = code.stripTrailing().stripIndent();
+            String future = FUTURE.matcher(whole).results().map(MatchResult::group).collect(Collectors.joining());
+            return future + prompt + STUB + FUTURE.matcher(whole).replaceAll("");
+        }
+        return prompt + (indented || !prompt.endsWith("\n") ? code : code.indent(4));
     }
 
     private static String lines(JsonNode list) {

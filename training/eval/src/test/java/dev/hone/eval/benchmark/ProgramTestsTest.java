@@ -15,10 +15,14 @@ class ProgramTestsTest {
         return (Written) suite.item(new JsonMapper().readTree(json), "");
     }
 
-    @Test
-    void programsRunWithTheTestsOfTheirQuestion() {
+    private static void assumePython() {
         assumeTrue(Stream.of(System.getenv("PATH").split(File.pathSeparator))
                 .anyMatch(folder -> Files.isExecutable(Path.of(folder, "python3"))), "no python3");
+    }
+
+    @Test
+    void programsRunWithTheTestsOfTheirQuestion() {
+        assumePython();
         Written twice = question(Suite.HUMANEVAL,
                 """
                         {"task_id": "a/0", "prompt": "def twice(x):\\n    '''Twice.'''\\n", "entry_point": "twice",
@@ -37,6 +41,36 @@ class ProgramTestsTest {
                     .containsExactly(Map.of("pass@1", Score.of(0.5)));
             assertThat(tests.scores(Suite.MBPP, List.of(add), List.of(List.of("def add(a, b): return a + b\n"))))
                     .containsExactly(Map.of("pass@1", Score.of(1)));
+        }
+    }
+
+    private static Written total(String test) {
+        return question(Suite.HUMANEVAL, new JsonMapper().writeValueAsString(Map.of("entry_point", "total", "prompt", """
+                from typing import List
+
+                def size(x): return abs(x)
+
+                def total(xs: List[int]):
+                    '''Sums the sizes.'''
+                """, "test", "def check(candidate):\n    " + test + "\n")));
+    }
+
+    @Test
+    void everyFormOfAnAnswerHasTheImportsAndHelpersOfThePrompt() {
+        assumePython();
+        String body = "    sizes = map(size, xs)\n    return sum(sizes)\n";
+        String whole = "def total(xs: List[int]):\n" + body;
+        String usage = "\nUse it so:\n```python\nprint(total([1]))\n```";
+        List<List<String>> answers = Stream.of(whole, "```python\n" + body + "```" + usage, body + "```" + usage,
+                "```python\nfrom __future__ import annotations\n" + whole + "```" + usage,
+                "```\nreturn sum(map(size, xs))\n```", whole + "\nif __name__ == '__main__':\n    total(input())")
+                .map(List::of).toList();
+        try (CodeRunner python = CodeRunner.of("python")) {
+            assertThat(new ProgramTests(python).scores(Suite.HUMANEVAL,
+                    Collections.nCopies(answers.size(), total("assert candidate([1, -2]) == 3")), answers))
+                    .hasSameSizeAs(answers).containsOnly(Map.of("pass@1", Score.of(1)));
+            assertThat(new ProgramTests(python).scores(Suite.HUMANEVAL, List.of(total("candidate([1])")),
+                    List.of(List.of(whole))).getFirst().get("pass@1").toString()).contains("an empty program passes");
         }
     }
 }

@@ -13,13 +13,13 @@ final class CodeReward implements BatchReward, AutoCloseable {
     private final int parallel;
     private final Check check;
 
-    /** Scores a program. */
+    /** Scores the program of a completion. */
     interface Check {
-        Score score(CodeRunner runner, String source, RewardInput input);
+        Score score(CodeReward reward, RewardInput input);
     }
 
     /**
-     * @param frame text around the code, see {@link #source}; empty = the code alone
+     * @param frame text around the code, see {@link #framed}; empty = the code alone
      * @param parallel programs at the same time
      */
     CodeReward(CodeSettings settings, String frame, int parallel, Check check) {
@@ -53,16 +53,25 @@ final class CodeReward implements BatchReward, AutoCloseable {
 
     private Score one(RewardInput input) {
         try {
-            String code = runner.codeIn(input.completion());
-            return code.isBlank() ? Score.of(0) : check.score(runner, source(code, input), input);
+            return check.score(this, input);
         } catch (UnavailableException | IllegalArgumentException e) {
             return Score.unusable(String.valueOf(e.getMessage()));
         }
     }
 
+    /**
+     * The answer's code in the frame; empty if it has no code.
+     *
+     * @param tests that call the code; can be empty
+     */
+    private Optional<String> source(RewardInput input, String tests) {
+        return Optional.of(runner.codeIn(input.completion(), tests)).filter(code -> !code.isBlank())
+                .map(code -> framed(code, input));
+    }
+
     /** Replaces {@code {code}}, {@code {prompt}} and {@code {COLUMN}} in the frame. */
-    private String source(String code, RewardInput input) {
-        if (frame.isEmpty()) { return code; }
+    private String framed(String code, RewardInput input) {
+        if (frame.isEmpty()) { return CodeBlock.unindented(code); }
         Map<String, String> values = new HashMap<>(input.facts());
         values.put("prompt", input.prompt());
         values.put("code", code);
@@ -70,19 +79,25 @@ final class CodeReward implements BatchReward, AutoCloseable {
     }
 
     /** 1 or 0 for a program without tests. */
-    static Score compiled(CodeRunner runner, String source, RewardInput input) {
-        return Score.of(runner.compiles(source));
-    }
+    Score compiled(RewardInput input) { return Score.of(source(input, "").filter(runner::compiles).isPresent()); }
 
-    static Score ran(CodeRunner runner, String source, RewardInput input) {
-        return Score.of(runner.run(source, "").succeeded());
+    Score ran(RewardInput input) {
+        return Score.of(source(input, "").filter(source -> runner.run(source, "").succeeded()).isPresent());
     }
 
     /** The share of passed tests, or 1 only for all. After a test that exceeds a limit the others have failed. */
-    static Score tested(CodeRunner runner, String source, RewardInput input, String fact, boolean all) {
+    Score tested(RewardInput input, String fact, boolean all) {
         Optional<String> column = input.fact(fact);
         if (column.isEmpty()) { return References.missing(fact); }
         TestCases cases = TestCases.of(column.get(), input.fact("entry_point"));
+        cases.checks().forEach(test -> runner.requireFailure("", List.of(test)));
+        if (!frame.isEmpty() && !cases.checks().isEmpty()) { runner.requireFailure(framed("", input), cases.checks()); }
+        return source(input, String.join("\n", cases.checks())).map(source -> passed(source, cases))
+                .map(passed -> all ? Score.of(passed == cases.size()) : Score.of((double) passed / cases.size()))
+                .orElse(Score.of(0));
+    }
+
+    private int passed(String source, TestCases cases) {
         int passed = 0;
         if (!cases.runs().isEmpty()) {
             List<ProgramResult> results = runner.run(source, cases.runs().stream().map(TestCases.Run::input).toList());
@@ -95,7 +110,7 @@ final class CodeReward implements BatchReward, AutoCloseable {
             passed += result.succeeded() ? 1 : 0;
             if (result.end() != ProgramResult.End.EXITED) { break; }
         }
-        return Score.of(all ? passed == cases.size() ? 1 : 0 : (double) passed / cases.size());
+        return passed;
     }
 
     @Override public void close() { runner.close(); }

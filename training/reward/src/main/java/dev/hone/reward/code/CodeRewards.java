@@ -146,7 +146,7 @@ public final class CodeRewards {
         @Override public RewardFunction open() {
             return reward(new CodeSettings(language, build, command, sandbox, classPath,
                     limits(time, memory, output, processes, disk)), frame, parallel,
-                    (runner, source, input) -> CodeReward.tested(runner, source, input, fact, all));
+                    (reward, input) -> reward.tested(input, fact, all));
         }
     }
 }

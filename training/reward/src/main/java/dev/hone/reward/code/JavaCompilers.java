@@ -31,16 +31,15 @@ final class JavaCompilers implements AutoCloseable {
      * @param classes bytes by name
      */
     record Compiled(String main, Map<String, byte[]> classes) {
-        void write(Path folder) {
-            classes.forEach((name, bytes) -> {
-                try {
-                    Path file = folder.resolve(name.replace('.', '/') + ".class");
-                    Files.createDirectories(file.getParent());
-                    Files.write(file, bytes);
-                } catch (IOException e) {
-                    throw new UnavailableException("the classes of a program cannot be written to " + folder, e);
-                }
-            });
+        void write(WorkFolder work) {
+            classes.forEach((name, bytes) -> work.add(name.replace('.', '/') + ".class", bytes));
+        }
+
+        /** The name of the class that declares a method. */
+        Optional<String> declaring(String method) {
+            return classes.entrySet().stream().filter(each -> ClassFile.of().parse(each.getValue()).methods().stream()
+                    .anyMatch(declared -> declared.methodName().equalsString(method))).map(Map.Entry::getKey)
+                    .findFirst();
         }
     }
 
@@ -79,7 +78,7 @@ final class JavaCompilers implements AutoCloseable {
                 throw new UncheckedIOException("the class " + each.getName() + " cannot be read", e);
             }
         }
-        new Compiled("", bytes).write(folder.program());
+        new Compiled("", bytes).write(folder);
     }
 
     /**

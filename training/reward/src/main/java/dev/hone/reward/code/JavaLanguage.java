@@ -10,7 +10,9 @@ import dev.hone.reward.code.ProgramResult.End;
 final class JavaLanguage implements Toolchain {
     /** Words of sources that can be complete without a main method of their own. */
     private static final Pattern COMPLETE = Pattern.compile("\\b(?:class|interface|enum|record|main)\\b");
-    private static final Pattern PACKAGE = Pattern.compile("(?m)^\\s*package\\s+[\\w.]+\\s*;");
+    private static final String EMPTY_MAIN = "\nvoid main() {}";
+    /** The method that runs the tests. Answers do not know its name. */
+    private static final String ENTRY = "tests_" + Long.toHexString(new SecureRandom().nextLong());
 
     private final CodeSettings settings;
     private final JavaCompilers compilers;
@@ -27,40 +29,51 @@ final class JavaLanguage implements Toolchain {
     @Override public String sample() { return settings.sandbox().isEmpty() ? "" : "void main() {}"; }
 
     @Override public Built build(String source, Use use, WorkFolder work) {
-        String withMain = source + "\nvoid main() {}";
-        JavaCompilers.Answer answer = compilers.compile(use == Use.TEST
-                ? List.of(source)
-                : COMPLETE.matcher(source).find() ? List.of(source, withMain) : List.of(withMain));
-        if (answer.compiled().isEmpty()) {
-            return new Built(new ProgramResult(answer.late() ? End.TIME : End.EXITED, answer.late() ? -1 : 1, "",
-                    answer.errors()), List.of());
-        }
+        JavaCompilers.Answer answer = compile(source);
+        if (answer.compiled().isEmpty()) { return failed(answer); }
         if (use == Use.COMPILE) { return new Built(Built.GOOD, List.of()); }
         JavaCompilers.Compiled compiled = answer.compiled().get();
-        compiled.write(work.program());
+        compiled.write(work);
         return compiled.main().isEmpty()
                 ? new Built(new ProgramResult(End.EXITED, 1, "", "no class has a main method"), List.of())
-                : new Built(Built.GOOD, command(compiled.main(), work));
+                : new Built(Built.GOOD, command(List.of(compiled.main()), work));
     }
 
-    private List<String> command(String main, WorkFolder work) {
+    @Override public Built buildTests(String answer, String tests, WorkFolder work) {
+        JavaCompilers.Answer built = compile(TestSource.java(answer, tests, ENTRY));
+        if (built.compiled().isEmpty()) { return failed(built); }
+        built.compiled().get().write(work);
+        String launcher = TestMain.class.getName();
+        work.add(launcher.replace('.', '/') + ".class", Language.resource("TestMain.class"));
+        return built.compiled().get().declaring(ENTRY)
+                .map(owner -> new Built(Built.GOOD, command(List.of(launcher, owner, ENTRY), work)))
+                .orElseGet(() -> new Built(new ProgramResult(End.EXITED, 1, "", "the answer hides the tests"),
+                        List.of()));
+    }
+
+    /** A compact source file needs a main method. */
+    private JavaCompilers.Answer compile(String source) {
+        return compilers.compile(COMPLETE.matcher(source).find()
+                ? List.of(source, source + EMPTY_MAIN)
+                : List.of(source + EMPTY_MAIN));
+    }
+
+    private static Built failed(JavaCompilers.Answer answer) {
+        return new Built(new ProgramResult(answer.late() ? End.TIME : End.EXITED, answer.late() ? -1 : 1, "",
+                answer.errors()), List.of());
+    }
+
+    private List<String> command(List<String> main, WorkFolder work) {
         List<String> words = new ArrayList<>(Language.words(settings, "", Map.of(), work));
         words.add(words.isEmpty() ? JavaCompilers.JAVA.toString() : "java"); // a container has its own Java
         words.addAll(List.of("-ea", "-Xmx" + settings.limits().memoryMb() + "m", "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "-Djava.io.tmpdir=" + work.program(), "-cp",
-                work.program() + (settings.classPath().isEmpty() ? "" : File.pathSeparator + settings.classPath()),
-                main));
+                work.program() + (settings.classPath().isEmpty() ? "" : File.pathSeparator + settings.classPath())));
+        words.addAll(main);
         return words;
     }
 
-    /** The tests become the main method of a compact source file, in which the answer's classes are members. */
-    @Override public String tested(String answer, String tests, String mark) {
-        return PACKAGE.matcher(answer).replaceFirst("") + "\nvoid main(String[] arguments_) throws Throwable {\n"
-                + tests
-                + "\nSystem.out.println(\"" + mark + "\");\n}\n";
-    }
-
-    @Override public boolean prints() { return true; }
+    @Override public boolean marks() { return true; }
 
     @Override public void close() { compilers.close(); }
 }

@@ -9,32 +9,38 @@ import module java.base;
  * @param file name of the source file
  * @param build command that compiles or checks a source file; can be empty
  * @param run command that runs it; without {@code {file}} it runs the output of {@code build}
- * @param tests command that runs a file with tests, in which the answer is not the main program
- * @param print statement that prints {@code {mark}}; empty if unknown
+ * @param testing how tests are run on an answer
  * @param sample a correct program
  * @param settings sandbox and limits
  */
-record Language(List<String> labels, String file, String build, String run, String tests, String print, String sample,
+record Language(List<String> labels, String file, String build, String run, Testing testing, String sample,
         CodeSettings settings) implements Toolchain {
     private static final String FILE = "{file}";
     private static final Pattern WORD = Pattern.compile("(?:\"[^\"]*\"|'[^']*'|[^\\s\"'])+");
     private static final Pattern QUOTED = Pattern.compile("\"([^\"]*)\"|'([^']*)'");
 
+    /** How tests are run on an answer. */
+    enum Testing {
+        /** The script {@code run_tests} in the resources loads the answer and reads the tests from a pipe. */
+        SCRIPT,
+        /** {@link TestSource#c} joins answer and tests. */
+        C,
+        /** The tests follow the answer in its file. Nothing shows whether they have run. */
+        APPENDED
+    }
+
     static Language of(CodeSettings settings) {
         String name = settings.language().toLowerCase(Locale.ROOT);
         Language known = switch (name) {
             case "python", "python3", "py" -> new Language(List.of("python", "python3", "py"), "answer.py",
-                    "python3 -m py_compile {file}", "python3 {file}",
-                    "python3 -c \"import runpy; runpy.run_path('answer.py')\"", "print('{mark}')", "print(1)",
-                    settings);
+                    "python3 -m py_compile {file}", "python3 {file}", Testing.SCRIPT, "print(1)", settings);
             case "javascript", "js", "node" -> new Language(List.of("javascript", "js", "node"), "answer.js",
-                    "node --check {file}", "node {file}", "node {file}", "console.log('{mark}');", "console.log(1)",
-                    settings);
-            case "c" -> new Language(List.of("c"), "answer.c", "cc -o program {file} -lm", "./program", "./program", "",
+                    "node --check {file}", "node {file}", Testing.SCRIPT, "console.log(1)", settings);
+            case "c" -> new Language(List.of("c"), "answer.c", "cc -o program {file} -lm", "./program", Testing.C,
                     "int main(void) { return 0; }", settings);
             case "cpp", "c++" -> new Language(List.of("cpp", "c++"), "answer.cpp", "c++ -o program {file}", "./program",
-                    "./program", "", "int main() { return 0; }", settings);
-            default -> new Language(List.of(name), "answer." + name, "", "", "", "", "", settings);
+                    Testing.C, "int main() { return 0; }", settings);
+            default -> new Language(List.of(name), "answer." + name, "", "", Testing.APPENDED, "", settings);
         };
         return settings.build().isEmpty() && settings.command().isEmpty() ? known : known.withCommands();
     }
@@ -43,21 +49,37 @@ record Language(List<String> labels, String file, String build, String run, Stri
     private Language withCommands() {
         String command = settings.command().isEmpty() ? run : settings.command();
         String compiler = settings.build().isEmpty() && !command.contains(FILE) ? build : settings.build();
-        return new Language(labels, file, compiler, command, settings.command().isEmpty() ? tests : command, print,
-                sample, settings);
+        return new Language(labels, file, compiler, command, testing, sample, settings);
     }
 
     @Override public Built build(String source, Use use, WorkFolder work) {
-        try {
-            Files.writeString(work.program().resolve(file), source);
-        } catch (IOException e) {
-            throw new UnavailableException("the temporary folder " + work.root() + " cannot be written", e);
-        }
-        String command = use == Use.TEST ? tests : run;
+        work.add(file, source.getBytes(StandardCharsets.UTF_8));
         ProgramResult built = use == Use.COMPILE || isMade()
                 ? ProgramRunner.run(words(build, "build", work), work, "", settings.limits())
                 : Built.GOOD;
-        return new Built(built, use == Use.COMPILE ? List.of() : words(command, "command", work));
+        return new Built(built, use == Use.COMPILE ? List.of() : words(run, "command", work));
+    }
+
+    @Override public Built buildTests(String answer, String tests, WorkFolder work) {
+        String source = switch (testing) {
+            case SCRIPT -> {
+                String extension = file.substring(file.lastIndexOf('.'));
+                work.add("solution" + extension, answer.getBytes(StandardCharsets.UTF_8));
+                yield new String(resource("run_tests" + extension), StandardCharsets.UTF_8);
+            }
+            case C -> TestSource.c(answer, tests);
+            case APPENDED -> answer + "\n" + tests + "\n";
+        };
+        return build(source, Use.RUN, work);
+    }
+
+    /** A file of this package. */
+    static byte[] resource(String name) {
+        try (InputStream in = Objects.requireNonNull(Language.class.getResourceAsStream(name), name)) {
+            return in.readAllBytes();
+        } catch (IOException e) {
+            throw new UnavailableException("Hone's own file " + name + " cannot be read", e);
+        }
     }
 
     /** Whether the build makes the program that runs. */
@@ -90,11 +112,7 @@ record Language(List<String> labels, String file, String build, String run, Stri
                 .replaceAll(name -> Matcher.quoteReplacement(values.getOrDefault(name.group(1), "")));
     }
 
-    @Override public String tested(String answer, String given, String mark) {
-        return answer + "\n" + given + "\n" + print.replace("{mark}", mark) + "\n";
-    }
-
-    @Override public boolean prints() { return !print.isEmpty(); }
+    @Override public boolean marks() { return testing != Testing.APPENDED; }
 
     @Override public void close() {
         // has no resources

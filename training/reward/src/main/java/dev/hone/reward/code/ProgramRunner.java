@@ -2,6 +2,7 @@ package dev.hone.reward.code;
 
 import module java.base;
 import dev.hone.reward.code.ProgramResult.End;
+import java.lang.ProcessBuilder.Redirect;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * read all files of the user and use the network, unless the command isolates it.
  */
 final class ProgramRunner {
-    /** Variables that programs need; tokens and passwords are in others. */
+    /** Variables that programs need. Without a sandbox, a program can still read Hone's others in {@code /proc}. */
     private static final Set<String> VARIABLES = Set.of("PATH", "HOME", "USER", "LANG", "LC_ALL", "SystemRoot",
             "ComSpec",
             "PATHEXT", "JAVA_HOME", "VIRTUAL_ENV", "CONDA_PREFIX", "PYENV_ROOT", "PYTHONPATH", "DOCKER_HOST",
@@ -49,10 +50,20 @@ final class ProgramRunner {
      * @throws CancellationException if this thread is interrupted
      */
     static ProgramResult run(List<String> command, WorkFolder work, String input, ProgramLimits limits) {
+        return run(command, work, Redirect.from(work.write("input", input).toFile()), "", limits);
+    }
+
+    /** Like {@link #run}, but the input comes from a pipe, so that the program can read it only once. */
+    static ProgramResult runPiped(List<String> command, WorkFolder work, String input, ProgramLimits limits) {
+        return run(command, work, Redirect.PIPE, input, limits);
+    }
+
+    private static ProgramResult run(List<String> command, WorkFolder work, Redirect input, String piped,
+            ProgramLimits limits) {
         requireCommand(command.getFirst(), work);
         String mark = UUID.randomUUID().toString();
         ProcessBuilder builder = new ProcessBuilder(limited(command, limits)).directory(work.program().toFile())
-                .redirectInput(work.write("input", input).toFile()).redirectOutput(work.output().toFile())
+                .redirectInput(input).redirectOutput(work.output().toFile())
                 .redirectError(work.errors().toFile());
         Map<String, String> variables = builder.environment();
         variables.keySet().retainAll(VARIABLES);
@@ -65,6 +76,7 @@ final class ProgramRunner {
             throw new UnavailableException("the program " + command.getFirst() + " cannot be started: "
                     + e.getMessage(), e);
         }
+        if (input == Redirect.PIPE) { Thread.ofPlatform().daemon().start(() -> send(process, piped)); }
         End end;
         try (ProcessTree tree = new ProcessTree(process, mark)) {
             end = await(process, tree, work, limits);
@@ -73,6 +85,14 @@ final class ProgramRunner {
         String output = start(work.output(), most);
         String errors = start(work.errors(), Math.max(0, most - output.length()));
         return new ProgramResult(end, end == End.EXITED ? process.exitValue() : -1, output, errors);
+    }
+
+    private static void send(Process process, String input) {
+        try (OutputStream pipe = process.getOutputStream()) {
+            pipe.write(input.getBytes(StandardCharsets.UTF_8));
+        } catch (IOException ended) {
+            // the program has ended without reading it, which its result shows
+        }
     }
 
     private static String start(Path file, int bytes) {

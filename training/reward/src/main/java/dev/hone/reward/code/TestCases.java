@@ -18,6 +18,8 @@ record TestCases(List<Run> runs, List<String> checks) {
     private static final List<String> OUTPUTS = List.of("output", "outputs", "expected_output", "stdout");
     private static final List<String> LISTS = List.of("test_cases", "tests", "cases", "test_list");
 
+    private static final Pattern CHECK = Pattern.compile("(?m)^def check\\(\\w+\\)");
+
     /** One run of the program. */
     record Run(String input, String output) {
         /** Compares line by line. Blanks around a line and empty lines at the end do not count. */
@@ -33,7 +35,7 @@ record TestCases(List<Run> runs, List<String> checks) {
      * as a whole.
      *
      * @param entry name of the tested function; HumanEval's tests need a call {@code check(NAME)}
-     * @throws IllegalArgumentException if there are no tests, or only in an unknown form
+     * @throws IllegalArgumentException if there are no tests, or only in an unknown or unusable form
      */
     static TestCases of(String text, Optional<String> entry) {
         TestCases cases = new TestCases(new ArrayList<>(), new ArrayList<>());
@@ -44,10 +46,14 @@ record TestCases(List<Run> runs, List<String> checks) {
         if (json.isPresent()) {
             cases.add(json.get());
         } else if (!stripped.isEmpty()) {
-            boolean call = entry.isPresent() && text.contains("def check(");
-            cases.checks().add(call ? text + "\ncheck(" + entry.get() + ")" : text);
+            cases.checks().add(text);
         }
+        entry.filter(name -> !name.isBlank()).ifPresent(name -> cases.checks().replaceAll(
+                test -> CHECK.matcher(test).find() ? test + "\ncheck(" + name + ")" : test));
         if (cases.size() == 0) { throw new IllegalArgumentException("the row has no tests"); }
+        if (cases.checks().isEmpty() && cases.runs().stream().allMatch(run -> run.accepts(""))) {
+            throw new UnusableTestsException("an empty program passes them, because they expect no output");
+        }
         return cases;
     }
 

@@ -9,9 +9,7 @@ interface Toolchain extends AutoCloseable {
         /** It is only compiled or checked. */
         COMPILE,
         /** It runs as a program. */
-        RUN,
-        /** It consists of an answer and tests that call it. */
-        TEST
+        RUN
     }
 
     /**
@@ -34,14 +32,15 @@ interface Toolchain extends AutoCloseable {
     Built build(String source, Use use, WorkFolder work);
 
     /**
-     * Adds tests to an answer.
+     * Builds a program that runs tests on an answer. If {@link #marks}, the program reads a mark from the first line of
+     * its standard input, followed by the tests. It prints the mark after the tests have passed.
      *
-     * @param mark text that the program prints after all tests, if {@link #prints}
+     * @throws UnusableTestsException if the tests have a form that cannot run
      */
-    String tested(String answer, String tests, String mark);
+    Built buildTests(String answer, String tests, WorkFolder work);
 
     /** Whether programs with tests print the mark at their end. */
-    boolean prints();
+    boolean marks();
 
     @Override void close();
 }

@@ -32,7 +32,18 @@ record WorkFolder(Path root) implements AutoCloseable {
     /** Writes text to a file next to the program's folder. */
     Path write(String name, String text) {
         try {
-            return Files.writeString(root.resolve(name), text);
+            return Files.write(root.resolve(name), text.getBytes(StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            throw new UnavailableException("the temporary folder " + root + " cannot be written", e);
+        }
+    }
+
+    /** Writes a file into the program's folder. */
+    void add(String name, byte[] content) {
+        try {
+            Path file = program().resolve(name);
+            Files.createDirectories(file.getParent());
+            Files.write(file, content);
         } catch (IOException e) {
             throw new UnavailableException("the temporary folder " + root + " cannot be written", e);
         }

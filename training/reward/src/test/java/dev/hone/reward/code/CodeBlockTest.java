@@ -25,8 +25,21 @@ class CodeBlockTest {
     }
 
     @Test
-    void codeWithoutABlockAndBehindReasoning() {
-        assertThat(CodeBlock.of("int a;", JAVA)).isEqualTo("int a;");
-        assertThat(CodeBlock.of("```java\nint wrong;\n```</think>\nint a;", JAVA)).isEqualTo("\nint a;");
+    void codeWithoutABlock() { assertThat(CodeBlock.of("int a;", JAVA)).isEqualTo("int a;"); }
+
+    @Test
+    void aBodyKeepsItsIndentation() {
+        for (String answer : List.of("```java\n    return a;\n```", "    return a;\n```", "    return a;\n```\nDone.",
+                "1. So:\n   ```java\n       return a;\n   ```", "    return a;\n```\nUse:\n```java\nf(1);\n```")) {
+            assertThat(CodeBlock.forTests(answer, JAVA, "f(2)")).as(answer).isEqualTo("    return a;\n");
+        }
+    }
+
+    @Test
+    void anExampleOfUsageIsNotTheAnswer() {
+        String answer = "```java\nint f(int a) { return 0; }\n```\nBetter:\n```java\nint f(int a) { return a; }\n```\n"
+                + "```java\nint main() { f(1); return 0; }\n```";
+        assertThat(CodeBlock.forTests(answer, JAVA, "void main() { assert f(2) == 2; }"))
+                .isEqualTo("int f(int a) { return a; }\n");
     }
 }

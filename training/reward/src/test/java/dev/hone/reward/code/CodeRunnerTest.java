@@ -10,7 +10,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
 class CodeRunnerTest {
-    private static final CodeRunner JAVA = CodeRunner.of("java");
+    private static final CodeRunner JAVA = new CodeRunner(new CodeSettings("java", "", "", "", "",
+            new ProgramLimits(Duration.ofSeconds(60), 512, 1024, 16, 64)));
+    /** Only for programs that never end. Any load on the machine gives them the same result. */
     private static final Duration SOON = Duration.ofMillis(300);
 
     @AfterAll
@@ -93,8 +95,8 @@ class CodeRunnerTest {
     @Test
     void loopsEnd() {
         assertThat(sh("while true; do :; done", SOON).end()).isEqualTo(End.TIME);
-        assertThat(sh("trap '' TERM INT; sleep 61.5", SOON).end()).isEqualTo(End.TIME);
-        assertThat(running("sleep 61.5")).isZero();
+        assertThat(sh("trap '' TERM INT; sleep 6100.5", SOON).end()).isEqualTo(End.TIME);
+        assertThat(running("sleep 6100.5")).isZero();
     }
 
     @Test
@@ -121,7 +123,7 @@ class CodeRunnerTest {
 
     @Test
     void filesAreLimitedAndDeleted() {
-        assertThat(cleaned(sh("pwd; i=0; while [ $i -lt 2000 ]; do echo a > file$i; i=$((i+1)); done; sleep 5")).end())
+        assertThat(cleaned(sh("pwd; i=0; while [ $i -lt 2000 ]; do echo a > file$i; i=$((i+1)); done; sleep 60")).end())
                 .isEqualTo(End.DISK);
         assertThat(cleaned(sh("pwd; head -c 3000000 /dev/zero > large; echo $?")).output()).doesNotEndWith("\n0\n");
         assertThat(cleaned(sh("pwd; mkdir -p a/b; ln -s / a/link; chmod 000 a/b; cat; echo $HONE_SECRET $TMPDIR"))
@@ -133,7 +135,7 @@ class CodeRunnerTest {
         assumeTrue(Files.isReadable(Path.of("/proc/self/stat")));
         assertThat(JAVA.run("void main() { var a = new ArrayList<int[]>(); while (true) a.add(new int[1 << 20]); }", "")
                 .succeeded()).isFalse();
-        assertThat(sh("a=aaaaaaaaaaaaaaaa; while true; do a=$a$a; done", Duration.ofSeconds(5)).end())
+        assertThat(sh("a=aaaaaaaaaaaaaaaa; while true; do a=$a$a; done").end())
                 .isIn(End.MEMORY, End.EXITED);
     }
 
