@@ -3,6 +3,7 @@ package dev.hone.eval.judge;
 import module java.base;
 import dev.hone.eval.statistics.LengthControlled;
 import dev.hone.reward.Score;
+import dev.hone.reward.judge.chat.JudgeException;
 
 /**
  * Compares the answers of two models. Each pair is judged in both orders, since judges are biased towards a position. A
@@ -52,7 +53,11 @@ public final class PairJudge {
      */
     public record Result(List<Score> scores, double firstPlace, double lengthControlled) {}
 
-    /** @param instruction criteria for the judge; empty = helpfulness, correctness and depth */
+    /**
+     * Judges each pair in both orders. It fails with the judge's reasons if no pair gets a score.
+     *
+     * @param instruction criteria for the judge; empty = helpfulness, correctness and depth
+     */
     public static Result compare(Judge judge, List<Pair> pairs, String instruction) {
         List<String> prompts = new ArrayList<>();
         for (Pair pair : pairs) {
@@ -75,6 +80,7 @@ public final class PairJudge {
                     : Score.unusable(replies.subList(2 * i, 2 * i + 2).stream().map(Judge.Reply::failure)
                             .filter(failure -> !failure.isEmpty()).findFirst().orElse("the judge gave no verdict")));
         }
+        JudgeException.requireScore(scores);
         return new Result(List.copyOf(scores), verdicts == 0 ? Double.NaN : first / verdicts,
                 controlled(pairs, scores));
     }

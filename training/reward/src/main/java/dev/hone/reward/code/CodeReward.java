@@ -65,7 +65,7 @@ final class CodeReward implements BatchReward, AutoCloseable {
      * @param tests that call the code; can be empty
      */
     private Optional<String> source(RewardInput input, String tests) {
-        return Optional.of(runner.codeIn(input.completion(), tests)).filter(code -> !code.isBlank())
+        return Optional.of(runner.codeIn(input.answer(), tests)).filter(code -> !code.isBlank())
                 .map(code -> framed(code, input));
     }
 

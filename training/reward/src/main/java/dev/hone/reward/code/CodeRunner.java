@@ -3,6 +3,7 @@ package dev.hone.reward.code;
 import module java.base;
 import dev.hone.reward.code.Toolchain.Built;
 import dev.hone.reward.code.Toolchain.Use;
+import dev.hone.text.template.ReplyFormat;
 
 /**
  * Compiles and runs programs that a model has written, in processes with limits. Thread-safe.
@@ -38,12 +39,14 @@ public final class CodeRunner implements AutoCloseable {
     /** For a language with its own commands and the default limits. */
     public static CodeRunner of(String language) { return new CodeRunner(CodeSettings.of(language)); }
 
-    /** The last code block of the language in an answer; an answer without blocks is code as a whole. */
-    public String codeIn(String answer) { return CodeBlock.of(answer, toolchain.labels()); }
+    /** The last code block of the language after any reasoning; an answer without blocks is code as a whole. */
+    public String codeIn(String answer) { return CodeBlock.of(ReplyFormat.DEFAULT.read(answer).answer(), toolchain.labels()); }
 
     /**
      * The code in an answer that these tests call. Unlike {@link #codeIn(String)}, it passes over examples of usage, and
      * the body of a function keeps its indentation.
+     *
+     * @param answer without reasoning, such as {@link dev.hone.reward.RewardInput#answer}
      */
     public String codeIn(String answer, String tests) { return CodeBlock.forTests(answer, toolchain.labels(), tests); }
 

@@ -25,7 +25,7 @@ public record PersonReward(BufferedReader in, PrintStream out) implements BatchR
             out.println("--- " + (scores.size() + 1) + " of " + inputs.size() + " ---");
             out.println(visible(input.prompt()));
             out.println("---");
-            out.println(visible(input.completion()));
+            out.println(visible(input.answerWithCalls()));
             Score score = ask();
             if (score == null) {
                 scores.addAll(Guard.all(inputs.size() - scores.size(), Score.unusable("nobody answered")));

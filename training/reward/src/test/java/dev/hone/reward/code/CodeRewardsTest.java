@@ -45,6 +45,12 @@ class CodeRewardsTest {
     }
 
     @Test
+    void codeInTheReasoningIsNotTheAnswer() {
+        assertThat(scores("runs(sh, command=\"sh {file}\")", Map.of(), "<think>```sh\nfalse\n```</think>\ntrue",
+                "<think>\n```sh\ntrue\n```\n")).containsExactly(Score.of(1), Score.of(0));
+    }
+
+    @Test
     void aFrameHasTheCodeAndColumnsOfTheRow() {
         assertThat(
                 scores("runs(sh, command=\"sh {file}\", frame=\"test {limit} -gt {code}\")", Map.of("limit", "5"), "3",

@@ -3,6 +3,7 @@ package dev.hone.reward.judge.chat;
 import module java.base;
 import dev.hone.reward.judge.HttpService;
 import dev.hone.text.Message;
+import dev.hone.text.template.ReplyFormat;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -93,7 +94,7 @@ public final class ChatService implements AutoCloseable {
         private static Reply failed(String reason, long tokens) { return new Reply(Optional.empty(), reason, tokens); }
 
         private static Reply of(String content, long tokens) {
-            String answer = content;
+            String answer = ReplyFormat.DEFAULT.read(content).answer();
             return answer.isBlank() && !content.isBlank()
                     ? failed("the reply has only reasoning; " + RAISE, tokens)
                     : new Reply(Optional.of(answer), "", tokens);

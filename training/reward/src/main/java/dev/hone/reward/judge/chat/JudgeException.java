@@ -1,6 +1,7 @@
 package dev.hone.reward.judge.chat;
 
 import module java.base;
+import dev.hone.reward.Score;
 
 /** A judge gave no result at all, so the command has none either. */
 public final class JudgeException extends RuntimeException {
@@ -15,5 +16,12 @@ public final class JudgeException extends RuntimeException {
         super("the judge " + failure + reasons.entrySet().stream()
                 .sorted(Comparator.comparingLong(reason -> -reason.getValue().longValue())).limit(SHOWN)
                 .map(reason -> "\n  " + reason.getValue() + " × " + reason.getKey()).collect(Collectors.joining()));
+    }
+
+    /** @throws JudgeException if there are scores and all are unusable */
+    public static void requireScore(List<Score> scores) {
+        if (scores.isEmpty() || scores.stream().anyMatch(Score::usable)) { return; }
+        throw new JudgeException("scored none of " + scores.size() + " answers", scores.stream().collect(
+                Collectors.groupingBy(score -> ((Score.Unusable) score).reason(), TreeMap::new, Collectors.counting())));
     }
 }

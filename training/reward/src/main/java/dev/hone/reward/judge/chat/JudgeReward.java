@@ -52,7 +52,7 @@ public final class JudgeReward implements BatchReward, AutoCloseable {
     public long spent() { return service.spent(); }
 
     private Score rated(RewardInput input) throws InterruptedException {
-        ChatService.Reply reply = ask(prompt.score(question(input), input.completion(), reference(input)),
+        ChatService.Reply reply = ask(prompt.score(question(input), input.answerWithCalls(), reference(input)),
                 prompt.scoreSchema());
         if (reply.text().isEmpty()) { return Score.unusable("the judge did not answer: " + reply.failure()); }
         OptionalDouble score = prompt.readScore(reply.text().get());
@@ -139,7 +139,7 @@ public final class JudgeReward implements BatchReward, AutoCloseable {
     /** @param failures receives the reasons of failed requests */
     private Optional<JudgePrompt.Verdict> compare(RewardInput first, RewardInput second, Consumer<String> failures)
             throws InterruptedException {
-        if (first.completion().equals(second.completion())) { return Optional.of(JudgePrompt.Verdict.TIE); }
+        if (first.answerWithCalls().equals(second.answerWithCalls())) { return Optional.of(JudgePrompt.Verdict.TIE); }
         Optional<JudgePrompt.Verdict> one = verdict(first, second, failures);
         Optional<JudgePrompt.Verdict> other = verdict(second, first, failures).map(JudgePrompt.Verdict::swapped);
         if (one.isEmpty() || other.isEmpty()) { return Optional.empty(); }
@@ -149,7 +149,7 @@ public final class JudgeReward implements BatchReward, AutoCloseable {
     private Optional<JudgePrompt.Verdict> verdict(RewardInput first, RewardInput second, Consumer<String> failures)
             throws InterruptedException {
         ChatService.Reply reply = ask(
-                prompt.compare(question(first), first.completion(), second.completion(), reference(first)),
+                prompt.compare(question(first), first.answerWithCalls(), second.answerWithCalls(), reference(first)),
                 prompt.verdictSchema());
         if (reply.text().isEmpty()) { failures.accept(reply.failure()); }
         return reply.text().flatMap(prompt::readVerdict);

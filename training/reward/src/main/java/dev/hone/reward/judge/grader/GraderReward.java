@@ -26,7 +26,8 @@ public record GraderReward(Grader grader, String column, int concurrency) implem
     }
 
     private Score graded(RewardInput input) throws InterruptedException {
-        Grade grade = grader.grade(GraderInput.of(JSON.readTree(input.fact(column).orElse("{}")), input.completion()));
+        Grade grade = grader.grade(GraderInput.of(JSON.readTree(input.fact(column).orElse("{}")), input.answer(),
+                input.parts().toMessage(0).toolCalls()));
         return grade.fault().filter(fault -> fault.cause() != Grade.Cause.ANSWER)
                 .map(fault -> Score.unusable(fault.message())).orElseGet(() -> Score.of(grade.reward()));
     }

@@ -42,6 +42,7 @@ class ChatServiceTest {
             {"message": {"content": "I need a score: 1 to 10"}, "finish_reason": "length"} | 64 tokens; raise max_tokens
             {"message": {"content": null}, "finish_reason": "length"}                      | raise max_tokens
             {"message": {"content": null, "reasoning_content": "score: 1"}}                | only reasoning
+            {"message": {"content": "<think>I need a score: 1 to 10"}}                     | only reasoning
             {"message": {"content": null, "refusal": "I will not."}}                       | refused: I will not.
             {"message": {"content": "Score: 1"}, "finish_reason": "content_filter"}        | content filter
             {"message": {"content": null}}                                                 | no text""")

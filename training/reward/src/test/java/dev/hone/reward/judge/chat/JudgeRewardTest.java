@@ -37,6 +37,7 @@ class JudgeRewardTest {
             First a score of 3, then corrected. Score: 10    | 1
             **Rating:** 10/10                                | 1
             10                                               | 1
+            <think>{"score": 1}? No.</think>Score: 10        | 1
             {"score": 11}                                    | the judge's reply has no score in the range
             {"score": null}                                  | the judge's reply has no score in the range
             I cannot judge this.                             | the judge's reply has no score in the range
@@ -46,6 +47,14 @@ class JudgeRewardTest {
             Score score = judge.score(input("q", "a"));
             assertThat(score instanceof Score.Unusable(String reason) ? reason : String.valueOf(score.total()))
                     .isEqualTo(expected.matches("[\\d.]+") ? String.valueOf(Double.parseDouble(expected)) : expected);
+        }
+    }
+
+    @Test
+    void theJudgeDoesNotReadTheReasoningOfAnAnswer() throws IOException {
+        try (ChatMock mock = new ChatMock(_ -> "5"); JudgeReward judge = judge(mock, Map.of())) {
+            judge.score(input("q", "<think>Rome?</think>Paris"));
+            assertThat(mock.asked.getFirst()).contains("[answer]\nParis\n[/answer]");
         }
     }
 
