@@ -12,14 +12,23 @@ import dev.hone.reward.rule.AnswerRules.RegexMatch;
 import org.junit.jupiter.api.Test;
 
 class RewardsTest {
-    private static final RewardLimits SHORT = new RewardLimits(Duration.ofSeconds(1), 2);
+    /** For tests in which no reward hangs. */
+    private static final RewardLimits PATIENT = new RewardLimits(Duration.ofMinutes(1), 2);
+    /** For tests in which all rewards hang, so that the load of the machine cannot change the result. */
+    private static final RewardLimits SHORT = new RewardLimits(Duration.ofMillis(100), 2);
+    /** For tests in which one call hangs and others must be in time, even on a busy machine. */
+    private static final RewardLimits MIXED = new RewardLimits(Duration.ofSeconds(4), 2);
 
     private static List<RewardInput> texts(String... texts) {
         return List.of(texts).stream().map(text -> RewardInput.text("p", text, Map.of())).toList();
     }
 
     private static RewardScores score(MissingScores missing, List<RewardInput> inputs, NamedReward... rewards) {
-        return new Rewards(List.of(rewards), SHORT, missing).score(inputs);
+        return new Rewards(List.of(rewards), PATIENT, missing).score(inputs);
+    }
+
+    private static RewardScores score(RewardLimits limits, List<RewardInput> inputs, NamedReward reward) {
+        return new Rewards(List.of(reward), limits, MissingScores.LEAVE_OUT).score(inputs);
     }
 
     private static Score length(RewardInput input) { return Score.of(input.completion().length()); }
@@ -92,24 +101,24 @@ class RewardsTest {
             if (input.completion().equals("b")) { sleepForever(); }
             return length(input);
         });
-        RewardScores scores = score(MissingScores.LEAVE_OUT, texts("a", "b", "cc"), hangs);
+        RewardScores scores = score(MIXED, texts("a", "b", "cc"), hangs);
         assertThat(scores.totals()).element(0).isEqualTo(Score.of(1));
         assertThat(scores.totals()).element(2).isEqualTo(Score.of(2));
-        assertThat(scores.unusable()).isEqualTo(Map.of("hangs", Map.of("timeout after 1.0 s", 1)));
+        assertThat(scores.unusable()).isEqualTo(Map.of("hangs", Map.of("timeout after 4.0 s", 1)));
     }
 
     @Test
     void aRewardThatAlwaysHangsIsNotAskedForEver() {
         AtomicInteger calls = new AtomicInteger();
-        RewardScores scores = score(MissingScores.LEAVE_OUT, texts("a", "b", "c", "d"),
+        RewardScores scores = score(SHORT, texts("a", "b", "c", "d"),
                 NamedReward.of("hangs", input -> {
                     calls.incrementAndGet();
                     sleepForever();
                     return Score.of(0);
                 }));
         assertThat(scores.unusable()).isEqualTo(Map.of("hangs",
-                Map.of("timeout after 1.0 s", 2, "skipped after 2 timeouts", 2)));
-        assertThat(calls).hasValue(2);
+                Map.of("timeout after 0.1 s", 2, "skipped after 2 timeouts", 2)));
+        assertThat(calls).hasValueLessThanOrEqualTo(2); // a thread that starts late is not even called
     }
 
     /** It computes without end, and listens to nothing but the text that it reads. */
@@ -117,7 +126,7 @@ class RewardsTest {
     void aRegularExpressionWithoutEndIsEnded() throws InterruptedException {
         AtomicReference<Thread> worker = new AtomicReference<>();
         RegexMatch regex = new RegexMatch("(a+)+(b+)+\\1c", true, false);
-        RewardScores scores = score(MissingScores.LEAVE_OUT, texts("a".repeat(60) + "b".repeat(60), "abac"),
+        RewardScores scores = score(MIXED, texts("a".repeat(60) + "b".repeat(60), "abac"),
                 NamedReward.of("regex", input -> {
                     worker.compareAndSet(null, Thread.currentThread());
                     return regex.score(input);
@@ -132,15 +141,16 @@ class RewardsTest {
     void batchesHaveOneLimitAndOneNumberOfScores() {
         List<RewardInput> two = texts("a", "b");
         RewardScores scores = score(MissingScores.SUM_OTHERS, two, NamedReward.of("fine", RewardsTest::length),
-                NamedReward.of("one", batch(List.of(Score.of(1)))), NamedReward.of("late", (BatchReward) inputs -> {
-                    sleepForever();
-                    return List.of();
-                }), NamedReward.of("throws", (BatchReward) inputs -> {
+                NamedReward.of("one", batch(List.of(Score.of(1)))), NamedReward.of("throws", (BatchReward) inputs -> {
                     throw new IllegalStateException("down");
                 }));
         assertThat(scores.totals()).containsExactly(Score.of(1), Score.of(1));
-        assertThat(scores.unusable()).isEqualTo(Map.of("one", Map.of("returned 1 scores for 2 completions", 2), "late",
-                Map.of("timeout after 1.0 s", 2), "throws", Map.of("threw IllegalStateException: down", 2)));
+        assertThat(scores.unusable()).isEqualTo(Map.of("one", Map.of("returned 1 scores for 2 completions", 2),
+                "throws", Map.of("threw IllegalStateException: down", 2)));
+        assertThat(score(SHORT, two, NamedReward.of("late", (BatchReward) inputs -> {
+            sleepForever();
+            return List.of();
+        })).unusable()).isEqualTo(Map.of("late", Map.of("timeout after 0.1 s", 2)));
     }
 
     @Test
