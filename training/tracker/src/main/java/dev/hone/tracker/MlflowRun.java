@@ -29,6 +29,7 @@ final class MlflowRun implements RunListener {
     // Used by the deliveries, which run one after the other.
     private String id = "";
     private String artifacts = "";
+    private boolean needsParams;
     private boolean ended;
 
     MlflowRun(MlflowServer server, RunSettings settings, Map<String, String> environment, Consumer<String> messages) {
@@ -42,16 +43,41 @@ final class MlflowRun implements RunListener {
     @Override public void started(RunManifest run, long totalSteps) {
         long time = run.started().toEpochMilli();
         outbox.add(() -> open(run, time));
+        List<Map<String, String>> params = run.configuration().entrySet().stream()
+                .map(setting -> entry(setting.getKey(), String.valueOf(setting.getValue()))).toList();
+        for (int i = 0; i < params.size(); i += PARAMS) { // apart from open, whose repetition would create another run
+            List<Map<String, String>> batch = params.subList(i, Math.min(i + PARAMS, params.size()));
+            outbox.add(() -> {
+                if (needsParams) { server.post("runs/log-batch", Map.of("run_id", id, "params", batch)); }
+            });
+        }
+    }
+
+    @Override public void step(long step, Map<String, Double> values) {
+        outbox.newRefusal().ifPresent(reason -> messages.accept("warning: report_to mlflow: " + reason
+                + ". The training continues"));
+    }
+
+    private Optional<String> variable(String name) {
+        return Optional.ofNullable(environment.get(name)).map(String::strip).filter(value -> !value.isEmpty());
     }
 
     private void open(RunManifest run, long time) throws IOException, InterruptedException {
+        Optional<String> given = variable("MLFLOW_RUN_ID");
+        if (given.isPresent()) {
+            JsonNode known = server.find("runs/get", "run_id", given.get()).orElseThrow(
+                    () -> new MlflowServer.RefusedException("MLFLOW_RUN_ID is " + given.get() + ", but "
+                            + server.address() + " has no such run")).path("run");
+            reopen(known.path("info"));
+            needsParams = known.at("/data/params").valueStream() // MLflow refuses to change them
+                    .noneMatch(param -> run.configuration().containsKey(param.path("key").asString("")));
+            return;
+        }
         String experiment = experiment();
         String folder = settings.out().toAbsolutePath().normalize().toString();
         Optional<JsonNode> earlier = settings.resume() ? earlier(experiment, folder) : Optional.empty();
         if (earlier.isPresent()) {
-            id = earlier.get().path("run_id").asString();
-            artifacts = earlier.get().path("artifact_uri").asString();
-            server.post("runs/update", Map.of("run_id", id, "status", "RUNNING"));
+            reopen(earlier.get());
             return;
         }
         List<Map<String, String>> tags = new ArrayList<>(List.of(entry(FOLDER, digest(folder)),
@@ -62,12 +88,13 @@ final class MlflowRun implements RunListener {
                 tags)).path("run").path("info");
         id = info.path("run_id").asString();
         artifacts = info.path("artifact_uri").asString();
-        List<Map<String, String>> params = run.configuration().entrySet().stream()
-                .map(setting -> entry(setting.getKey(), String.valueOf(setting.getValue()))).toList();
-        for (int i = 0; i < params.size(); i += PARAMS) {
-            server.post("runs/log-batch", Map.of("run_id", id, "params",
-                    params.subList(i, Math.min(i + PARAMS, params.size()))));
-        }
+        needsParams = true;
+    }
+
+    private void reopen(JsonNode info) throws IOException, InterruptedException {
+        id = info.path("run_id").asString();
+        artifacts = info.path("artifact_uri").asString();
+        server.post("runs/update", Map.of("run_id", id, "status", "RUNNING"));
     }
 
     /** The run that this folder had before, if the server still has it. */
@@ -79,8 +106,15 @@ final class MlflowRun implements RunListener {
     }
 
     private String experiment() throws IOException, InterruptedException {
-        String name = settings.project().orElse(environment.getOrDefault("MLFLOW_EXPERIMENT_NAME", "hone"));
+        Optional<String> named = settings.project().or(() -> variable("MLFLOW_EXPERIMENT_NAME"));
+        Optional<String> numbered = variable("MLFLOW_EXPERIMENT_ID");
+        if (named.isEmpty() && numbered.isPresent()) { return numbered.get(); }
+        String name = named.orElse("hone");
         Optional<JsonNode> known = server.find("experiments/get-by-name", "experiment_name", name);
+        if (known.filter(found -> found.at("/experiment/lifecycle_stage").asString("").equals("deleted")).isPresent()) {
+            throw new MlflowServer.RefusedException("the experiment " + name + " is deleted: restore it, or name another"
+                    + " with --project");
+        }
         return known.isPresent()
                 ? known.get().path("experiment").path("experiment_id").asString()
                 : server.post("experiments/create", Map.of("name", name)).path("experiment_id").asString();

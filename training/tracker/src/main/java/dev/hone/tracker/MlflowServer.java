@@ -16,6 +16,7 @@ final class MlflowServer {
             .connectTimeout(Duration.ofSeconds(10)).build();
     private final String address;
     private final Optional<String> authorization;
+    private final String workspace;
 
     /** @throws IllegalArgumentException if the address is not an HTTP address */
     MlflowServer(Map<String, String> environment) {
@@ -25,6 +26,7 @@ final class MlflowServer {
                     "MLFLOW_TRACKING_URI is " + address + ", expected the address of a server,"
                             + " such as http://localhost:5000 (start one with: mlflow server)");
         }
+        workspace = environment.getOrDefault("MLFLOW_WORKSPACE", "").strip();
         String user = environment.getOrDefault("MLFLOW_TRACKING_USERNAME", "");
         String token = environment.getOrDefault("MLFLOW_TRACKING_TOKEN", "");
         String password = environment.getOrDefault("MLFLOW_TRACKING_PASSWORD", "");
@@ -63,6 +65,7 @@ final class MlflowServer {
     private HttpRequest.Builder request(String path, Duration patience) {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(address + path)).timeout(patience);
         authorization.ifPresent(header -> request.header("Authorization", header));
+        if (!workspace.isEmpty()) { request.header("X-MLFLOW-WORKSPACE", workspace); }
         return request;
     }
 

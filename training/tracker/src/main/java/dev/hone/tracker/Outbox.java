@@ -17,7 +17,9 @@ final class Outbox {
 
     private final BlockingQueue<Delivery> waiting = new LinkedBlockingQueue<>();
     private final AtomicReference<String> problem = new AtomicReference<>("");
-    private final AtomicInteger refused = new AtomicInteger();
+    /** The first refusal. Later ones are often its consequences. */
+    private final AtomicReference<String> refusal = new AtomicReference<>("");
+    private final AtomicBoolean reported = new AtomicBoolean();
     private final Duration firstPause;
     private final Thread thread;
     private volatile boolean closing;
@@ -30,6 +32,11 @@ final class Outbox {
     }
 
     void add(Delivery delivery) { waiting.add(delivery); }
+
+    /** The reason why the tracker has refused a delivery. It is returned only once. */
+    Optional<String> newRefusal() {
+        return Optional.of(refusal.get()).filter(reason -> !reason.isEmpty() && reported.compareAndSet(false, true));
+    }
 
     private void deliver() {
         try {
@@ -53,9 +60,8 @@ final class Outbox {
                 problem.set(text(unreachable));
                 if (failing.isEmpty()) { failing = Optional.of(Instant.now()); }
                 Thread.sleep(pause.compareTo(LONGEST_PAUSE) < 0 ? pause : LONGEST_PAUSE);
-            } catch (RuntimeException refusal) {
-                problem.set(text(refusal));
-                refused.incrementAndGet();
+            } catch (RuntimeException refused) {
+                refusal.compareAndSet("", text(refused));
                 return;
             }
         }
@@ -68,7 +74,7 @@ final class Outbox {
     /**
      * Waits for the last deliveries, but not longer than this for a tracker that does not answer.
      *
-     * @return the last problem, if something could not be delivered
+     * @return the problem, if something could not be delivered
      */
     Optional<String> close(Duration patience) {
         closing = true;
@@ -86,6 +92,6 @@ final class Outbox {
             Thread.currentThread().interrupt();
             return Optional.of("the run was stopped");
         }
-        return refused.get() > 0 ? Optional.of(problem.get()) : Optional.empty();
+        return Optional.of(refusal.get()).filter(reason -> !reason.isEmpty());
     }
 }

@@ -1,6 +1,8 @@
 package dev.hone.tracker;
 
 import module java.base;
+import dev.hone.train.checkpoint.CheckpointFolder;
+import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.report.RunListener;
 import dev.hone.train.report.RunManifest;
 import dev.hone.train.settings.RunSettings;
@@ -10,6 +12,11 @@ import tools.jackson.databind.json.JsonMapper;
 final class PythonRun implements RunListener {
     private static final JsonMapper JSON = new JsonMapper();
     private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final String TRACKIO = "trackio";
+    /** In the run's folder: the name of its run in Trackio. */
+    private static final String NAME_FILE = "trackio-run.txt";
+    /** The bridge writes it when the tracker has started, followed by the run's name as JSON. */
+    private static final String READY = "hone-ready ";
 
     private final String module;
     private final String project;
@@ -37,11 +44,30 @@ final class PythonRun implements RunListener {
     @Override public void started(RunManifest run, long totalSteps) {
         Map<String, Object> first = new LinkedHashMap<>();
         first.put("project", project);
-        first.put("name",
-                settings.runName().orElse(settings.out().toAbsolutePath().normalize().getFileName().toString()));
+        String folder = settings.out().toAbsolutePath().normalize().getFileName().toString();
+        first.put("name", settings.runName().orElse(folder));
         first.put("config", run.configuration());
-        if (settings.resume() && module.equals("trackio")) { first.put("resume", "allow"); }
+        if (module.equals(TRACKIO)) { first.putAll(trackioRun(folder)); }
         outbox.add(() -> start(first));
+    }
+
+    /**
+     * Trackio finds a run by its name alone. So a new run gets a unique name, and only a run with a checkpoint continues
+     * the one that its folder names. Folders of earlier versions name none.
+     */
+    private Map<String, String> trackioRun(String folder) {
+        if (!settings.resume() || new CheckpointFolder(settings.out(), warning -> {}).steps().isEmpty()) {
+            return Map.of("name", settings.runName().orElse(folder + "-" + UUID.randomUUID().toString().substring(0, 6)));
+        }
+        Path file = settings.out().resolve(NAME_FILE);
+        return Map.of("resume", "allow", "name", Files.isRegularFile(file)
+                ? new String(RunFiles.read(file), StandardCharsets.UTF_8)
+                : settings.runName().orElse(folder));
+    }
+
+    @Override public void step(long step, Map<String, Double> values) {
+        outbox.newRefusal().ifPresent(reason -> messages.accept("warning: report_to " + module + ": " + reason
+                + ". The training continues"));
     }
 
     private void start(Map<String, Object> first) throws InterruptedException {
@@ -52,10 +78,14 @@ final class PythonRun implements RunListener {
             process = Optional.of(started);
             write(first);
             BufferedReader answers = started.inputReader(StandardCharsets.UTF_8);
-            for (String line = answers.readLine(); !"ready".equals(line); line = answers.readLine()) {
-                if (line == null) { throw new IOException("the process ended"); }
+            String line = answers.readLine();
+            while (line != null && !line.startsWith(READY)) { line = answers.readLine(); }
+            if (line == null) { throw new IOException("the process ended"); }
+            if (module.equals(TRACKIO)) { // it changes a name that is taken
+                RunFiles.replace(settings.out().resolve(NAME_FILE),
+                        JSON.readTree(line.substring(READY.length())).asString().getBytes(StandardCharsets.UTF_8));
             }
-            Thread.ofVirtual().start(() -> answers.lines().forEach(line -> {})); // else a talkative client would block
+            Thread.ofVirtual().start(() -> answers.lines().forEach(_ -> {})); // else a talkative client would block
         } catch (IOException failure) {
             process.ifPresent(Process::destroy);
             throw new IllegalStateException(problem(failure), failure);

@@ -6,7 +6,7 @@ import sys
 tracker = importlib.import_module(sys.argv[1])
 first = json.loads(sys.stdin.readline())
 run = tracker.init(**first)
-print("ready", flush=True)
+print("\nhone-ready", json.dumps(getattr(run, "name", None) or first["name"]), flush=True)
 for line in sys.stdin:
     row = json.loads(line)
     tracker.log(row["metrics"], step=row["step"])

@@ -2,6 +2,7 @@ package dev.hone.tracker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import module java.base;
 import com.sun.net.httpserver.HttpServer;
@@ -32,6 +33,9 @@ class MlflowTest {
     private final List<String> messages = new ArrayList<>();
     private final AtomicInteger failures = new AtomicInteger();
     private final AtomicBoolean known = new AtomicBoolean();
+    private final Set<String> workspaces = ConcurrentHashMap.newKeySet();
+    /** Only requests with this text fail. */
+    private volatile String failing = "";
     private HttpServer server;
 
     @BeforeEach
@@ -39,10 +43,16 @@ class MlflowTest {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
             byte[] body = exchange.getRequestBody().readAllBytes();
-            boolean fails = failures.getAndUpdate(left -> Math.max(0, left - 1)) > 0;
+            boolean fails = new String(body, StandardCharsets.UTF_8).contains(failing)
+                    && failures.getAndUpdate(left -> Math.max(0, left - 1)) > 0;
+            workspaces.add(String.valueOf(exchange.getRequestHeaders().getFirst("X-MLFLOW-WORKSPACE")));
+            boolean deleted = "experiment_name=old".equals(exchange.getRequestURI().getQuery());
             String path = exchange.getRequestURI().getPath().replaceFirst("/api/2.0/(mlflow/)?", "");
             String answer = switch (path) {
-                case "experiments/get-by-name" -> "{\"message\": \"no such experiment\"}";
+                case "experiments/get-by-name" -> deleted
+                        ? "{\"experiment\": {\"experiment_id\": \"3\", \"lifecycle_stage\": \"deleted\"}}"
+                        : "{\"message\": \"no such experiment\"}";
+                case "runs/get" -> "{\"run\": {\"info\": {\"run_id\": \"given\", \"artifact_uri\": \"s3://bucket/7\"}}}";
                 case "experiments/create" -> "{\"experiment_id\": \"7\"}";
                 case "runs/create" ->
                     "{\"run\": {\"info\": {\"run_id\": \"r1\", \"artifact_uri\": \"mlflow-artifacts:/7/r1/artifacts\"}}}";
@@ -56,7 +66,7 @@ class MlflowTest {
                         body.length == 0 || body[0] != '{' ? JSON.createObjectNode() : JSON.readTree(body)));
             }
             byte[] bytes = answer.getBytes(StandardCharsets.UTF_8);
-            exchange.sendResponseHeaders(fails ? 503 : path.endsWith("get-by-name") ? 404 : 200, bytes.length);
+            exchange.sendResponseHeaders(fails ? 503 : path.endsWith("get-by-name") && !deleted ? 404 : 200, bytes.length);
             exchange.getResponseBody().write(bytes);
             exchange.close();
         });
@@ -79,11 +89,15 @@ class MlflowTest {
         return new Mlflow(environment).open(settings, messages::add);
     }
 
-    private void run(RunListener listener) {
+    static void start(RunListener listener) {
         Map<String, Object> configuration = new LinkedHashMap<>();
         IntStream.range(0, 150).forEach(i -> configuration.put("setting_" + i, i));
         listener.started(new RunManifest(List.of("sft"), 1, Instant.EPOCH, Optional.empty(), configuration, Map.of(),
                 Map.of(), "texts", List.of(), Machine.here()), 2);
+    }
+
+    private void run(RunListener listener) {
+        start(listener);
         listener.metrics(1, Map.of("loss", 2.5));
         listener.metrics(2, Map.of("rewards/numeric:match/mean", Double.NaN));
         listener.ended(Map.of());
@@ -120,6 +134,42 @@ class MlflowTest {
         assertThat(calls("runs/log-batch").stream().mapToInt(call -> call.body().path("metrics").size()).sum())
                 .isEqualTo(2);
         assertThat(messages).isEmpty();
+    }
+
+    @Test
+    void anOutageDuringTheSettingsCreatesNoSecondRun() {
+        failing = "params";
+        failures.set(1);
+        run(open(settings(), Map.of()));
+        assertThat(calls("runs/create")).hasSize(1);
+        assertThat(calls("runs/log-batch").stream().mapToInt(call -> call.body().path("params").size()).sum())
+                .isEqualTo(150);
+    }
+
+    @Test
+    void aDeletedExperimentIsReportedDuringTheRun() {
+        try (RunListener listener = open(settings("--project", "old"), Map.of())) {
+            start(listener);
+            await().atMost(Duration.ofMinutes(1)).pollInSameThread().until(() -> {
+                listener.step(1, Map.of());
+                return !messages.isEmpty();
+            });
+            listener.step(2, Map.of());
+            assertThat(messages).singleElement().asString().contains("warning:", "the experiment old is deleted");
+        }
+    }
+
+    @Test
+    void variablesSelectExperimentRunAndWorkspace() {
+        run(open(settings(), Map.of("MLFLOW_EXPERIMENT_ID", "12", "MLFLOW_WORKSPACE", "team")));
+        assertThat(calls("runs/create").getFirst().body().path("experiment_id").asString()).isEqualTo("12");
+        assertThat(workspaces).containsOnly("team");
+        calls.clear();
+        run(open(settings(), Map.of("MLFLOW_RUN_ID", "given", "MLFLOW_TRACKING_INSECURE_TLS", "true")));
+        assertThat(calls("runs/create")).isEmpty();
+        assertThat(calls("runs/log-batch")).anyMatch(call -> call.body().has("params"))
+                .allMatch(call -> call.body().path("run_id").asString().equals("given"));
+        assertThat(messages).singleElement().asString().contains("does not read MLFLOW_TRACKING_INSECURE_TLS");
     }
 
     @Test
