@@ -3,7 +3,9 @@
 #   docker run -it -v "$PWD:/runs" -v hone:/home/hone hone quickstart
 # For NVIDIA GPUs: docker build --build-arg OPTIONS=-Pcuda -t hone:cuda . and docker run --gpus all …
 
-FROM eclipse-temurin:25-jdk-noble AS build
+# libtorch is not built for Linux on arm64, so Apple machines must build and run the image for x86-64.
+# hadolint ignore=DL3029
+FROM --platform=linux/amd64 eclipse-temurin:25-jdk-noble AS build
 ARG OPTIONS=""
 COPY . /hone
 WORKDIR /hone
@@ -12,7 +14,8 @@ RUN ./mvnw -B -ntp -Pdist -Dhone.start -DskipTests -pl :hone-dist -am ${OPTIONS}
     && mkdir /archive \
     && tar -xzf packaging/dist/target/hone-*.tar.gz -C /archive --strip-components=1
 
-FROM debian:12-slim
+# hadolint ignore=DL3029
+FROM --platform=linux/amd64 debian:12-slim
 RUN useradd --create-home --uid 1000 hone \
     && mkdir /runs \
     && chown hone:hone /runs

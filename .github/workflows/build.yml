@@ -10,10 +10,24 @@ permissions:
 
 jobs:
   test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      - run: ./mvnw -B -ntp verify
+      - run: ./mvnw -B -ntp verify -Pslow
+
+  # Hone has never been tried on these systems, so a release does not wait for them.
+  other-systems:
     strategy:
       fail-fast: false
       matrix:
-        os: [ubuntu-24.04, macos-15, windows-2025]
+        os: [macos-15, windows-2025]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 90
     steps:
@@ -51,8 +65,12 @@ jobs:
     if: startsWith(github.ref, 'refs/tags/v')
     needs: test
     strategy:
+      fail-fast: false
       matrix:
-        os: [ubuntu-24.04, macos-15, windows-2025]
+        include:
+          - {os: ubuntu-24.04, format: tar.gz}
+          - {os: macos-15, format: tar.gz}
+          - {os: windows-2025, format: zip}
     runs-on: ${{ matrix.os }}
     permissions:
       contents: write
@@ -72,4 +90,4 @@ jobs:
           TAG: ${{ github.ref_name }}
         run: |
           gh release view "$TAG" >/dev/null 2>&1 || gh release create "$TAG" --draft --verify-tag --generate-notes || true
-          gh release upload "$TAG" packaging/dist/target/hone-* --clobber
+          gh release upload "$TAG" packaging/dist/target/hone-*.${{ matrix.format }} --clobber
