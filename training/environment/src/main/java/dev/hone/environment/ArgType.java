@@ -1,6 +1,9 @@
 package dev.hone.environment;
 
 import module java.base;
+import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import java.lang.annotation.Annotation;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -9,6 +12,7 @@ import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.PropertyName;
 import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.AnnotatedParameter;
 import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -22,12 +26,16 @@ final class ArgType {
             "com.fasterxml.jackson.annotation.JsonPropertyDescription", "value",
             "org.springframework.ai.tool.annotation.ToolParam", "description");
     private static final JsonMapper JSON = JsonMapper.builder().annotationIntrospector(new ArgNames())
+            .changeDefaultVisibility(rules -> rules.withFieldVisibility(Visibility.ANY))
             .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
             .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
             .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
                     DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
             .build();
     private static final JsonMapper LENIENT = JsonMapper.builder().build();
+    /** Results show the fields of classes without getters, as in LangChain4j. */
+    private static final JsonMapper FIELDS = JsonMapper.builder()
+            .changeDefaultVisibility(rules -> rules.withFieldVisibility(Visibility.ANY)).build();
     private static final Set<Class<?>> INTEGERS = Set.of(int.class, long.class, short.class, byte.class, Integer.class,
             Long.class, Short.class, Byte.class, BigInteger.class);
     private static final Set<Class<?>> NUMBERS = Set.of(double.class, float.class, Double.class, Float.class,
@@ -42,6 +50,15 @@ final class ArgType {
             return mark == null || mark.value().isEmpty()
                     ? super.findNameForDeserialization(config, part)
                     : PropertyName.construct(mark.value());
+        }
+
+        /** An optional component of a primitive type is 0 or false if it is missing. */
+        @Override public JsonSetter.Value findSetterInfo(MapperConfig<?> config, Annotated part) {
+            return part.getRawType().isPrimitive() && part instanceof AnnotatedParameter component
+                    && component.getDeclaringClass().isRecord()
+                    && Property.of(component.getDeclaringClass()).get(component.getIndex()).isOptional()
+                            ? JsonSetter.Value.forValueNulls(Nulls.AS_EMPTY)
+                            : super.findSetterInfo(config, part);
         }
     }
 
@@ -75,11 +92,11 @@ final class ArgType {
     private static boolean simple(Class<?> type) { return type == char.class || type.getName().startsWith("java."); }
 
     /** A record's component or a field of another class, with the annotations of both. */
-    private record Property(String name, Type type, List<Annotation> marks) {
+    private record Property(String name, AnnotatedType type, List<Annotation> marks) {
         static List<Property> of(Class<?> type) {
             if (type.isRecord()) {
                 return Arrays.stream(type.getRecordComponents())
-                        .map(part -> new Property(part.getName(), part.getGenericType(),
+                        .map(part -> new Property(part.getName(), part.getAnnotatedType(),
                                 Stream.concat(Arrays.stream(part.getAnnotations()), field(type, part.getName()))
                                         .toList()))
                         .toList();
@@ -88,7 +105,7 @@ final class ArgType {
             for (Class<?> owner = type; owner != null && !simple(owner); owner = owner.getSuperclass()) {
                 Arrays.stream(owner.getDeclaredFields())
                         .filter(each -> (each.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0)
-                        .map(each -> new Property(each.getName(), each.getGenericType(),
+                        .map(each -> new Property(each.getName(), each.getAnnotatedType(),
                                 List.of(each.getAnnotations())))
                         .forEach(all::add);
             }
@@ -99,6 +116,8 @@ final class ArgType {
             return Arrays.stream(type.getDeclaredFields()).filter(each -> each.getName().equals(name))
                     .flatMap(each -> Arrays.stream(each.getAnnotations()));
         }
+
+        boolean isOptional() { return optional(raw(type.getType())) || ToolMethod.marksOptional(marks, type); }
 
         /** The first element that one of the annotations has. */
         private Optional<String> element(Map<String, String> elements) {
@@ -115,12 +134,11 @@ final class ArgType {
         Map<String, Object> properties = new LinkedHashMap<>();
         List<String> required = new ArrayList<>();
         for (Property part : Property.of(type)) {
-            Map<String, Object> schema = new LinkedHashMap<>(schema(part.type, inner));
+            Map<String, Object> schema = new LinkedHashMap<>(schema(part.type.getType(), inner));
             part.element(DESCRIPTIONS).ifPresent(text -> schema.put("description", text));
             String name = part.element(NAMES).orElse(part.name);
             properties.put(name, schema);
-            boolean omitted = part.marks.stream().anyMatch(mark -> mark instanceof Arg arg && arg.optional());
-            if (type.isRecord() && !optional(raw(part.type)) && !omitted) { required.add(name); }
+            if (type.isRecord() && !part.isOptional()) { required.add(name); }
         }
         return object(properties, required);
     }
@@ -188,7 +206,10 @@ final class ArgType {
         return switch (value) {
             case String words -> words;
             case Optional<?> some -> text(some.orElse(null));
-            case null, default -> LENIENT.writeValueAsString(value);
+            case null, default -> {
+                String json = LENIENT.writeValueAsString(value);
+                yield json.equals("{}") ? FIELDS.writeValueAsString(value) : json;
+            }
         };
     }
 }

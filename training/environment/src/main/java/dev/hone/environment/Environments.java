@@ -18,7 +18,7 @@ public final class Environments {
     public static EnvironmentFactory named(String name) {
         if (name.equals("tools")) { return (task, seed) -> new ExpectedCalls(task); }
         if (name.startsWith("ws://") || name.startsWith("wss://")) { return OpenEnvironment.of(URI.create(name)); }
-        if (name.startsWith(MCP)) { return McpTools.factory(name.substring(MCP.length()).strip()); }
+        if (name.startsWith(MCP)) { return mcp(name.substring(MCP.length()).strip()); }
         if (name.startsWith("http://") || name.startsWith("https://")) {
             throw new IllegalArgumentException("write mcp:" + name + " for an MCP server, or the ws:// address of an"
                     + " OpenEnv server");
@@ -26,6 +26,20 @@ public final class Environments {
         EnvironmentPlugin plugin = EnvironmentPlugin.all().get(name);
         if (plugin != null) { return plugin.factory(); }
         return EnvironmentFactory.of(name.endsWith(".java") ? SourceClass.compile(Path.of(name)) : type(name));
+    }
+
+    /** The check for the library is here, because {@link McpTools} cannot be loaded without it. */
+    private static EnvironmentFactory mcp(String server) {
+        if (server.isEmpty()) {
+            throw new IllegalArgumentException("mcp: names no server: add its command or its http address");
+        }
+        try {
+            Class.forName("io.modelcontextprotocol.client.McpClient");
+        } catch (ClassNotFoundException missing) {
+            throw new IllegalArgumentException("MCP servers need the library io.modelcontextprotocol.sdk:mcp: add it to"
+                    + " the dependencies of your program", missing);
+        }
+        return McpTools.factory(server);
     }
 
     private static Class<?> type(String name) {

@@ -2,9 +2,11 @@ package dev.hone.environment;
 
 import module java.base;
 import module java.net.http;
+import dev.hone.environment.guard.TimedCalls;
 import dev.hone.reward.Score;
 import dev.hone.rollout.constraint.ToolCall;
 import dev.hone.text.Message;
+import dev.hone.text.RowTexts;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.type.TypeReference;
@@ -18,8 +20,12 @@ import tools.jackson.databind.node.ObjectNode;
  */
 final class OpenEnvironment implements Environment {
     private static final JsonMapper JSON = JsonMapper.builder().build();
-    private static final Duration AGAIN = Duration.ofMillis(250);
+    private static final Duration AGAIN = Duration.ofMillis(100);
+    /** The longest wait for another episode to end, and for the last answer on a closed connection. */
+    private static final Duration PATIENCE = Duration.ofSeconds(2);
     private static final String FULL = "CAPACITY_REACHED";
+    private static final String INVALID = "VALIDATION_ERROR";
+    private static final Pattern FENCED = Pattern.compile("(?s)```\\w*\\s*(.*?)\\s*```");
 
     private final Server server;
     private final URI address;
@@ -28,6 +34,7 @@ final class OpenEnvironment implements Environment {
     private JsonNode first = JSON.createObjectNode();
     private OptionalDouble reward = OptionalDouble.empty();
     private boolean broken;
+    private boolean started;
 
     /** The server answered with an error. */
     private static final class ServerException extends IOException {
@@ -42,15 +49,37 @@ final class OpenEnvironment implements Environment {
     /** A server with the connections of all episodes. */
     private static final class Server implements EnvironmentFactory {
         private final URI address;
-        private final HttpClient client = HttpClient.newHttpClient();
+        private final HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+        /** Episodes that have an environment of the server. */
+        private final AtomicInteger playing = new AtomicInteger();
+        private final Semaphore ended = new Semaphore(0, true);
         private Optional<JsonNode> action = Optional.empty();
 
         Server(URI given) {
-            this.address = given.getPath().isEmpty() || given.getPath().equals("/") ? given.resolve("/ws") : given;
+            this.address = given.getPath().length() > 1
+                    ? given
+                    : given.resolve("/ws" + (given.getRawQuery() == null ? "" : "?" + given.getRawQuery()));
         }
 
         @Override
         public Environment create(Task task, long seed) throws Exception { return connect(this, task, seed); }
+
+        /**
+         * Waits after the server was full. Waiting for other episodes takes no time of {@code tool_timeout}. Waiting for
+         * other clients does, so that it ends.
+         */
+        void awaitFree() throws Exception {
+            if (playing.get() > 0) {
+                TimedCalls.untimed(() -> ended.tryAcquire(PATIENCE.toMillis(), TimeUnit.MILLISECONDS));
+            } else {
+                Thread.sleep(AGAIN);
+            }
+        }
+
+        void free() {
+            playing.decrementAndGet();
+            if (ended.hasQueuedThreads()) { ended.release(); }
+        }
 
         /** The schema of the server's actions; missing if it has none. */
         synchronized JsonNode action() throws IOException, InterruptedException {
@@ -117,20 +146,30 @@ final class OpenEnvironment implements Environment {
         while (true) {
             OpenEnvironment environment = new OpenEnvironment(server);
             try {
-                ObjectNode start = JSON.createObjectNode();
-                new TreeMap<>(task.facts()).forEach(start::put);
-                start.put("seed", seed & Integer.MAX_VALUE).put("episode_id", UUID.randomUUID().toString());
-                environment.first = environment.ask("reset", start);
+                environment.first = environment.ask("reset", start(task, seed));
+                environment.started = true;
+                server.playing.incrementAndGet();
                 return environment;
             } catch (ServerException refused) {
                 environment.close();
                 if (!refused.code.equals(FULL)) { throw refused; }
-                Thread.sleep(AGAIN);
+                server.awaitFree();
             } catch (IOException | InterruptedException | RuntimeException failed) {
                 environment.close();
                 throw failed;
             }
         }
+    }
+
+    /** The arguments of {@code reset}. The row's own seed has priority. */
+    private static ObjectNode start(Task task, long seed) {
+        ObjectNode start = JSON.createObjectNode().put("seed", seed & Integer.MAX_VALUE).put("episode_id",
+                UUID.randomUUID().toString());
+        new TreeMap<>(task.facts()).forEach((name, text) -> {
+            boolean json = RowTexts.isJson(task.facts(), name) || name.equals("seed") && text.matches("0|[1-9]\\d*");
+            start.set(name, json ? JSON.readTree(text) : JSON.stringNode(text));
+        });
+        return start;
     }
 
     private JsonNode ask(String type, JsonNode data) throws IOException, InterruptedException {
@@ -139,21 +178,37 @@ final class OpenEnvironment implements Environment {
         try {
             ObjectNode message = JSON.createObjectNode();
             message.put("type", type).set("data", data);
-            socket.sendText(message.toString(), true).get();
-            String answer = answers.take();
+            String answer = exchange(message.toString());
             if (answer.isEmpty()) { throw new IOException(address + " closed the connection"); }
             JsonNode read = JSON.readTree(answer);
             complete = true;
             if (read.path("type").asString("").equals("error")) {
-                throw new ServerException(read.path("data").path("code").asString(""),
-                        read.path("data").path("message").asString("error"));
+                throw new ServerException(read.path("data").path("code").asString(""), explanation(read.path("data")));
             }
             return read.path("data");
-        } catch (ExecutionException failed) {
-            throw new IOException("no connection to " + address, failed.getCause());
         } finally {
             broken |= !complete; // a late answer would belong to the wrong question
         }
+    }
+
+    /** A full server answers and closes without waiting for a message, so an answer can follow a failed send. */
+    private String exchange(String message) throws InterruptedException {
+        try {
+            socket.sendText(message, true).get();
+            return answers.take();
+        } catch (ExecutionException closed) {
+            return Objects.requireNonNullElse(answers.poll(PATIENCE.toMillis(), TimeUnit.MILLISECONDS), Listener.CLOSED);
+        }
+    }
+
+    /** The message of an error, with the fields that Pydantic has refused. */
+    private static String explanation(JsonNode error) {
+        StringBuilder text = new StringBuilder(error.path("message").asString("error"));
+        for (JsonNode each : error.path("errors")) {
+            text.append("; ").append(each.path("loc").valueStream().map(part -> part.asString(""))
+                    .collect(Collectors.joining("."))).append(": ").append(each.path("msg").asString(""));
+        }
+        return text.toString();
     }
 
     private JsonNode step(JsonNode action) throws IOException, InterruptedException {
@@ -217,27 +272,50 @@ final class OpenEnvironment implements Environment {
         return new Observation(text, answer.path("done").asBoolean(false));
     }
 
-    /** The text is the action: a JSON object, or the only required field of the server's schema. */
+    /** The text is the action. If it is invalid, the model reads the error and can try again. */
     @Override public Observation reply(String text) throws Exception {
         if (first.path("done").asBoolean(false)) { return Observation.end(); }
-        Optional<JsonNode> action;
-        try {
-            action = action(text);
-        } catch (JacksonException malformed) { // the model reads it and can try again
-            return Observation.of("{\"error\":\"the reply is no JSON object with the fields of an action\"}");
-        }
-        if (action.isEmpty()) { return Observation.end(); }
-        JsonNode answer = step(action.get());
-        return new Observation(text(answer.path("observation")), answer.path("done").asBoolean(false));
-    }
-
-    private Optional<JsonNode> action(String text) throws IOException, InterruptedException {
         JsonNode form = server.action();
         List<String> required = form.path("required").valueStream().map(JsonNode::stringValue).toList();
-        if (form.isMissingNode() || required.contains("tool_name")) { return Optional.empty(); } // only tools
-        return required.size() == 1
-                ? Optional.of(JSON.createObjectNode().put(required.getFirst(), text))
-                : Optional.of(JSON.readTree(text));
+        if (form.isMissingNode() || required.contains("tool_name")) { return Observation.end(); } // only tools
+        Optional<JsonNode> action = action(text, form, required);
+        if (action.isEmpty()) { return invalid("the reply is no JSON object with the fields of an action"); }
+        try {
+            JsonNode answer = step(action.get());
+            return new Observation(text(answer.path("observation")), answer.path("done").asBoolean(false));
+        } catch (ServerException refused) {
+            if (!refused.code.equals(INVALID)) { throw refused; }
+            return invalid(String.valueOf(refused.getMessage()));
+        }
+    }
+
+    /** An episode with only invalid actions has the reward 0. Without one it would be left out, and never punished. */
+    private Observation invalid(String error) {
+        reward = OptionalDouble.of(reward.orElse(0));
+        return Observation.of(ArgType.text(Map.of("error", error)));
+    }
+
+    /** A JSON object, or the value of the only required field. */
+    private static Optional<JsonNode> action(String text, JsonNode form, List<String> required) {
+        Optional<JsonNode> json = json(text);
+        if (required.size() != 1) { return json.filter(JsonNode::isObject); }
+        String field = required.getFirst();
+        if (json.filter(object -> object.has(field)).isPresent()) { return json; }
+        JsonNode schema = form.path("properties").path(field);
+        boolean isText = schema.isMissingNode() || schema.path("type").asString("").equals("string")
+                || schema.path("anyOf").findValuesAsString("type").contains("string");
+        return Optional.of(JSON.createObjectNode().set(field, json.filter(_ -> !isText).orElse(JSON.stringNode(text))));
+    }
+
+    /** The JSON value that a text is, with or without a code fence. */
+    private static Optional<JsonNode> json(String text) {
+        Matcher fenced = FENCED.matcher(text.strip());
+        try {
+            return Optional.of(JSON.readTree(fenced.matches() ? fenced.group(1) : text))
+                    .filter(value -> !value.isMissingNode());
+        } catch (JacksonException words) {
+            return Optional.empty();
+        }
     }
 
     @Override public Optional<Score> reward() throws IOException {
@@ -248,5 +326,7 @@ final class OpenEnvironment implements Environment {
     @Override public void close() {
         if (!socket.isOutputClosed()) { socket.sendText("{\"type\":\"close\"}", true); }
         socket.abort();
+        if (started) { server.free(); }
+        started = false;
     }
 }

@@ -1,6 +1,7 @@
 package dev.hone.environment;
 
 import module java.base;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.lang.annotation.Annotation;
 import dev.hone.rollout.constraint.ToolCall;
 import org.jspecify.annotations.Nullable;
@@ -20,14 +21,17 @@ record ToolMethod(Method method, ToolSpec spec, List<String> names, List<Boolean
     private static final Set<String> MANAGED = Set.of("dev.langchain4j.agent.tool.ToolMemoryId",
             "dev.langchain4j.invocation.InvocationParameters", "dev.langchain4j.invocation.InvocationContext",
             "org.springframework.ai.chat.model.ToolContext");
+    /** LangChain4j's {@code P.NO_DEFAULT} begins with it. */
+    private static final String NO_DEFAULT = "\0";
 
-    /** The tools of a class and its superclasses, ordered by name. */
+    /** The tools of a class, its superclasses and its interfaces, ordered by name. */
     static List<ToolMethod> of(Class<?> type) {
         Map<String, ToolMethod> tools = new TreeMap<>();
-        for (Class<?> owner = type; owner != null && owner != Object.class; owner = owner.getSuperclass()) {
+        for (Class<?> owner : supertypes(type)) {
             for (Method method : owner.getDeclaredMethods()) {
                 Optional<Annotation> mark = find(method.getAnnotations(), TOOLS);
                 if (mark.isEmpty() || method.isBridge()) { continue; }
+                if (tools.values().stream().anyMatch(known -> overrides(known.method, method))) { continue; }
                 ToolMethod tool = of(method, mark.get());
                 ToolMethod other = tools.putIfAbsent(tool.spec.name(), tool);
                 if (other != null && other.method.getDeclaringClass() == owner) {
@@ -37,6 +41,22 @@ record ToolMethod(Method method, ToolSpec spec, List<String> names, List<Boolean
             }
         }
         return List.copyOf(tools.values());
+    }
+
+    /** Classes come before interfaces, and each type comes before the one that it extends. */
+    private static List<Class<?>> supertypes(Class<?> type) {
+        List<Class<?>> all = new ArrayList<>();
+        for (Class<?> owner = type; owner != null && owner != Object.class; owner = owner.getSuperclass()) {
+            all.add(owner);
+        }
+        for (int i = 0; i < all.size(); i++) {
+            Arrays.stream(all.get(i).getInterfaces()).filter(each -> !all.contains(each)).forEach(all::add);
+        }
+        return all;
+    }
+
+    private static boolean overrides(Method one, Method other) {
+        return one.getName().equals(other.getName()) && Arrays.equals(one.getParameterTypes(), other.getParameterTypes());
     }
 
     private static ToolMethod of(Method method, Annotation mark) {
@@ -60,9 +80,8 @@ record ToolMethod(Method method, ToolSpec spec, List<String> names, List<Boolean
             if (!description.isEmpty()) { schema.put("description", description); }
             properties.put(name, schema);
             names.add(name);
-            optional.add(ArgType.optional(parameter.getType())
-                    || arg.filter(each -> value(each, "optional").equals(true) || value(each, "required").equals(false))
-                            .isPresent());
+            optional.add(ArgType.optional(parameter.getType()) || defaultValue(parameter).isPresent()
+                    || marksOptional(List.of(parameter.getAnnotations()), parameter.getAnnotatedType()));
         }
         List<String> required = IntStream.range(0, names.size()).filter(i -> !optional.get(i)).mapToObj(names::get)
                 .toList();
@@ -73,6 +92,22 @@ record ToolMethod(Method method, ToolSpec spec, List<String> names, List<Boolean
                 ArgType.object(properties, required)), names, optional);
     }
 
+    /** Whether annotations allow a parameter or property to be missing. Every library has its own {@code Nullable}. */
+    static boolean marksOptional(List<Annotation> marks, AnnotatedType type) {
+        return Stream.concat(marks.stream(), Arrays.stream(type.getAnnotations()))
+                .anyMatch(mark -> mark.annotationType().getSimpleName().equals("Nullable")
+                        || ARGS.contains(mark.annotationType().getName())
+                                && (value(mark, "optional").equals(true) || value(mark, "required").equals(false))
+                        || mark instanceof JsonProperty property && !property.required());
+    }
+
+    private static Optional<String> defaultValue(Parameter parameter) {
+        return find(parameter.getAnnotations(), ARGS)
+                .filter(mark -> Arrays.stream(mark.annotationType().getMethods())
+                        .anyMatch(element -> element.getName().equals("defaultValue")))
+                .map(mark -> text(mark, "defaultValue")).filter(text -> !text.startsWith(NO_DEFAULT));
+    }
+
     private static boolean isManaged(Parameter parameter) {
         return MANAGED.contains(parameter.getType().getName())
                 || find(parameter.getAnnotations(), MANAGED).isPresent();
@@ -80,7 +115,10 @@ record ToolMethod(Method method, ToolSpec spec, List<String> names, List<Boolean
 
     /** An empty context, or 0 as the id of the conversation; null if the type has no such value. */
     private static @Nullable Object managed(Class<?> type) throws ReflectiveOperationException {
-        if (!MANAGED.contains(type.getName())) { return ArgType.column("id", "0", type); }
+        if (type == UUID.class) { return new UUID(0, 0); }
+        if (type.isPrimitive() || type == String.class || type == Object.class || Number.class.isAssignableFrom(type)) {
+            return ArgType.column("id", "0", type);
+        }
         for (Constructor<?> each : type.getConstructors()) {
             if (each.getParameterCount() == 0) { return each.newInstance(); }
             if (each.getParameterCount() == 1 && each.getParameterTypes()[0] == Map.class) {
@@ -136,13 +174,37 @@ record ToolMethod(Method method, ToolSpec spec, List<String> names, List<Boolean
                 throw new Mistake("argument " + name + " of " + spec.name() + " is missing");
             }
             Object given = call.arguments().get(name);
-            values[i] = ArgType.value(name, given instanceof Optional<?> none ? none.orElse(null) : given,
-                    method.getGenericParameterTypes()[i]);
+            values[i] = argument(i, given instanceof Optional<?> none ? none.orElse(null) : given);
         }
-        Object result = invoke(method, target, values);
-        return result instanceof Observation own
-                ? own
-                : Observation.of(method.getReturnType() == void.class ? "done" : ArgType.text(result));
+        Object returned = invoke(method, target, values);
+        Object result = awaited(returned);
+        boolean nothing = method.getReturnType() == void.class || result == null && returned != null;
+        return result instanceof Observation own ? own : Observation.of(nothing ? "done" : ArgType.text(result));
+    }
+
+    /** A missing argument gets its default. Without one it is null, empty, 0 or false. */
+    private @Nullable Object argument(int index, @Nullable Object given) {
+        Parameter parameter = method.getParameters()[index];
+        Optional<String> preset = defaultValue(parameter);
+        if (given == null && preset.isPresent()) {
+            return ArgType.column(names.get(index), preset.get(), parameter.getParameterizedType());
+        }
+        return given == null && optional.get(index) && parameter.getType().isPrimitive()
+                ? java.lang.reflect.Array.get(java.lang.reflect.Array.newInstance(parameter.getType(), 1), 0)
+                : ArgType.value(names.get(index), given, parameter.getParameterizedType());
+    }
+
+    /** The result of an asynchronous tool. */
+    private static @Nullable Object awaited(@Nullable Object result) throws Exception {
+        Object pending = result instanceof CompletionStage<?> stage ? stage.toCompletableFuture() : result;
+        if (!(pending instanceof Future<?> future)) { return result; }
+        try {
+            return future.get();
+        } catch (ExecutionException thrown) {
+            throw thrown.getCause() instanceof Exception own ? own : thrown;
+        } finally {
+            future.cancel(true);
+        }
     }
 
     /** Calls a method and throws its own exception. */

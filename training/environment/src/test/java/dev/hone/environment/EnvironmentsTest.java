@@ -2,18 +2,20 @@ package dev.hone.environment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import module java.base;
-import com.sun.net.httpserver.HttpServer;
 import dev.hone.reward.Score;
 import dev.hone.rollout.constraint.ToolCall;
 import dev.hone.text.Message;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** All kinds of environments that a setting can name. */
+@Timeout(value = 3, unit = TimeUnit.MINUTES)
 class EnvironmentsTest {
     @TempDir
     Path folder;
@@ -104,7 +106,7 @@ class EnvironmentsTest {
             assertThat(counter.call(new ToolCall("add", Map.of("number", 2)))).isEqualTo(Observation.of("2"));
             assertThat(counter.call(new ToolCall("add", Map.of("number", 3)))).isEqualTo(new Observation("5", true));
             assertThat(counter.reward()).contains(Score.of(1));
-            while (server.refused.get() == 0) { Thread.sleep(10); }
+            await().atMost(Duration.ofMinutes(1)).until(() -> server.refused.get() > 0 || next.isDone());
             counter.close();
             next.get(1, TimeUnit.MINUTES).close();
         }
@@ -124,28 +126,36 @@ class EnvironmentsTest {
     }
 
     @Test
-    void anMcpServerGivesTools() throws Exception {
-        String classes = Path.of(SmallMcpServer.class.getProtectionDomain().getCodeSource().getLocation().toURI())
-                .toString();
-        requireWeather(
-                "mcp:\"" + Path.of(System.getProperty("java.home"), "bin", "java") + "\" -cp \"" + classes + "\" "
-                        + SmallMcpServer.class.getName());
-        HttpServer server = SmallMcpServer.http();
-        try {
-            requireWeather("mcp:http://localhost:" + server.getAddress().getPort() + "/mcp");
-        } finally {
-            server.stop(0);
+    void episodesWaitForAFullOpenEnvServer() throws Exception {
+        try (SmallOpenEnvServer server = new SmallOpenEnvServer();
+                ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            EnvironmentFactory factory = Environments.named(server.address());
+            Callable<Optional<Score>> episode = () -> {
+                try (Environment counter = factory.create(task(Map.of()), 7)) {
+                    counter.reply("four");
+                    return counter.reward();
+                }
+            };
+            for (Future<Optional<Score>> each : threads.invokeAll(Collections.nCopies(16, episode), 2, TimeUnit.MINUTES)) {
+                assertThat(each.get()).contains(Score.of(4));
+            }
         }
     }
 
-    private static void requireWeather(String name) throws Exception {
-        try (Environment server = Environments.named(name).create(task(Map.of()), 0)) {
-            assertThat(server.tools()).extracting(ToolSpec::name).containsExactly("weather");
-            assertThat(server.call(new ToolCall("weather", Map.of("city", "Rome"))))
-                    .isEqualTo(Observation.of("dry in Rome"));
-            assertThatThrownBy(() -> server.call(new ToolCall("weather", Map.of("city", "Atlantis"))))
-                    .hasMessage("no such city");
-            assertThat(server.reward()).isEmpty();
+    @Test
+    void anInvalidActionIsExplainedAndEarnsNothing() throws Exception {
+        try (SmallOpenEnvServer server = new SmallOpenEnvServer()) {
+            server.columns = true;
+            EnvironmentFactory factory = Environments.named(server.address());
+            for (String valid : List.of("3", "{\"column\": 3}", "```json\n{\"column\": 3}\n```")) {
+                try (Environment game = factory.create(task(Map.of()), 7)) {
+                    assertThat(game.reply("I choose 3")).isEqualTo(
+                            Observation.of("{\"error\":\"Invalid message; column: Input should be a valid integer\"}"));
+                    assertThat(game.reward()).contains(Score.of(0));
+                    assertThat(game.reply(valid).done()).isTrue();
+                    assertThat(game.reward()).contains(Score.of(3));
+                }
+            }
         }
     }
 }

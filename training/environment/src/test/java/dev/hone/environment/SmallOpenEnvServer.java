@@ -4,17 +4,21 @@ import module java.base;
 
 /**
  * An OpenEnv server with a counter: the tool {@code add} adds to it, and the episode ends at 5 with reward 1. A text ends
- * it, too, with the text's length as the reward. It allows one environment at a time.
+ * it, too, with the text's length as the reward. As the real server does by default, it allows one connection. It
+ * answers a further one with an error and closes it, without waiting for a message.
  */
 final class SmallOpenEnvServer implements AutoCloseable {
     private static final Pattern NUMBER = Pattern.compile("\"number\"\\s*:\\s*(-?\\d+)");
+    private static final Pattern COLUMN = Pattern.compile("\"data\":\\{\"column\":(\\d+)}");
 
     private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final Thread accepting;
-    private final AtomicInteger open = new AtomicInteger();
+    private final AtomicBoolean taken = new AtomicBoolean();
     final AtomicInteger refused = new AtomicInteger();
     /** The last message that started an episode. */
     volatile String reset = "";
+    /** Whether an action has the integer {@code column}, which is its reward, instead of the text {@code words}. */
+    volatile boolean columns;
 
     SmallOpenEnvServer() throws IOException {
         accepting = Thread.ofVirtual().start(() -> {
@@ -45,7 +49,9 @@ final class SmallOpenEnvServer implements AutoCloseable {
                 }
             }
             if (schema) {
-                String form = "{\"action\":{\"required\":[\"words\"]}}";
+                String form = columns
+                        ? "{\"action\":{\"required\":[\"column\"],\"properties\":{\"column\":{\"type\":\"integer\"}}}}"
+                        : "{\"action\":{\"required\":[\"words\"],\"properties\":{\"words\":{\"type\":\"string\"}}}}";
                 socket.getOutputStream()
                         .write(("HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: " + form.length()
                                 + "\r\n\r\n" + form).getBytes(StandardCharsets.US_ASCII));
@@ -56,22 +62,28 @@ final class SmallOpenEnvServer implements AutoCloseable {
             socket.getOutputStream().write(("HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\n"
                     + "Connection: Upgrade\r\nSec-WebSocket-Accept: " + Base64.getEncoder().encodeToString(accept)
                     + "\r\n\r\n").getBytes(StandardCharsets.US_ASCII));
+            owns = taken.compareAndSet(false, true);
+            if (!owns) {
+                refused.incrementAndGet();
+                send(socket, error("CAPACITY_REACHED", "Server at capacity", ""));
+                socket.getOutputStream().write(new byte[]{(byte) 0x88, 2, 3, (byte) 232}); // closes with code 1000
+                in.readAllBytes();
+                return;
+            }
             for (String message = frame(in); !message.contains("\"close\""); message = frame(in)) {
                 if (message.contains("\"reset\"")) {
                     reset = message;
-                    owns = open.incrementAndGet() == 1;
-                    if (!owns) {
-                        open.decrementAndGet();
-                        refused.incrementAndGet();
-                        send(socket,
-                                "{\"type\":\"error\",\"data\":{\"message\":\"full\",\"code\":\"CAPACITY_REACHED\"}}");
-                        continue;
-                    }
                     send(socket, observation("{\"prompt\":\"The counter is 0.\"}", "null", false));
                 } else if (message.contains("list_tools")) {
                     send(socket, observation("{\"tools\":[{\"name\":\"add\",\"description\":\"Adds\",\"input_schema\":"
                             + "{\"type\":\"object\",\"properties\":{\"number\":{\"type\":\"integer\"}}}}]}", "null",
                             false));
+                } else if (message.contains("\"column\"")) {
+                    Matcher column = COLUMN.matcher(message);
+                    send(socket, column.find()
+                            ? observation("{}", column.group(1), true)
+                            : error("VALIDATION_ERROR", "Invalid message",
+                                    "{\"loc\":[\"column\"],\"msg\":\"Input should be a valid integer\"}"));
                 } else if (message.contains("\"words\"")) {
                     int length = message.replaceAll("(?s).*\"words\":\"|\"}.*", "").length();
                     send(socket, observation("{}", String.valueOf(length), true));
@@ -85,8 +97,13 @@ final class SmallOpenEnvServer implements AutoCloseable {
         } catch (IOException | NoSuchAlgorithmException left) {
             // the client has closed the connection
         } finally {
-            if (owns) { open.decrementAndGet(); }
+            if (owns) { taken.set(false); }
         }
+    }
+
+    private static String error(String code, String message, String details) {
+        return "{\"type\":\"error\",\"data\":{\"message\":\"" + message + "\",\"code\":\"" + code + "\",\"errors\":["
+                + details + "]}}";
     }
 
     private static String observation(String content, String reward, boolean done) {

@@ -9,6 +9,8 @@ import module java.base;
 public final class TimedCalls {
     private static final Duration GRACE = Duration.ofSeconds(1);
     private static final ThreadFactory THREADS = Thread.ofPlatform().daemon().name("hone-environment-", 0).factory();
+    /** When the current thread's call began, or last stopped waiting; empty while it waits. */
+    private static final ScopedValue<AtomicReference<OptionalLong>> BEGUN = ScopedValue.newInstance();
 
     private TimedCalls() {}
 
@@ -24,11 +26,12 @@ public final class TimedCalls {
      * @throws HangingException if it ignores the interrupt
      */
     public static <T> T call(String name, Duration time, Callable<T> call) throws Exception {
-        FutureTask<T> future = new FutureTask<>(call);
+        AtomicReference<OptionalLong> begun = new AtomicReference<>(OptionalLong.of(System.nanoTime()));
+        FutureTask<T> future = new FutureTask<>(() -> ScopedValue.where(BEGUN, begun).call(call::call));
         Thread thread = THREADS.newThread(future);
         thread.start();
         try {
-            return future.get(time.toMillis(), TimeUnit.MILLISECONDS);
+            return await(future, time, begun);
         } catch (TimeoutException late) {
             future.cancel(true);
             String message = name + " took longer than " + time.toMillis() / 1000.0 + " s";
@@ -43,6 +46,30 @@ public final class TimedCalls {
                 case StackOverflowError deep -> throw new IllegalStateException("the stack overflowed", deep);
                 case null, default -> throw thrown;
             }
+        }
+    }
+
+    private static <T> T await(Future<T> future, Duration time, AtomicReference<OptionalLong> begun)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        while (true) {
+            OptionalLong since = begun.get();
+            long used = since.isPresent() ? System.nanoTime() - since.getAsLong() : 0;
+            try {
+                return future.get(time.toNanos() - used, TimeUnit.NANOSECONDS);
+            } catch (TimeoutException late) {
+                if (since.isPresent() && begun.get().equals(since)) { throw late; }
+            }
+        }
+    }
+
+    /** Waits for something that is not the environment's fault. The time of the current call starts again afterwards. */
+    public static <T> T untimed(Callable<T> wait) throws Exception {
+        AtomicReference<OptionalLong> begun = BEGUN.orElse(new AtomicReference<>());
+        begun.set(OptionalLong.empty());
+        try {
+            return wait.call();
+        } finally {
+            begun.set(OptionalLong.of(System.nanoTime()));
         }
     }
 }
