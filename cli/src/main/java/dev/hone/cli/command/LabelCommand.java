@@ -12,10 +12,9 @@ import dev.hone.reward.judge.chat.JudgeReward;
 import dev.hone.reward.judge.label.Labeller;
 import dev.hone.reward.judge.label.TaskWriter;
 import dev.hone.reward.registry.RewardRules;
-import dev.hone.text.data.DataKind;
-import dev.hone.text.data.Dataset;
-import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Sample;
+import dev.hone.train.data.AnyData;
+import dev.hone.train.settings.ColumnSettings;
 
 /** {@code hone label}: a chat model scores or compares the answers in a data set, or writes similar dialogues. */
 public final class LabelCommand extends Command {
@@ -45,16 +44,17 @@ public final class LabelCommand extends Command {
         }
     }
 
-    public LabelCommand() { super("label", List.of(Settings.class)); }
+    public LabelCommand() { super("label", List.of(Settings.class, ColumnSettings.class)); }
 
     @Override public int run(Call call, Terminal terminal) {
         Settings settings = call.get(Settings.class);
+        List<Sample> rows = AnyData.read("data", settings.data(), call.get(ColumnSettings.class), terminal::note);
         try (JudgeReward judge = (JudgeReward) settings.model().open();
                 Results results = new Results(settings.out(), terminal::result)) {
             if (settings.dialogues() > 0) {
-                write(settings, judge, results, terminal);
+                write(settings, rows, judge, results, terminal);
             } else {
-                label(settings, judge, results, terminal);
+                label(rows, judge, results, terminal);
             }
             terminal.note(String.format(Locale.ROOT, "the judge used %,d tokens", judge.spent()));
             return 0;
@@ -64,9 +64,9 @@ public final class LabelCommand extends Command {
         }
     }
 
-    private static void label(Settings settings, JudgeReward judge, Results results, Terminal terminal) {
+    private static void label(List<Sample> rows, JudgeReward judge, Results results, Terminal terminal) {
         Labeller labeller = new Labeller(judge);
-        labeller.label(settings.data(), results::write);
+        labeller.label(rows, results::write);
         if (labeller.rows() == 0) { throw new JudgeException("labelled no row", labeller.left()); }
         terminal.note(String.format(Locale.ROOT, "%,d rows labelled", labeller.rows()));
         left(labeller.left(), terminal);
@@ -76,10 +76,9 @@ public final class LabelCommand extends Command {
                 100 * agreement.share(), agreement.pairs(), 100 * agreement.ties())));
     }
 
-    private static void write(Settings settings, JudgeReward judge, Results results, Terminal terminal)
-            throws InterruptedException {
-        Dataset seeds = Dataset.read(settings.data(), ReadOptions.defaults().withKind(DataKind.PROMPTS));
-        TaskWriter writer = new TaskWriter(judge, seeds.samples().stream().map(LabelCommand::task).distinct().toList(),
+    private static void write(Settings settings, List<Sample> seeds, JudgeReward judge, Results results,
+            Terminal terminal) throws InterruptedException {
+        TaskWriter writer = new TaskWriter(judge, seeds.stream().map(LabelCommand::task).distinct().toList(),
                 settings.turns(), settings.seed());
         int written = writer.write(settings.dialogues(), results::write);
         terminal.note(written + " dialogues written" + (written < settings.dialogues()
@@ -89,7 +88,11 @@ public final class LabelCommand extends Command {
         left(writer.left(), terminal);
     }
 
-    private static String task(Sample sample) { return sample.prompt().text(); }
+    /** A plain text is a task itself. */
+    private static String task(Sample sample) {
+        return (sample.prompt().isBlank() && !sample.answers().isEmpty() ? sample.answers().getFirst() : sample.prompt())
+                .text();
+    }
 
     private static void left(Map<String, Integer> left, Terminal terminal) {
         left.forEach((reason, count) -> terminal.note(count + " left out: " + reason));

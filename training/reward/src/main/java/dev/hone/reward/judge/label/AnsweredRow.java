@@ -3,94 +3,85 @@ package dev.hone.reward.judge.label;
 import module java.base;
 import dev.hone.reward.RewardInput;
 import dev.hone.rollout.StopReason;
+import dev.hone.text.DataException;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
+import dev.hone.text.data.Columns;
+import dev.hone.text.data.Label;
+import dev.hone.text.data.Passage;
+import dev.hone.text.data.Sample;
+import dev.hone.text.data.file.JsonText;
 import dev.hone.text.data.file.Row;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
- * A row with answers to judge. Rows of {@code answers.jsonl}, which {@code hone evaluate --before} writes, have one
- * answer of each model.
+ * A row with answers to judge. Rows of {@code answers.jsonl}, which {@code hone evaluate} writes, have an answer of
+ * each model.
  *
- * @param prompt as in the row: a text or a list of messages
  * @param answers texts
  * @param given the row's own scores, one for each answer; empty if the row has no scores
  */
-record AnsweredRow(JsonNode prompt, List<Message> messages, List<String> answers, List<Double> given,
-        Map<String, String> facts) {
-    private static final List<String> LISTS = List.of("responses", "completions", "answers");
-    private static final List<String> SINGLE = List.of("completion", "response", "answer_text");
-    private static final String FORMS = "{\"prompt\", \"completion\"}, {\"prompt\", \"responses\"}, {\"prompt\", \"chosen\","
-            + " \"rejected\"} or {\"messages\"}";
+record AnsweredRow(List<Message> messages, List<String> answers, List<Double> given, Map<String, String> facts) {
+    private static final String FORMS = "{\"prompt\", \"completion\"}, {\"prompt\", \"responses\"},"
+            + " {\"prompt\", \"chosen\", \"rejected\"} or {\"messages\"}";
+    /** Fields with answers that are not training data; the first is that of the later model. */
+    private static final List<String> OTHERS = List.of("after.completion", "before.completion", "answer_text");
 
-    /** @throws dev.hone.text.DataException for a row in another format */
-    static AnsweredRow of(Row row) {
-        Map<String, String> facts = row.texts(row.fields().propertyNames());
-        if (row.fields().path("messages").isArray()) {
-            List<Message> turns = messages(row, row.fields().path("messages"), "messages");
-            if (turns.getLast().role() != Role.ASSISTANT) {
-                throw row.bad("messages", "the last turn is not the assistant's, expected the answer to judge");
-            }
-            JsonNode prompt = row.fields().path("messages").deepCopy();
-            ((ArrayNode) prompt).remove(prompt.size() - 1);
-            return new AnsweredRow(prompt, turns.subList(0, turns.size() - 1), List.of(turns.getLast().content()),
-                    score(row), facts);
+    /**
+     * @param sample from {@link dev.hone.text.data.Dataset#readAny}
+     * @throws DataException for a row without a prompt or without an answer
+     */
+    static AnsweredRow of(Sample sample) {
+        if (sample.prompt().isBlank()) {
+            throw new DataException(sample.origin() + ": the row has no prompt, expected a row such as " + FORMS
+                    + "; name other columns with prompt_field and completion_field");
         }
-        JsonNode prompt = row.required("prompt");
-        List<Message> messages = prompt.isArray()
-                ? messages(row, prompt, "prompt")
-                : List.of(Message.user(row.text(prompt, "prompt")));
-        if (row.fields().path("after").has("completion") && row.fields().path("before").has("completion")) {
-            return new AnsweredRow(prompt, messages, List.of(completion(row, "after"), completion(row, "before")),
-                    List.of(1.0, 0.0), facts); // the later model counts as better, so the agreement is its win rate
+        List<Message> messages = sample.prompt() instanceof Passage.Plain(String text)
+                ? List.of(Message.user(text))
+                : sample.prompt().messages();
+        if (!sample.answers().isEmpty()) {
+            return new AnsweredRow(messages, sample.answers().stream().map(Passage::text).toList(), given(sample),
+                    sample.fields());
         }
-        if (row.fields().has("chosen") && row.fields().has("rejected")) {
-            return new AnsweredRow(prompt, messages, List.of(answer(row, "chosen"), answer(row, "rejected")),
-                    List.of(1.0, 0.0), facts);
+        List<String> answers = OTHERS.stream().flatMap(name -> Columns.text(sample.fields(), name).stream()).toList();
+        if (answers.isEmpty()) {
+            throw new DataException(sample.origin() + ": the row has no answer, expected a row such as " + FORMS
+                    + "; name other columns with prompt_field and completion_field");
         }
-        Optional<String> list = LISTS.stream().filter(row.fields()::has).findFirst();
-        if (list.isPresent()) {
-            List<String> answers = row.list(list.get()).stream().map(each -> row.text(each, list.get())).toList();
-            List<Double> given = row.fields().has("scores")
-                    ? row.list("scores").stream().map(each -> row.number(each, "scores")).toList()
-                    : List.of();
-            if (!given.isEmpty() && given.size() != answers.size()) {
-                throw row.bad("scores", given.size() + " scores for " + answers.size() + " answers, expected one score"
-                        + " per answer");
-            }
-            return new AnsweredRow(prompt, messages, answers, given, facts);
-        }
-        String single = SINGLE.stream().filter(row.fields()::has).findFirst().orElseThrow(
-                () -> row.bad("completion", "the row has no answer, expected a row such as " + FORMS));
-        return new AnsweredRow(prompt, messages, List.of(answer(row, single)), score(row), facts);
+        // the later model counts as better, so the agreement is its win rate
+        return new AnsweredRow(messages, answers, answers.size() == 2 ? List.of(1.0, 0.0) : score(sample),
+                sample.facts());
     }
 
-    private static List<Double> score(Row row) {
-        OptionalDouble score = row.optionalNumber("score");
-        return score.isPresent() ? List.of(score.getAsDouble()) : List.of();
+    private static List<Double> given(Sample sample) {
+        if (!sample.numbers(Label.SCORE).isEmpty()) { return sample.numbers(Label.SCORE); }
+        if (sample.answers().size() == 1) { return score(sample); }
+        List<Double> places = sample.numbers(Label.PLACE);
+        return places.size() == sample.answers().size() ? places.stream().map(place -> 1 - place).toList() : List.of();
     }
 
-    private static String completion(Row row, String model) {
-        return row.text(row.fields().path(model).path("completion"), model + ".completion");
+    private static List<Double> score(Sample sample) {
+        Row row = new Row(JsonText.MAPPER.createObjectNode(), sample.origin());
+        Columns.text(sample.fields(), "score").ifPresent(text -> row.fields().put("score", text));
+        return row.optionalNumber("score").stream().boxed().toList();
     }
 
-    /** Returns the text of an answer, or the last turn if it is a list of messages. */
-    private static String answer(Row row, String field) {
-        JsonNode value = row.required(field);
-        return value.isArray() ? messages(row, value, field).getLast().content() : row.text(value, field);
-    }
-
-    private static List<Message> messages(Row row, JsonNode list, String field) {
-        List<Message> messages = new ArrayList<>();
-        for (JsonNode each : list) {
-            Role role = Role.of(each.path("role").asString("")).orElseThrow(
-                    () -> row.bad(field,
-                            "a turn has the role " + each.path("role") + ", expected system, user, assistant or tool"));
-            messages.add(new Message(role, row.text(each.path("content"), field + "[].content")));
+    /** The prompt for the labelled row: a text, or a list of messages if the row has one or needs one. */
+    JsonNode prompt() {
+        boolean list = Stream.of("prompt", "messages").anyMatch(name -> JsonText
+                .container(facts.getOrDefault(name, "")).filter(turns -> turns.path(0).has("role")).isPresent());
+        if (!list && messages.size() == 1 && messages.getFirst().role() == Role.USER) {
+            return StringNode.valueOf(messages.getFirst().content());
         }
-        if (messages.isEmpty()) { throw row.bad(field, "it has no turns"); }
-        return messages;
+        ArrayNode turns = JsonText.MAPPER.createArrayNode();
+        for (Message message : messages) {
+            ObjectNode turn = turns.addObject().put("role", message.role().text()).put("content", message.content());
+            new TreeMap<>(message.extras()).forEach((name, value) -> turn.set(name, JsonText.MAPPER.valueToTree(value)));
+        }
+        return turns;
     }
 
     /** Returns the answers as inputs for a judge. */

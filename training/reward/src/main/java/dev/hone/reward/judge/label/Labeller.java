@@ -4,9 +4,7 @@ import module java.base;
 import dev.hone.reward.Score;
 import dev.hone.reward.judge.chat.JudgeException;
 import dev.hone.reward.judge.chat.JudgeReward;
-import dev.hone.text.data.file.DataFiles;
-import dev.hone.text.data.file.Row;
-import dev.hone.text.data.file.RowReader;
+import dev.hone.text.data.Sample;
 
 /**
  * Labels answers with a judge: a score for one answer, a preference for two, scores for more. Each row names the judge.
@@ -27,26 +25,16 @@ public final class Labeller {
     public Labeller(JudgeReward judge) { this.judge = judge; }
 
     /**
-     * Labels the rows of files.
+     * Labels samples. All of them are checked before the judge gets the first one.
      *
+     * @param samples from {@link dev.hone.text.data.Dataset#readAny}
      * @param out receives each labelled row in the training format
      * @throws dev.hone.text.DataException for a row without a prompt or an answer
      * @throws JudgeException if the judge scores none of the first rows
      */
-    public void label(List<String> files, Consumer<Map<String, Object>> out) {
-        List<AnsweredRow> waiting = new ArrayList<>();
-        for (Path file : DataFiles.find(files)) {
-            try (RowReader reader = DataFiles.open(file, false)) {
-                for (Optional<Row> row = reader.next(); row.isPresent(); row = reader.next()) {
-                    waiting.add(AnsweredRow.of(row.get()));
-                    if (waiting.size() == ROWS) {
-                        judge(waiting, out);
-                        waiting.clear();
-                    }
-                }
-            }
-        }
-        judge(waiting, out);
+    public void label(List<Sample> samples, Consumer<Map<String, Object>> out) {
+        samples.stream().map(AnsweredRow::of).toList().stream().gather(Gatherers.windowFixed(ROWS))
+                .forEach(batch -> judge(batch, out));
     }
 
     private void judge(List<AnsweredRow> batch, Consumer<Map<String, Object>> out) {

@@ -43,7 +43,8 @@ class LabellerTest {
     private List<String> label(Labeller labeller, String... rows) throws IOException {
         Path file = Files.write(folder.resolve("in.jsonl"), List.of(rows));
         List<String> out = new ArrayList<>();
-        labeller.label(List.of(file.toString()), row -> out.add(JSON.writeValueAsString(row)));
+        labeller.label(Dataset.readAny(List.of(file.toString()), ReadOptions.defaults()).samples(),
+                row -> out.add(JSON.writeValueAsString(row)));
         return out;
     }
 
