@@ -97,8 +97,7 @@ public final class GenerateCommand extends Command {
             if (prompt.messages().getFirst().role() == Role.SYSTEM) { return sample; }
             List<Message> turns = new ArrayList<>(prompt.messages());
             turns.addFirst(Message.system(system));
-            return new Sample(new Passage.Dialogue(turns, prompt.tools()), sample.answers(), sample.numbers(),
-                    sample.fields(), sample.origin());
+            return sample.withPrompt(new Passage.Dialogue(turns, prompt.tools()));
         }
     }
 
@@ -163,7 +162,7 @@ public final class GenerateCommand extends Command {
             Tokenizer tokenizer, CompletionWriter writer) {
         RewardScores scores = Rewards.of(rewards.toArray(NamedReward[]::new)).score(all.stream().map(rollout -> {
             Sample prompt = prompts.get(rollout.prompt());
-            return RewardInput.of(prompt.prompt().messages(), rollout, prompt.fields())
+            return RewardInput.of(prompt.prompt().messages(), rollout, prompt.facts())
                     .after(tokenizer.decode(rollout.promptIds()));
         }).toList());
         if (!scores.unusable().isEmpty()) { writer.terminal.note("unusable rewards: " + scores.unusable()); }

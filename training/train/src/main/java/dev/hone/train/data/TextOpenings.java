@@ -23,7 +23,7 @@ final class TextOpenings {
                     "0 for dialogues, as in " + text.origin(),
                     "Only single texts can be cut: name their column with dataset_text_field.").done();
             Passage prompt = Passage.user(opening(text.prompt().text(), tokens, tokenizer));
-            samples.add(new Sample(prompt, text.answers(), text.numbers(), text.fields(), text.origin()));
+            samples.add(text.withPrompt(prompt));
         }
         return new Dataset(samples, texts.schema(), texts.skipped());
     }
