@@ -1,6 +1,8 @@
 package dev.hone.reward.rule;
 
 import module java.base;
+import com.networknt.schema.OutputFormat;
+import com.networknt.schema.Schema;
 import dev.hone.config.ConfigException;
 import dev.hone.config.Problem;
 import dev.hone.config.Setting;
@@ -17,8 +19,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** 1 if the completion is valid JSON and fits the schema, if there is one; otherwise 0. */
 @SettingGroup("json")
 public record JsonRule(
-        @Setting(doc = "File with a JSON schema, limited to the keywords in docs/rewards.md. Default: any valid"
-                + " JSON.")
+        @Setting(doc = "File with a JSON schema. Default: any valid JSON.")
         Optional<Path> schema,
         @Setting(value = "true", doc = "Also accept JSON in a single block between ``` and ```.")
         boolean fenced) implements RewardSpec {
@@ -27,7 +28,7 @@ public record JsonRule(
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).build();
 
     @Override public RewardFunction open() {
-        Optional<SchemaCheck> check = schema.map(JsonRule::read);
+        Optional<Schema> check = schema.map(JsonRule::read);
         boolean unwrap = fenced;
         return input -> Score.of(accepts(unwrap ? withoutFence(input.answer()) : input.answer(), check));
     }
@@ -37,18 +38,18 @@ public record JsonRule(
         return fence.matches() ? fence.group(1) : text;
     }
 
-    private static boolean accepts(String text, Optional<SchemaCheck> check) {
+    private static boolean accepts(String text, Optional<Schema> check) {
         try {
             JsonNode node = JSON.readTree(text);
-            return !node.isMissingNode() && check.map(schema -> schema.accepts(node)).orElse(true);
+            return !node.isMissingNode() && check.map(schema -> schema.validate(node, OutputFormat.BOOLEAN)).orElse(true);
         } catch (JacksonException notJson) {
             return false;
         }
     }
 
-    private static SchemaCheck read(Path file) {
+    private static Schema read(Path file) {
         try {
-            return SchemaCheck.of(JSON.readTree(Files.readString(file)), file.toString());
+            return SchemaFile.load(JSON.readTree(Files.readString(file)), file.toString());
         } catch (IOException | JacksonException e) {
             throw new ConfigException(new Problem("schema", file.toString(), "a readable file with a JSON schema", "",
                     String.valueOf(e.getMessage())));

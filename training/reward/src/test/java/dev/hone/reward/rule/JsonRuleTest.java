@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
+import com.sun.net.httpserver.HttpServer;
 import dev.hone.config.ConfigException;
+import dev.hone.reward.RewardFunction;
+import dev.hone.reward.RewardInput;
 import dev.hone.reward.registry.Rule;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +46,10 @@ class JsonRuleTest {
             "{\"exclusiveMaximum\":2}|1|2", "{\"anyOf\":[{\"const\":1},{\"const\":2}]}|2|3",
             "{\"allOf\":[{\"minimum\":1},{\"maximum\":2}]}|1|3",
             "{\"minProperties\":1,\"maxProperties\":1}|{\"a\":1}|{}",
+            "{\"$defs\":{\"n\":{\"type\":\"number\"}},\"items\":{\"$ref\":\"#/$defs/n\"}}|[1]|[null]",
+            "{\"oneOf\":[{\"minimum\":2},{\"multipleOf\":2}],\"x-note\":1}|3|4",
+            "{\"format\":\"date\"}|\"2024-02-29\"|\"2023-02-29\"",
+            "{\"$schema\":\"http://json-schema.org/draft-07/schema#\",\"items\":[{\"const\":1}]}|[1,2]|[2]",
             "{\"type\":\"boolean\",\"description\":\"yes or no\"}|true|0"})
     void schemas(String schema, String good, String bad) throws IOException {
         Path file = Files.writeString(folder.resolve("schema.json"), schema);
@@ -52,15 +59,55 @@ class JsonRuleTest {
         assertThat(Rule.score(rule, "not json")).isZero();
     }
 
+    private String rule(String schema) throws IOException {
+        return "json(schema='" + Files.writeString(folder.resolve("schema.json"), schema) + "')";
+    }
+
     @Test
-    void whatIsNotKnownIsRefusedAllAtOnce() throws IOException {
-        Path file = Files.writeString(folder.resolve("schema.json"), """
-                {"type": "text", "properties": {"a": {"$ref": "#/b"}}, "pattern": "(", "items": 3}""");
-        assertThatThrownBy(() -> Rule.of("json(schema='" + file + "')")).isInstanceOf(ConfigException.class)
-                .hasMessageContainingAll("4 mistakes", "schema.type",
-                        "schema.properties.a.$ref: found an unknown keyword",
-                        "schema.pattern", "schema.items");
+    void mistakesAreRefusedAllAtOnce() {
+        assertThatThrownBy(() -> Rule.of(rule("{\"type\": \"text\", \"pattern\": \"(\", \"items\": 3}")))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContainingAll("3 mistakes", "schema.type", "schema.pattern", "schema.items");
+        assertThatThrownBy(() -> Rule.of(rule("{\"requierd\": [], \"items\": {\"maximun\": 1}}")))
+                .hasMessageContainingAll("unknown keyword requierd", "unknown keyword maximun");
+        assertThatThrownBy(() -> Rule.of(rule("{\"properties\": {\"a\": {\"$ref\": \"#/b\"}}}")))
+                .isInstanceOf(ConfigException.class).hasMessageContaining("/b");
         assertThatThrownBy(() -> Rule.of("json(schema=/no/such/file)")).isInstanceOf(ConfigException.class)
                 .hasMessageContaining("/no/such/file");
+    }
+
+    @Test
+    void referencesToOtherFilesAndAddressesAreRefused() throws IOException {
+        AtomicInteger requests = new AtomicInteger();
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/", exchange -> {
+            requests.incrementAndGet();
+            exchange.close();
+        });
+        server.start();
+        try {
+            for (String other : List.of("http://127.0.0.1:" + server.getAddress().getPort() + "/other.json",
+                    Files.writeString(folder.resolve("other.json"), "{}").toUri().toString())) {
+                for (String key : List.of("$ref", "$schema")) {
+                    assertThatThrownBy(() -> Rule.of(rule("{\"" + key + "\": \"" + other + "\"}")))
+                            .isInstanceOf(ConfigException.class).hasMessageContaining("only within the file");
+                }
+            }
+        } finally {
+            server.stop(0);
+        }
+        assertThat(requests).hasValue(0);
+    }
+
+    @Test
+    void anInterruptEndsAPattern() throws IOException {
+        RewardFunction json = Rule.of(rule("{\"pattern\": \"^(a+)+$\"}"));
+        RewardInput input = Rule.input("\"aaab\"");
+        Thread.currentThread().interrupt();
+        try {
+            assertThatThrownBy(() -> json.score(input)).hasMessageContaining("interrupted while matching");
+        } finally {
+            Thread.interrupted();
+        }
     }
 }
