@@ -17,6 +17,7 @@ import dev.hone.serve.ServerSettings;
 import dev.hone.serve.annotate.Annotation;
 import dev.hone.serve.annotate.AnnotationSettings;
 import dev.hone.serve.pages.Pages;
+import dev.hone.train.settings.ColumnSettings;
 
 /** {@code hone annotate}: people rank, write and label answers in the browser. */
 public final class AnnotateCommand extends Command {
@@ -50,7 +51,8 @@ public final class AnnotateCommand extends Command {
 
     /** @param main main class of the program, to start trainings */
     public AnnotateCommand(String main) {
-        super("annotate", List.of(AnnotationSettings.class, Settings.class, TextGenerator.Settings.class,
+        super("annotate", List.of(AnnotationSettings.class, ColumnSettings.class, Settings.class,
+                TextGenerator.Settings.class,
                 WeightSettings.class, ServerSettings.class));
         this.main = main;
     }
@@ -64,7 +66,8 @@ public final class AnnotateCommand extends Command {
         try (AnnotationRounds rounds = new AnnotationRounds(settings, annotated.out(), main, model -> ModelAnswers.open(
                 model, call.get(WeightSettings.class), call.get(TextGenerator.Settings.class), settings.answers(),
                 terminal::note), terminal::note);
-                Annotation annotation = new Annotation(annotated, rounds.writer(), terminal::note)) {
+                Annotation annotation = new Annotation(annotated, call.get(ColumnSettings.class), rounds.writer(),
+                        terminal::note)) {
             rounds.follow(annotation);
             List<Route> routes = Stream.concat(Pages.annotation().stream(), annotation.routes().stream()).toList();
             int code = PageServer.serve("annotation", call.get(ServerSettings.class), routes, terminal);

@@ -9,6 +9,7 @@ import dev.hone.serve.Request;
 import dev.hone.serve.Response;
 import dev.hone.serve.Route;
 import dev.hone.text.Message;
+import dev.hone.train.settings.ColumnSettings;
 
 /**
  * Serves records to annotators and stores their judgements in a folder: {@code records.jsonl}, the log
@@ -42,13 +43,19 @@ public final class Annotation implements AutoCloseable {
     private long written = -1;
     private int round;
 
+    /** For data whose columns are detected. */
+    public Annotation(AnnotationSettings settings, Optional<AnswerWriter> writer, Consumer<String> notes) {
+        this(settings, ColumnSettings.defaults(), writer, notes);
+    }
+
     /**
      * Reads the data, and the annotations in the folder.
      *
      * @param writer writes answers for prompts that have too few
      * @param notes receives messages for the operator
      */
-    public Annotation(AnnotationSettings settings, Optional<AnswerWriter> writer, Consumer<String> notes) {
+    public Annotation(AnnotationSettings settings, ColumnSettings columns, Optional<AnswerWriter> writer,
+            Consumer<String> notes) {
         this.settings = settings;
         this.guidelines = settings.guidelineText();
         this.writer = writer;
@@ -59,7 +66,7 @@ public final class Annotation implements AutoCloseable {
             stored.put(item.id(), item);
         }, notes);
         try {
-            List<Item> data = settings.data().isEmpty() ? List.of() : ItemReader.read(settings.data());
+            List<Item> data = settings.data().isEmpty() ? List.of() : ItemReader.read(settings.data(), columns, notes);
             this.task = settings.task().orElseGet(() -> usual(Stream.concat(stored.values().stream(), data.stream())
                     .toList(), writer.isPresent()));
             List<Judgement> former = new ArrayList<>();

@@ -13,6 +13,7 @@ import dev.hone.text.data.Dataset;
 import dev.hone.text.data.Label;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.ReadOptions;
+import dev.hone.train.settings.ColumnSettings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -173,7 +174,8 @@ class AnnotationTest {
     @Test
     void linesOfATextFileArePrompts() throws IOException {
         Path lines = Files.writeString(folder.resolve("prompts.txt"), "Hello\nGood morning\n");
-        assertThat(ItemReader.read(List.of(lines.toString())).stream().map(Item::prompt)).containsExactly(
+        assertThat(ItemReader.read(List.of(lines.toString()), ColumnSettings.defaults(), _ -> {}).stream()
+                .map(Item::prompt)).containsExactly(
                 List.of(Message.user("Hello")), List.of(Message.user("Good morning")));
     }
 
