@@ -1,4 +1,4 @@
-/** Atomic writes, digests of files and the log, for all modules. Not part of the public API. */
+/** Atomic writes, digests, large lists and the log, for all modules. Not part of the public API. */
 @NullMarked
 package dev.hone.config.io;
 

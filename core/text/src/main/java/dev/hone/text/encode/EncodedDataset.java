@@ -1,6 +1,7 @@
 package dev.hone.text.encode;
 
 import module java.base;
+import dev.hone.config.io.RowList;
 import dev.hone.text.data.file.Origin;
 
 /**
@@ -13,8 +14,8 @@ import dev.hone.text.data.file.Origin;
  */
 public record EncodedDataset(List<Example> examples, int[] places, List<Origin> origins, Counts counts) {
     public EncodedDataset {
-        examples = List.copyOf(examples);
-        origins = List.copyOf(origins);
+        examples = RowList.copyOf(examples);
+        origins = RowList.copyOf(origins);
     }
 
     /**
