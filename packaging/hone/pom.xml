@@ -13,8 +13,11 @@
   <name>hone</name>
   <description>Hone as one dependency: the library, the command and the natives.</description>
 
+  <properties><hone.module>dev.hone</hone.module></properties>
+
   <dependencies>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-cli</artifactId></dependency>
+    <dependency><groupId>dev.hone</groupId><artifactId>hone-testkit</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>
@@ -22,7 +25,31 @@
       <plugin>
         <!-- An older Java must be able to read the first class, which names the version that the others need. -->
         <artifactId>maven-compiler-plugin</artifactId>
-        <executions><execution><id>default-compile</id><configuration><release>8</release></configuration></execution></executions>
+        <executions>
+          <execution>
+            <id>default-compile</id>
+            <configuration><excludes><exclude>dev/hone/start/**</exclude></excludes></configuration>
+          </execution>
+          <execution>
+            <id>start</id>
+            <goals><goal>compile</goal></goals>
+            <configuration><release>8</release><includes><include>dev/hone/start/**</include></includes></configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>com.diffplug.spotless</groupId>
+        <artifactId>spotless-maven-plugin</artifactId>
+        <configuration>
+          <java>
+            <!-- BuilderSourcesTest writes them. -->
+            <excludes>
+              <exclude>**/hone/Hone.java</exclude>
+              <exclude>**/hone/Builders.java</exclude>
+              <exclude>**/hone/*Options.java</exclude>
+            </excludes>
+          </java>
+        </configuration>
       </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>

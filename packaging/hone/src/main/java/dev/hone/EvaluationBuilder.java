@@ -1,0 +1,130 @@
+package dev.hone;
+
+import module java.base;
+import dev.hone.config.Config;
+import dev.hone.config.io.Log;
+import dev.hone.eval.Evaluate;
+import dev.hone.eval.Evaluation;
+import dev.hone.reward.NamedReward;
+import dev.hone.text.Message;
+import dev.hone.text.Role;
+import dev.hone.train.settings.ComparisonSettings;
+import dev.hone.train.settings.Methods;
+
+/**
+ * Lets a model answer questions and scores the answers, as {@code hone evaluate} does. Without a check, a reward, a
+ * metric or a judge, the score is {@code exact_match}. A builder is mutable and not thread-safe.
+ *
+ * @param <T> your type of the questions; for questions from a file or a query, a map of their other columns
+ */
+public final class EvaluationBuilder<T> implements EvaluationOptions.All<EvaluationBuilder<T>> {
+    private static final List<String> SCORERS = List.of("reward", "reward_model", "metrics", "plugin_metrics", "judge",
+            "judge_url");
+
+    private final Inputs inputs = new Inputs();
+    private final List<Inputs.Bound<NamedReward>> checks = new ArrayList<>();
+
+    EvaluationBuilder() {}
+
+    @Override public EvaluationBuilder<T> with(String key, Object value) {
+        inputs.set(key, value);
+        return this;
+    }
+
+    /** Compares with the model of another run on the same questions. */
+    public EvaluationBuilder<T> against(Trained other) { return before(other); }
+
+    /** Compares with a model in a folder on the same questions. */
+    public EvaluationBuilder<T> against(Path other) { return before(other); }
+
+    /** Compares with a model in a folder or on the hub on the same questions. */
+    public EvaluationBuilder<T> against(String other) { return before(other); }
+
+    /** Asks the questions in files. */
+    public EvaluationBuilder<T> questions(Path... files) { return data(files); }
+
+    /** Asks the questions of a query. Its columns are read like those of a file. */
+    public EvaluationBuilder<T> questions(Query query) {
+        inputs.query(Inputs.DATA, query);
+        return this;
+    }
+
+    /** Asks for the last reply of each demonstration, which is the expected answer. */
+    public EvaluationBuilder<Demonstration> questions(Collection<Demonstration> rows) {
+        EvaluationBuilder<Demonstration> asked = questions(rows, row -> fromEnd(row, 2, Role.USER));
+        return asked.history(row -> row.messages().subList(0, row.messages().size() - 2))
+                .expected(row -> fromEnd(row, 1, Role.ASSISTANT));
+    }
+
+    /** Asks a question for each of your objects. Checks that you add afterwards get the object. */
+    public <U> EvaluationBuilder<U> questions(Collection<? extends U> rows, Function<? super U, String> question) {
+        return questions(RowSource.<U>of(rows), question);
+    }
+
+    /** Asks a question for each object of a stream. Checks that you add afterwards get the object. */
+    public <U> EvaluationBuilder<U> questions(Stream<? extends U> rows, Function<? super U, String> question) {
+        return questions(RowSource.<U>of(rows), question);
+    }
+
+    @SuppressWarnings("unchecked") // T is erased, and checks that were added before keep their kind of row
+    private <U> EvaluationBuilder<U> questions(RowSource<U> rows, Function<? super U, String> question) {
+        inputs.prompts(rows, question);
+        return (EvaluationBuilder<U>) this;
+    }
+
+    private static String fromEnd(Demonstration row, int place, Role role) {
+        List<Message> turns = row.messages();
+        if (turns.size() < place || turns.get(turns.size() - place).role() != role) {
+            throw new IllegalArgumentException("a question must end with a user's message and the expected reply");
+        }
+        return turns.get(turns.size() - place).content();
+    }
+
+    /** Sets the expected answer of each question, for built-in rewards and metrics: the column {@code answer}. */
+    public EvaluationBuilder<T> expected(Function<? super T, ?> answer) { return column("answer", answer); }
+
+    /** Adds a column to the questions, for built-in rewards or {@code groupBy}. */
+    public EvaluationBuilder<T> column(String name, Function<? super T, ?> value) {
+        inputs.column(name, value);
+        return this;
+    }
+
+    /** Puts earlier turns, such as a system message, before each question. */
+    public EvaluationBuilder<T> history(Function<? super T, List<Message>> turns) {
+        inputs.history(turns);
+        return this;
+    }
+
+    /** Adds built-in rewards or plug-ins by name, with options and weights: {@code "numeric_match"}. */
+    @Override public EvaluationBuilder<T> reward(String... selections) {
+        inputs.add("reward", List.of(selections));
+        return this;
+    }
+
+    /** Adds a score of your own. */
+    public EvaluationBuilder<T> check(String name, RowReward<? super T> check) {
+        checks.add(inputs.<T>reward(name, 1, check));
+        return this;
+    }
+
+    /**
+     * Evaluates, writes the answers and a report to {@code out}, and waits for the result.
+     *
+     * @throws dev.hone.config.ConfigException with all invalid and missing values
+     * @throws dev.hone.text.DataException for an unusable row, with its number
+     * @throws dev.hone.eval.GateException if a score is below {@code minScore}, or worse with {@code failIfWorse}
+     */
+    public Evaluation.Result run() {
+        Config config = Methods.reader(Evaluate.SETTINGS).bind(inputs.settings(), "Java program");
+        Inputs.Files files = inputs.write(config.get(ComparisonSettings.class).out());
+        Map<String, Object> settings = inputs.settings(files);
+        if (checks.isEmpty() && SCORERS.stream().noneMatch(config.origins()::containsKey)) {
+            settings.put("reward", "exact_match");
+        }
+        Evaluate evaluate = new Evaluate(settings, checks.stream().map(check -> check.to(files)).toList());
+        Worker<Evaluation.Result> worker = new Worker<>("hone-evaluation", () -> evaluate.run(Log::message));
+        Evaluation.Result result = worker.start().await(worker::interrupt);
+        files.removeEarlier();
+        return result;
+    }
+}

@@ -1,0 +1,171 @@
+package dev.hone;
+
+import module java.base;
+import dev.hone.reward.NamedReward;
+import dev.hone.reward.RewardInput;
+import dev.hone.reward.Score;
+import dev.hone.text.Message;
+import org.jspecify.annotations.Nullable;
+
+/** What a builder has collected: settings by key, and the program's rows for {@code data} and {@code eval_data}. */
+final class Inputs {
+    static final String DATA = "data";
+    static final String EVAL_DATA = "eval_data";
+    /** The column that leads from a row back to the program's object, such as {@code data:12}. */
+    private static final String ROW = "hone_row";
+    private static final String PROMPT = "prompt";
+    private static final RowSource.Format<Record> RECORDS = (row, key, number) -> Values.columns(row);
+    private static final RowSource.Format<Map<String, @Nullable Object>> COLUMNS = (row, key, number) -> row;
+
+    private final Map<String, Object> settings = new LinkedHashMap<>();
+    private final Map<String, Writer> sources = new LinkedHashMap<>();
+    private final Set<String> withObjects = new HashSet<>();
+    private @Nullable PromptFormat prompts;
+    private boolean needsObjects;
+
+    private interface Writer {
+        RowSource.Written<?> write(Path out);
+    }
+
+    /** Creates something from the rows of a run, such as a reward that looks up their objects. */
+    interface Bound<V> {
+        V to(Files files);
+    }
+
+    /** The rows of one run, by setting. */
+    record Files(Map<String, RowSource.Written<?>> written) {
+        private Object object(Map<String, String> columns) {
+            String[] place = Values.present(ROW, columns.get(ROW)).split(":", 2);
+            return Objects.requireNonNull(written.get(place[0])).objects().get(Integer.parseInt(place[1]) - 1);
+        }
+
+        /** Removes the rows of the runs that this one has replaced. */
+        void removeEarlier() { written.values().forEach(rows -> RowSource.removeEarlier(rows.file())); }
+    }
+
+    /** The columns of a prompt: functions of the program's object. */
+    private record PromptFormat(Function<Object, String> prompt, Function<Object, List<Message>> history,
+            Map<String, Function<Object, ?>> others) implements RowSource.Format<Object> {
+        @Override public Map<String, @Nullable Object> columns(Object row, String key, long number) {
+            String text = Values.present(PROMPT, prompt.apply(row));
+            List<Message> turns = new ArrayList<>(Values.list("history", history.apply(row)));
+            turns.add(Message.user(text));
+            Map<String, @Nullable Object> columns = new LinkedHashMap<>();
+            columns.put(PROMPT, Values.json(PROMPT, turns));
+            others.forEach((name, value) -> columns.put(name, Values.json(name, value.apply(row))));
+            columns.put(ROW, key + ":" + number);
+            return columns;
+        }
+    }
+
+    void set(String key, Object value) {
+        settings.put(key, Values.present("the value of " + key, value));
+        sources.remove(key);
+        withObjects.remove(key);
+    }
+
+    /** Adds entries to a list. */
+    void add(String key, List<String> entries) {
+        List<Object> all = new ArrayList<>();
+        Object earlier = settings.get(key);
+        if (earlier != null) { all.addAll(earlier instanceof Collection<?> list ? list : List.of(earlier)); }
+        all.addAll(entries);
+        set(key, all);
+    }
+
+    void records(String key, RowSource<Record> rows) { source(key, out -> rows.write(out, key, RECORDS, false)); }
+
+    void query(String key, Query query) { source(key, out -> RowSource.of(query).write(out, key, COLUMNS, false)); }
+
+    /** Sets the prompts. Rewards that are added afterwards get these objects. */
+    @SuppressWarnings("unchecked") // the format gets only objects of these rows
+    <T> void prompts(RowSource<T> rows, Function<? super T, String> prompt) {
+        if (needsObjects) {
+            throw new IllegalStateException("the prompts are set after a function of the earlier prompts' objects:"
+                    + " set them once, before rewards and environments");
+        }
+        prompts = new PromptFormat((Function<Object, String>) prompt, row -> List.of(), Map.of());
+        objects(DATA, rows);
+    }
+
+    /** Sets rows with the same columns as the prompts. */
+    void objects(String key, RowSource<?> rows) {
+        format();
+        source(key, out -> rows.write(out, key, format(), needsObjects));
+        withObjects.add(key);
+    }
+
+    @SuppressWarnings("unchecked") // the builder's type parameter is the type of the prompts' objects
+    void column(String name, Function<?, ?> value) {
+        if (name.equals(PROMPT) || name.equals(ROW)) {
+            throw new IllegalArgumentException("the column " + name + " is written by Hone: choose another name");
+        }
+        Map<String, Function<Object, ?>> others = new LinkedHashMap<>(format().others());
+        others.put(name, (Function<Object, ?>) value);
+        prompts = new PromptFormat(format().prompt(), format().history(), others);
+    }
+
+    @SuppressWarnings("unchecked") // as in column
+    void history(Function<?, List<Message>> turns) {
+        prompts = new PromptFormat(format().prompt(), (Function<Object, List<Message>>) turns, format().others());
+    }
+
+    private PromptFormat format() {
+        if (prompts == null) {
+            throw new IllegalStateException("there are no objects yet: first give them with prompts or questions");
+        }
+        return prompts;
+    }
+
+    private void source(String key, Writer writer) {
+        set(key, List.of("rows-of-the-program.jsonl")); // lets the settings be checked before the rows are read
+        sources.put(key, writer);
+    }
+
+    /** Finds the row for its columns: the program's object if there are such prompts now, otherwise the columns. */
+    @SuppressWarnings("unchecked") // as in column
+    <T> Bound<Function<Map<String, String>, T>> rows() {
+        boolean objects = prompts != null;
+        needsObjects |= objects;
+        return files -> columns -> (T) (objects ? files.object(columns) : columns);
+    }
+
+    <T> Bound<NamedReward> reward(String name, double weight, RowReward<? super T> reward) {
+        Bound<Function<Map<String, String>, T>> rows = rows();
+        return files -> {
+            Function<Map<String, String>, T> row = rows.to(files);
+            return new NamedReward(name,
+                    (RewardInput input) -> Score.of(reward.score(row.apply(input.facts()), new Completion(input))),
+                    weight);
+        };
+    }
+
+    /** The settings, with a placeholder for each file that is not written yet. */
+    Map<String, Object> settings() {
+        Map<String, Object> all = new LinkedHashMap<>(settings);
+        if (withObjects.contains(DATA) && !format().others().isEmpty()) {
+            all.putIfAbsent("prompt_field", PROMPT); // otherwise a column such as context would join the prompt
+        }
+        return all;
+    }
+
+    /** The settings with the written files. */
+    Map<String, Object> settings(Files files) {
+        Map<String, Object> all = settings();
+        files.written().forEach((key, rows) -> all.put(key, List.of(rows.file())));
+        return all;
+    }
+
+    /** Reads the program's rows on this thread, and writes them to the output folder. */
+    Files write(Path out) {
+        for (String key : List.of(DATA, EVAL_DATA)) {
+            if (needsObjects && settings.containsKey(key) && !withObjects.contains(key)) {
+                throw new IllegalStateException(key + " has no objects for the rewards that need one: give the rows"
+                        + " with " + (key.equals(DATA) ? "prompts or questions" : "evalPrompts"));
+            }
+        }
+        Map<String, RowSource.Written<?>> written = new LinkedHashMap<>();
+        sources.forEach((key, source) -> written.put(key, source.write(out)));
+        return new Files(written);
+    }
+}
