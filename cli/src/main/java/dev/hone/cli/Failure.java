@@ -32,7 +32,7 @@ public final class Failure {
         if (isMistake()) {
             err.println("hone: " + cause.getMessage());
         } else if (isOutOfMemory()) {
-            err.println("hone: out of memory (" + cause.getMessage() + "). " + moreMemory());
+            err.println("hone: out of memory (" + shortMessage() + "). " + moreMemory());
         } else {
             err.println("hone: internal error: " + cause);
             if (!traces) {
@@ -51,9 +51,19 @@ public final class Failure {
                 || message.contains("CUDA out of memory");
     }
 
+    /** The first line, without libtorch's C++ stack and its advice for Python programs. */
+    private String shortMessage() {
+        return String.valueOf(cause.getMessage()).lines().findFirst().orElse("")
+                .replaceFirst("\\.? (Of the allocated memory|If reserved but).*", "");
+    }
+
     private String moreMemory() {
-        return cause instanceof OutOfMemoryError
-                ? "Increase Java's memory with HONE_HEAP (such as HONE_HEAP=8g), or read less data at once."
+        if (cause instanceof OutOfMemoryError) {
+            return "Increase Java's memory with HONE_HEAP (such as HONE_HEAP=8g), or read less data at once.";
+        }
+        return shortMessage().contains("CUDA")
+                ? "Check with nvidia-smi that no other process uses the GPU. For training, set a smaller"
+                        + " microbatch_tokens, or train_mode lora or qlora, optim adamw_8bit, or optim_offload true."
                 : "Use a smaller model, shorter rows (max_length) or smaller batches (microbatch_tokens).";
     }
 }

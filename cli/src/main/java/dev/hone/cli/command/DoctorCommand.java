@@ -6,15 +6,17 @@ import dev.hone.cli.Results;
 import dev.hone.cli.Terminal;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
+import dev.hone.model.ModelException;
+import dev.hone.model.backbone.GpuCheck;
 import dev.hone.tensor.Capability;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Engine;
 import dev.hone.tensor.EngineException;
+import dev.hone.tensor.FastPath;
 import dev.hone.tensor.Gpu;
 import dev.hone.tensor.Machine;
 import dev.hone.tensor.SelfTest;
 import dev.hone.tensor.collective.ProcessGroup;
-import dev.hone.tensor.kernel.Kernels;
 import dev.hone.train.report.RunManifest;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
@@ -41,6 +43,8 @@ public final class DoctorCommand extends Command {
      * advice.
      */
     record Finding(String subject, String value, String verdict, String advice) {
+        boolean failed() { return verdict.equals("failed"); }
+
         static Finding ok(String subject, String value) { return new Finding(subject, value, "ok", ""); }
 
         /** Returns {@code ok}, or a warning with the advice. */
@@ -55,14 +59,12 @@ public final class DoctorCommand extends Command {
         json.put("findings", findings);
         try {
             Engine.EngineInfo engine = Engine.info();
-            findings.addAll(
-                    List.of(Finding.ok("natives", "libtorch " + engine.libtorch() + " for " + engine.platform()),
-                            cache(), blas(engine), threads(engine)));
-            findings.addAll(gpu(Gpu.here()));
-            SelfTest.Rates rates = SelfTest.rates(Device.best(), SELF_TEST);
-            json.put("gemm_gflops", rates);
-            findings.addAll(List.of(Finding.ok("fp32", rate(rates.fp32())), Finding.ok("bf16", rate(rates.bf16())),
-                    dtype(Capability.of(Device.best()), rates)));
+            Gpu gpu = Gpu.here();
+            findings.addAll(List.of(Finding.ok("natives", "libtorch " + engine.libtorch() + " for " + engine.platform()
+                    + (gpu.loaded() ? ", GPU build" : ", CPU build")), cache(), blas(engine), threads(engine)));
+            findings.addAll(gpu(gpu));
+            boolean full = gpu.devices() > 0 && Machine.memoryAvailable(Device.cuda(0)) / GIBIBYTE < LITTLE_MEMORY;
+            if (!full && findings.stream().noneMatch(Finding::failed)) { findings.addAll(speed(json)); }
         } catch (EngineException broken) {
             findings.add(new Finding("natives", "not loaded", "failed",
                     Objects.requireNonNullElse(broken.getMessage(), broken.toString())));
@@ -73,7 +75,7 @@ public final class DoctorCommand extends Command {
         } else {
             findings.forEach(finding -> printFinding(finding, terminal));
         }
-        return findings.getLast().verdict().equals("failed") ? 1 : 0;
+        return findings.stream().anyMatch(Finding::failed) ? 1 : 0;
     }
 
     private static void printFinding(Finding finding, Terminal terminal) {
@@ -151,10 +153,8 @@ public final class DoctorCommand extends Command {
             findings.add(Finding.check("GPU memory", number("%.1f GiB free on cuda:%d", free, index),
                     free >= LITTLE_MEMORY,
                     "Another process uses the GPU's memory: find it with nvidia-smi, or choose another --device."));
+            if (free >= LITTLE_MEMORY) { findings.addAll(selfCheck(Device.cuda(index))); }
         }
-        Optional<String> failure = Kernels.flashFailure(Device.cuda(0));
-        findings.add(Finding.check("attention", failure.map(reason -> "no flash attention: " + reason)
-                .orElse("flash attention"), failure.isEmpty(), "Training is several times slower without it."));
         if (gpu.devices() > 1) {
             Optional<String> problem = ProcessGroup.ncclProblem();
             findings.add(Finding.check("NCCL", problem.map(cause -> "not used: " + cause)
@@ -162,6 +162,32 @@ public final class DoctorCommand extends Command {
                     "Without it, gradients of several GPUs go through main memory, which is slower."));
         }
         return findings;
+    }
+
+    /** Runs the self-check again, even if its result is stored. */
+    private static List<Finding> selfCheck(Device gpu) {
+        try {
+            Map<FastPath, String> off = GpuCheck.repeat(gpu);
+            return Stream.concat(
+                    Stream.of(Finding.check("self-check", gpu + (Gpu.compares(gpu)
+                            ? " agrees with the CPU"
+                            : " ran, but was not compared"), Gpu.compares(gpu), "Remove -Dhone.gpu.compare=false.")),
+                    Stream.of(FastPath.values()).map(path -> Finding.check("fast path",
+                            path.label() + (off.containsKey(path) ? ": off, because " + off.get(path) : ""),
+                            !off.containsKey(path), "Results are right without it, but runs are slower.")))
+                    .toList();
+        } catch (ModelException wrong) {
+            return List.of(new Finding("self-check", gpu + " cannot be used", "failed",
+                    String.valueOf(wrong.getMessage())));
+        }
+    }
+
+    /** Measures matrix products on the default device. */
+    private static List<Finding> speed(Map<String, Object> json) {
+        SelfTest.Rates rates = SelfTest.rates(Device.best(), SELF_TEST);
+        json.put("gemm_gflops", rates);
+        return List.of(Finding.ok("fp32", rate(rates.fp32())), Finding.ok("bf16", rate(rates.bf16())),
+                dtype(Capability.of(Device.best()), rates));
     }
 
     /** Compares the default number type with the measured speeds of fp32 and bf16. */

@@ -1,8 +1,6 @@
 package dev.hone.tensor;
 
 import module java.base;
-import org.bytedeco.pytorch.Stat;
-import org.bytedeco.pytorch.cuda.DeviceStats;
 import org.bytedeco.pytorch.global.torch;
 
 /** Information about CUDA devices, read from the driver because the CPU build of the binding does not provide it. */
@@ -98,11 +96,12 @@ final class CudaDriver {
     }
 
     /**
-     * Available memory of a device in bytes, including libtorch's cache.
+     * Available memory of a device in bytes. Empties libtorch's cache first, so that it counts as free.
      *
      * @param device index among the visible devices
      */
     static long memoryAvailable(int device) {
+        emptyCache();
         try (Arena arena = Arena.ofConfined()) {
             SymbolLookup driver = driver(arena);
             MemorySegment context = arena.allocate(ValueLayout.ADDRESS);
@@ -119,16 +118,15 @@ final class CudaDriver {
                 throw new IllegalStateException("cannot read the free memory of device " + device + " from the CUDA"
                         + " driver: check that nvidia-smi lists it");
             }
-            return free.get(ValueLayout.JAVA_LONG, 0) + cached(device);
+            return free.get(ValueLayout.JAVA_LONG, 0);
         }
     }
 
-    /** Bytes that libtorch has reserved but no tensor uses. */
-    private static long cached(int device) {
-        try (DeviceStats stats = torch.getDeviceStats((byte) device);
-                Stat reserved = stats.reserved_bytes();
-                Stat allocated = stats.allocated_bytes()) {
-            return reserved.current() - allocated.current();
+    /** Returns the memory that libtorch has reserved but no tensor uses to the driver. */
+    static void emptyCache() {
+        Engine.start();
+        synchronized (CudaGraph.CAPTURE) {
+            torch.emptyCache();
         }
     }
 }

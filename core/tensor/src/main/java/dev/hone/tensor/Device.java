@@ -55,7 +55,12 @@ public record Device(Kind kind, int index) {
     public static Device here(String setting) {
         if (setting.equals("auto")) { return best(); }
         Device device = parse(setting);
-        return device.isCpu() ? device : usable(device.among(Gpu.here()));
+        if (!device.isCpu()) { return usable(device.among(Gpu.here())); }
+        if (!CPU_NOTED.getAndSet(true) && Gpu.count() > 0) {
+            LOG.log(System.Logger.Level.WARNING, "computing on the CPU, because device is cpu. This machine has a GPU:"
+                    + " set device to auto to use it");
+        }
+        return device;
     }
 
     /** Returns this CUDA device if the machine has it. */
@@ -75,7 +80,8 @@ public record Device(Kind kind, int index) {
 
     /** Checks the free memory of a GPU before this process uses it. */
     private static Device usable(Device gpu) {
-        if (USED.add(gpu)) { gpu.requireMemory(Machine.memoryAvailable(gpu), Machine.memory(gpu)); }
+        if (!USED.contains(gpu)) { gpu.requireMemory(Machine.memoryAvailable(gpu), Machine.memory(gpu)); }
+        USED.add(gpu);
         if (gpu.index > 0) { torch.setDeviceIndex((byte) gpu.index); } // else page-locked memory uses the first GPU too
         return gpu;
     }

@@ -1,6 +1,7 @@
 package dev.hone.tensor;
 
 import module java.base;
+import org.bytedeco.javacpp.ClassProperties;
 import org.bytedeco.javacpp.Loader;
 import org.bytedeco.pytorch.global.torch;
 
@@ -10,10 +11,35 @@ import org.bytedeco.pytorch.global.torch;
  * class only to choose the number of threads.
  */
 public final class Engine {
-    private static final Pattern CUDA = Pattern.compile("cu|nv|nccl|myelin|c10_cuda|torch_cuda");
+    private static final Pattern CUDA = Pattern.compile("cu|nv|nccl|myelin");
+    private static final Pattern CUDA_AND_TORCH = Pattern.compile(CUDA + "|c10_cuda|torch_cuda");
+    private static final Build BUILD = Build.choose();
     private static final Optional<EngineException> FAILURE = load();
 
     private Engine() {}
+
+    /**
+     * The build of libtorch to load. The GPU build needs a driver, a GPU and all CUDA libraries.
+     *
+     * @param unpacks whether JavaCPP must unpack CUDA libraries from jars
+     * @param missing CUDA libraries that could not be opened
+     * @param older folders with an older CUDA
+     * @param libraries the CUDA libraries from the user's folders, as text
+     */
+    record Build(boolean gpu, boolean unpacks, List<String> missing, List<Path> older, String libraries) {
+        static Build choose() {
+            boolean gpu = Gpu.shipped() && Gpu.driven();
+            if (!gpu || !Loader.getPlatform().startsWith("linux")) {
+                return new Build(gpu, gpu, List.of(), List.of(), "");
+            }
+            CudaLibraries libraries = CudaLibraries.search(CudaLibraries.roots(System.getenv()));
+            List<String> missing = libraries.open();
+            return new Build(missing.isEmpty(), libraries.usesJars(), missing, libraries.older(),
+                    new TreeMap<>(libraries.found()).values().toString());
+        }
+    }
+
+    static Build build() { return BUILD; }
 
     /**
      * Loads libtorch if necessary. The first start unpacks about 360 MB of native libraries into JavaCPP's cache.
@@ -34,10 +60,14 @@ public final class Engine {
         CLibrary.setDefault("GOMP_SPINCOUNT", "20000");
         // MKL uses Intel's OpenMP in addition to libtorch's. By default its threads spin for 0.2 s after each product.
         CLibrary.setDefault("KMP_BLOCKTIME", "0");
-        if (!Gpu.shipped()) { skipCudaLibraries(); }
+        if (!BUILD.gpu() && Gpu.shipped()) { System.setProperty("org.bytedeco.javacpp.platform.extension", ""); }
+        directSearch();
         try {
             Loader.load(torch.class);
         } catch (LinkageError failure) {
+            if (BUILD.gpu() && EngineException.isMismatch(failure)) {
+                return Optional.of(EngineException.ofCudaLibraries(failure));
+            }
             Path cache = cache();
             boolean shipped = Engine.class.getResource("/org/bytedeco/pytorch/" + Loader.getPlatform() + "/"
                     + System.mapLibraryName("jnitorch")) != null;
@@ -50,20 +80,28 @@ public final class Engine {
     }
 
     /**
-     * Marks the CUDA libraries that the binding lists as missing. Otherwise JavaCPP searches every JAR for each of them
-     * under dozens of names, which takes longer than loading libtorch.
+     * Fills JavaCPP's table of found libraries in advance. CUDA libraries that are open or not needed get no entry,
+     * because JavaCPP would search every JAR for each of them under dozens of names, which takes longer than loading
+     * libtorch. The GPU build's files get no CPU file as a fallback, because a mix of both builds aborts the JVM.
      */
-    private static void skipCudaLibraries() {
+    private static void directSearch() {
         try {
             Field field = Loader.class.getDeclaredField("foundLibraries");
             field.setAccessible(true);
             @SuppressWarnings("unchecked")
             Map<String, URL[]> found = (Map<String, URL[]>) field.get(null);
-            Loader.loadProperties(torch.class, Loader.loadProperties(), true).get("platform.preload").stream()
-                    .filter(name -> CUDA.matcher(name).lookingAt())
+            ClassProperties properties = Loader.loadProperties(torch.class, Loader.loadProperties(), true);
+            Pattern skipped = BUILD.gpu() ? CUDA : CUDA_AND_TORCH;
+            properties.get("platform.preload").stream()
+                    .filter(name -> !(BUILD.gpu() && BUILD.unpacks()) && skipped.matcher(name).lookingAt())
                     .forEach(name -> found.putIfAbsent(name, new URL[0]));
+            if (!BUILD.gpu()) { return; }
+            for (String name : List.of("c10", "torch_cpu", "torch", "jnitorch")) {
+                found.putIfAbsent(name, Stream.of(Loader.findLibrary(torch.class, properties, name))
+                        .filter(file -> file.getPath().contains("-gpu/")).toArray(URL[]::new));
+            }
         } catch (ReflectiveOperationException | RuntimeException changed) {
-            // another version of JavaCPP searches for them, which only takes time
+            // another version of JavaCPP searches by itself
         }
     }
 
@@ -100,9 +138,13 @@ public final class Engine {
     /** Versions and libraries, for {@code hone doctor} and the run manifest. */
     public static EngineInfo info() {
         start();
-        return new EngineInfo(
-                Optional.ofNullable(torch.class.getPackage().getImplementationVersion()).orElse("unknown"),
-                Loader.getPlatform(), mklShipped() ? "MKL" : "OpenBLAS", threads(), cudaDevices());
+        return new EngineInfo(version(), Loader.getPlatform(), mklShipped() ? "MKL" : "OpenBLAS", threads(),
+                cudaDevices());
+    }
+
+    /** The version of libtorch and its binding. */
+    static String version() {
+        return Optional.ofNullable(torch.class.getPackage().getImplementationVersion()).orElse("unknown");
     }
 
     /** The folder for the unpacked native libraries. */

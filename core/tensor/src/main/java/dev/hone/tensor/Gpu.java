@@ -11,15 +11,23 @@ import org.bytedeco.pytorch.global.torch;
  * @param loaded whether libtorch for GPUs was loaded
  * @param missing CUDA libraries that could not be opened
  * @param driver the CUDA version of the driver, 13010 for 13.1; empty without a driver
- * @param found number of GPUs that the driver detects
+ * @param found number of GPUs that the driver detects; without a driver, the NVIDIA GPUs on the PCI bus
  * @param devices number of GPUs that libtorch can use
+ * @param older folders with libraries of CUDA 12 or older, which do not fit
  */
-public record Gpu(boolean natives, boolean loaded, List<String> missing, OptionalInt driver, int found, int devices) {
+public record Gpu(boolean natives, boolean loaded, List<String> missing, OptionalInt driver, int found, int devices,
+        List<Path> older) {
     /** The minimum CUDA version of the driver for the native libraries, which are compiled with CUDA 13.1. */
     private static final int DRIVER = 13000;
-    private static final List<String> LIBRARIES = List.of("libcudart.so.13", "libcublas.so.13", "libcublasLt.so.13",
-            "libcudnn.so.9", "libcufft.so.12", "libcurand.so.10", "libcusparse.so.12", "libcusolver.so.12",
-            "libnvrtc.so.13", "libnccl.so.2");
+    /** The script {@code hone} sets this property to the folder with the jars of an unpacked archive. */
+    private static final String ARCHIVE = "hone.lib";
+    private static final String COMPARE = "hone.gpu.compare";
+    private static final int HOPPER = 9;
+    private static final Map<Device, Boolean> GROUPED = new ConcurrentHashMap<>();
+
+    public Gpu(boolean natives, boolean loaded, List<String> missing, OptionalInt driver, int found, int devices) {
+        this(natives, loaded, missing, driver, found, devices, List.of());
+    }
 
     /** The reason why no GPU is used, and a fix. */
     public record Problem(String cause, String advice) {
@@ -29,13 +37,21 @@ public record Gpu(boolean natives, boolean loaded, List<String> missing, Optiona
     /** Checks this machine. Loads libtorch. */
     public static Gpu here() {
         int devices = Engine.cudaDevices();
-        boolean natives = shipped();
         OptionalInt driver = CudaDriver.version();
-        return new Gpu(natives || torch.hasCUDA(), torch.hasCUDA(),
-                natives && Loader.getPlatform().startsWith("linux")
-                        ? LIBRARIES.stream().filter(Gpu::isMissing).toList()
-                        : List.of(),
-                driver, driver.isPresent() ? CudaDriver.devices() : 0, devices);
+        Engine.Build build = Engine.build();
+        return new Gpu(shipped() || torch.hasCUDA(), torch.hasCUDA(), build.missing(), driver,
+                driver.isPresent() ? CudaDriver.devices() : onBus(Path.of("/sys/bus/pci/devices")), devices,
+                build.older());
+    }
+
+    /** Counts NVIDIA's display controllers in Linux's folder of PCI devices. */
+    static int onBus(Path devices) {
+        try (Stream<Path> all = Files.list(devices)) {
+            return (int) all.filter(device -> Machine.text(device.resolve("vendor")).startsWith("0x10de")
+                    && Machine.text(device.resolve("class")).startsWith("0x03")).count();
+        } catch (IOException otherSystem) {
+            return 0;
+        }
     }
 
     /** Whether the class path has libtorch for GPUs. */
@@ -45,29 +61,16 @@ public record Gpu(boolean natives, boolean loaded, List<String> missing, Optiona
                 || Gpu.class.getResource(folder + "torch_cuda.dll") != null;
     }
 
-    private static boolean isMissing(String library) {
-        try (Arena arena = Arena.ofConfined()) {
-            SymbolLookup.libraryLookup(library, arena);
-            return false;
-        } catch (IllegalArgumentException absent) {
-            return true;
-        }
-    }
+    /** Whether the driver is new enough and detects a GPU. Does not load libtorch. */
+    static boolean driven() { return CudaDriver.version().orElse(0) >= DRIVER && CudaDriver.devices() > 0; }
 
     /** Empty if a GPU can be used, or if the machine has no GPU and no native libraries for it. */
     public Optional<Problem> problem() {
-        if (devices > 0) { return Optional.empty(); }
-        if (!natives) {
-            return found == 0
-                    ? Optional.empty()
-                    : Optional.of(new Problem(
-                            "this machine has " + gpus(found) + ", but the CPU build of libtorch is loaded",
-                            "Build with the CUDA libraries (HONE_BUILD_OPTS=-Pcuda ./hone doctor), or add the"
-                                    + " dependency dev.hone:hone-natives-cuda"));
-        }
+        if (devices > 0 || !natives && found == 0 && driver.isEmpty()) { return Optional.empty(); }
         if (driver.isEmpty()) {
             return Optional.of(new Problem(
-                    "the CUDA libraries are installed, but there is no NVIDIA driver (libcuda.so.1)",
+                    (found > 0 ? "this machine has " + gpus(found) : "libtorch for GPUs is installed")
+                            + ", but there is no NVIDIA driver (libcuda.so.1)",
                     "Install the driver 580 or newer; in a container start it with --gpus all"));
         }
         if (driver.getAsInt() < DRIVER) {
@@ -78,13 +81,32 @@ public record Gpu(boolean natives, boolean loaded, List<String> missing, Optiona
             return Optional.of(new Problem("the NVIDIA driver sees no GPU",
                     "Check that nvidia-smi lists one, and that CUDA_VISIBLE_DEVICES does not hide it"));
         }
-        if (!missing.isEmpty()) {
-            return Optional.of(new Problem("CUDA libraries are missing: " + String.join(", ", missing),
-                    "Add the dependency dev.hone:hone-natives-cuda, or name their folder in LD_LIBRARY_PATH"));
+        if (!natives) {
+            return Optional.of(new Problem("this machine has " + gpus(found) + ", but libtorch for GPUs is not"
+                    + " installed", addition(Optional.ofNullable(System.getProperty(ARCHIVE)))));
         }
+        if (!missing.isEmpty()) { return Optional.of(missingLibraries()); }
         return Optional.of(new Problem("libtorch sees none of the " + gpus(found) + " of this machine",
-                "Start again with HONE_JAVA_OPTS=-Dorg.bytedeco.javacpp.logger.debug=true and look for"
-                        + " \"Failed to load\""));
+                "Check that nvidia-smi lists them without an error, and restart the machine after a driver update"));
+    }
+
+    /** @param archive the folder with the jars of an unpacked archive */
+    static String addition(Optional<String> archive) {
+        return archive.map(folder -> "Add it to the archive (458 MB): mvn dependency:copy -DoutputDirectory=" + folder
+                + " -Dartifact=org.bytedeco:pytorch:" + Engine.version() + ":jar:linux-x86_64-gpu")
+                .orElse("Add the dependency dev.hone:hone-natives-cuda (type pom); in a clone, run"
+                        + " HONE_BUILD_OPTS=-Pcuda ./hone doctor");
+    }
+
+    private Problem missingLibraries() {
+        String others = older.isEmpty()
+                ? ""
+                : " (the libraries in " + older.stream().map(Path::toString).collect(Collectors.joining(", "))
+                        + " are for CUDA 12 or older)";
+        return new Problem("libraries of CUDA 13 are missing or damaged: " + String.join(", ", missing) + others,
+                "Run pip install " + CudaLibraries.wheels(missing) + " in " + (older.isEmpty() ? "an" : "a new,")
+                        + " active virtual environment, or name their folder in " + CudaLibraries.SETTING
+                        + ", or add the dependency dev.hone:hone-natives-cuda");
     }
 
     private static String gpus(int count) { return count + (count == 1 ? " NVIDIA GPU" : " NVIDIA GPUs"); }
@@ -94,6 +116,26 @@ public record Gpu(boolean natives, boolean loaded, List<String> missing, Optiona
 
     /** A unique identifier of a GPU, the same in all processes. */
     public static String identifier(Device gpu) { return CudaDriver.identifier(gpu.index()); }
+
+    /** Identifies a GPU together with its driver and libraries. Any of them can change the results of an op. */
+    public static String installation(Device gpu) {
+        return String.join("\n", identifier(gpu), Capability.of(gpu).kernels(), cuda(CudaDriver.version().orElse(0)),
+                Machine.text(Path.of("/proc/driver/nvidia/version")), Engine.version(), Engine.build().libraries());
+    }
+
+    /** Whether a device multiplies groups of rows in bfloat16 without the host, as compute capability 9.0 does. */
+    public static boolean hasGroupedProducts(Device device) {
+        return device.kind() == Device.Kind.CUDA && GROUPED.computeIfAbsent(device,
+                gpu -> CudaDriver.computeCapability(gpu.index()).major() == HOPPER);
+    }
+
+    /**
+     * Whether Hone checks the numbers that a device returns. {@code -Dhone.gpu.compare=false} turns this off for GPUs,
+     * for tests with a simulated GPU that computes nothing.
+     */
+    public static boolean compares(Device device) {
+        return device.kind() != Device.Kind.CUDA || !"false".equals(System.getProperty(COMPARE));
+    }
 
     /** Formats a CUDA version: 13010 becomes 13.1. */
     public static String cuda(int version) { return version / 1000 + "." + version % 1000 / 10; }

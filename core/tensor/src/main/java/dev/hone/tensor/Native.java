@@ -16,6 +16,7 @@ import org.bytedeco.pytorch.global.torch;
 public final class Native {
     private static final OperatorHandle FUSED_ADAM = op("aten::_fused_adam_", "");
     private static final OperatorHandle FUSED_ADAMW = op("aten::_fused_adamw_", "");
+    private static final OperatorHandle COPY_ALL = op("aten::_foreach_copy_", "");
     private static final Type.TypePtr TENSOR = new Type.TypePtr(TensorType.get());
 
     private Native() {}
@@ -72,15 +73,36 @@ public final class Native {
      */
     public static Tensor flashAttention(Tensor query, Tensor key, Tensor value, Lengths queries, Lengths keys,
             int window, double scale) {
-        return call(Flash.FORWARD, new IValue(query.raw()), new IValue(key.raw()), new IValue(value.raw()),
-                new IValue(queries.starts.raw()), new IValue(keys.starts.raw()), new IValue((long) queries.longest),
-                new IValue((long) keys.longest), new IValue(0.0), // dropout_p
-                new IValue(true), // is_causal
+        return flash(List.of(query, key, value), queries, keys, window, scale, Optional.empty());
+    }
+
+    /**
+     * Flash attention of one query per sequence to the first keys of its own range in a cache. Long ranges are split
+     * among the processors of the GPU.
+     *
+     * @param query [S, H, K]
+     * @param key [S·M, 1, K]
+     * @param value [S·M, 1, K]
+     * @param used [S] int32, number of keys of each sequence
+     * @return [S, H, K]
+     */
+    public static Tensor flashDecoding(Tensor query, Tensor key, Tensor value, Lengths queries, Lengths keys,
+            Tensor used, int window, double scale) {
+        return flash(List.of(query, key, value), queries, keys, window, scale, Optional.of(used));
+    }
+
+    private static Tensor flash(List<Tensor> heads, Lengths queries, Lengths keys, int window, double scale,
+            Optional<Tensor> used) {
+        return call(Flash.FORWARD, new IValue(heads.get(0).raw()), new IValue(heads.get(1).raw()),
+                new IValue(heads.get(2).raw()), new IValue(queries.starts.raw()), new IValue(keys.starts.raw()),
+                new IValue((long) queries.longest), new IValue((long) keys.longest), new IValue(0.0), // dropout_p
+                new IValue(used.isEmpty()), // is_causal; the newest token sees all keys
                 new IValue(false), // return_debug_mask
                 new IValue(scale),
                 window == 0 ? new IValue() : new IValue(window - 1L), // window_size_left
                 window == 0 ? new IValue() : new IValue(0L), // window_size_right
-                new IValue(), new IValue()); // seqused_k, alibi_slopes
+                used.map(counts -> new IValue(counts.raw())).orElseGet(IValue::new), // seqused_k
+                new IValue()); // alibi_slopes
     }
 
     /** A separate class, because some builds lack this op. */
@@ -128,11 +150,32 @@ public final class Native {
     public static Tensor rmsNorm(Tensor x, Tensor weight, double epsilon) {
         MetaOps.requireTogether("rmsNorm", x, weight);
         if (MetaOps.serve(x)) { return Tensors.empty(x.dtype(), x.device(), x.shape()); }
-        try (TensorOptional factors = new TensorOptional(weight.raw());
+        DType type = wider(x, weight);
+        try (TensorOptional factors = new TensorOptional(as(weight, type).raw());
                 DoubleOptional least = new DoubleOptional(epsilon)) {
-            return Tensor.wrap(torch.rms_norm(x.raw(), new long[]{x.size(-1)}, factors, least)).to(x.dtype());
+            return as(Tensor.wrap(torch.rms_norm(as(x, type).raw(), new long[]{x.size(-1)}, factors, least)), x.dtype());
         }
     }
+
+    /** Layer norm over the last axis, like {@link #rmsNorm} in all other respects. */
+    public static Tensor layerNorm(Tensor x, Tensor weight, Optional<Tensor> bias, double epsilon) {
+        MetaOps.requireTogether("layerNorm", x, weight);
+        if (MetaOps.serve(x)) { return Tensors.empty(x.dtype(), x.device(), x.shape()); }
+        DType type = wider(x, weight);
+        try (TensorOptional factors = new TensorOptional(as(weight, type).raw());
+                TensorOptional shift = bias.map(given -> new TensorOptional(as(given, type).raw()))
+                        .orElseGet(TensorOptional::new)) {
+            return as(Tensor.wrap(torch.layer_norm(as(x, type).raw(), new long[]{x.size(-1)}, factors, shift, epsilon,
+                    false)), x.dtype());
+        }
+    }
+
+    /** libtorch fuses a norm only if input and weight have one type. */
+    private static DType wider(Tensor x, Tensor weight) {
+        return weight.dtype().bytes() > x.dtype().bytes() ? weight.dtype() : x.dtype();
+    }
+
+    private static Tensor as(Tensor tensor, DType dtype) { return tensor.dtype() == dtype ? tensor : tensor.to(dtype); }
 
     /**
      * One product per group of rows, in a single op. Either [R, I] × [G, I, O] → [R, O], where each group of rows has
@@ -175,14 +218,24 @@ public final class Native {
      */
     public static void fusedAdam(List<Tensor> tensors, Optional<Tensor> largest, long step, double[] numbers,
             boolean decoupled) {
+        fusedAdamOfLists(Stream.concat(tensors.stream().map(List::of), Stream.of(largest.stream().toList())).toList(),
+                step, numbers, decoupled);
+    }
+
+    /**
+     * {@link #fusedAdam} for several parameters in one op.
+     *
+     * @param lists weights, gradients, first moments, second moments, and for AMSGrad the largest second moments
+     */
+    public static void fusedAdamOfLists(List<List<Tensor>> lists, long step, double[] numbers, boolean decoupled) {
+        List<Tensor> weights = lists.getFirst();
         try (IValueVector stack = new IValueVector();
-                Tensor count = Scope.release(Tensors.zeros(DType.FLOAT32, tensors.getFirst().device(), 1))) {
+                Tensor count = Scope.release(Tensors.empty(DType.FLOAT32, weights.getFirst().device(), 1))) {
             count.fill(step); // the op expects a tensor on the same device
-            tensors.forEach(tensor -> push(stack, list(Optional.of(tensor))));
-            push(stack, list(largest));
-            push(stack, list(Optional.of(count)));
+            lists.forEach(tensors -> push(stack, list(tensors)));
+            push(stack, list(Collections.nCopies(weights.size(), count)));
             for (double value : numbers) { push(stack, new IValue(value)); }
-            push(stack, new IValue(largest.isPresent()));
+            push(stack, new IValue(!lists.getLast().isEmpty()));
             push(stack, new IValue(false)); // maximize
             push(stack, new IValue()); // grad_scale
             push(stack, new IValue()); // found_inf
@@ -190,10 +243,20 @@ public final class Native {
         }
     }
 
-    private static IValue list(Optional<Tensor> only) {
+    /** Copies each tensor to its counterpart in one op, which can convert the type. */
+    public static void copyAll(List<Tensor> targets, List<Tensor> sources) {
+        try (IValueVector stack = new IValueVector()) {
+            push(stack, list(targets));
+            push(stack, list(sources));
+            push(stack, new IValue(false)); // non_blocking
+            COPY_ALL.callBoxed(stack);
+        }
+    }
+
+    private static IValue list(List<Tensor> tensors) {
         try (GenericList list = new GenericList(TENSOR)) {
-            if (only.isPresent()) {
-                try (IValue value = new IValue(only.get().raw())) {
+            for (Tensor tensor : tensors) {
+                try (IValue value = new IValue(tensor.raw())) {
                     list.push_back(value);
                 }
             }

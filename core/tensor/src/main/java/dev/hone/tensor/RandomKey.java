@@ -65,7 +65,17 @@ public final class RandomKey {
     }
 
     private void draw(Tensor tensor, Draw draw) {
-        if (tensor.device().equals(Device.META)) { return; }
+        Device device = tensor.device();
+        if (device.isCpu()) {
+            drawSeeded(tensor, draw);
+        } else if (!device.equals(Device.META)) {
+            synchronized (CudaGraph.CAPTURE) { // a capture takes over the GPU's generator
+                drawSeeded(tensor, draw);
+            }
+        }
+    }
+
+    private void drawSeeded(Tensor tensor, Draw draw) {
         try (Generator generator = generator(tensor.device());
                 GeneratorOptional given = new GeneratorOptional(generator)) {
             draw.into(tensor, given);

@@ -73,7 +73,8 @@ public final class SelfTest {
             Tensor product = left.matmul(right);
             double value = product.select(0, 0).select(0, 0).to(DType.FLOAT32).item();
             double seconds = (System.nanoTime() - begun) / 1e9 / products;
-            if (value != left.size(1) * 0.125) { // size · 0.5 · 0.25, which both types hold exactly
+            // size · 0.5 · 0.25, which both types hold exactly
+            if (value != left.size(1) * 0.125 && Gpu.compares(left.device())) {
                 throw new IllegalStateException("a matrix product gave " + value + ", expected " + left.size(1) * 0.125
                         + ": the native libraries give wrong results on this processor");
             }

@@ -34,6 +34,8 @@ final class Shard {
         return part;
     }
 
+    synchronized boolean isLoaded() { return users > 0; }
+
     synchronized void reshard() { if (--users == 0) { empty(); } }
 
     /**

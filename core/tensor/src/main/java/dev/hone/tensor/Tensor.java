@@ -24,6 +24,7 @@ public final class Tensor implements AutoCloseable {
     private volatile @Nullable Shard shard;
     /** Shared by the tensors that {@link Tensors#joined} has put next to each other. */
     private volatile @Nullable Object block;
+    private int moves;
 
     private Tensor(org.bytedeco.pytorch.Tensor raw) {
         this.raw = raw;
@@ -42,6 +43,7 @@ public final class Tensor implements AutoCloseable {
             throw new IllegalStateException("a tensor is used after it was closed: keep it in an outer Scope"
                     + " (Scope.keep) or copy it before its scope ends");
         }
+        CudaGraph.note(this);
         return raw;
     }
 
@@ -75,6 +77,12 @@ public final class Tensor implements AutoCloseable {
 
     public boolean isSharded() { return shard != null; }
 
+    /** Whether the data is in memory now: the tensor is not sharded, or it is {@linkplain #unshard in use}. */
+    public boolean isLoaded() {
+        Shard own = shard;
+        return own == null || own.isLoaded();
+    }
+
     /**
      * Loads the data until {@link #reshard} has been called as often as this method. No effect if the tensor is not
      * sharded.
@@ -99,7 +107,11 @@ public final class Tensor implements AutoCloseable {
     void data(Tensor other, @Nullable Object sharedBlock) {
         raw().set_data(other.raw());
         block = sharedBlock;
+        moves++;
     }
+
+    /** How often the memory of this tensor has been replaced. */
+    int moves() { return moves; }
 
     @Nullable
     Object block() { return block; }

@@ -4,7 +4,10 @@ import module java.base;
 import dev.hone.model.ModelException;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.layer.Linear;
+import dev.hone.model.layer.ModuleTree;
+import dev.hone.tensor.DType;
 import dev.hone.tensor.Engine;
+import dev.hone.tensor.Gpu;
 import dev.hone.tensor.ParallelFor;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
@@ -12,6 +15,7 @@ import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.kernel.DecodeCache;
 import dev.hone.tensor.kernel.Kernels;
+import dev.hone.tensor.kernel.KvCache;
 import dev.hone.text.encode.Packed;
 
 /**
@@ -136,40 +140,78 @@ record CacheReader(Decoder model) {
 
     private Tensor normed(Tensor x) { return model.norm.apply(Tape.inference(), x); }
 
+    /** The result of a decode step. */
+    enum Output {
+        HIDDEN, LOGITS
+    }
+
     /**
      * Reads one more token for every live slot. The cache adds idle slots to limit the number of different shapes.
      *
-     * @param end runs after the final norm, from [rows, D] to [rows, width]
-     * @return [live, width]
+     * @return [live, D] or [live, V]
      */
-    Tensor decode(int[] tokens, DecodeCache cache, long width, UnaryOperator<Tensor> end) {
+    Tensor decode(int[] tokens, DecodeCache cache, Output output) {
         requireTokens(tokens, cache);
         requireSame(cache);
         cache.advance();
-        return Scope.tidy(() -> step(tokens, cache, width, end).narrow(0, 0, tokens.length));
+        return Scope.tidy(() -> step(tokens, cache, output).narrow(0, 0, tokens.length));
     }
 
-    private Tensor step(int[] tokens, DecodeCache cache, long width, UnaryOperator<Tensor> end) {
+    private Tensor step(int[] tokens, DecodeCache cache, Output output) {
         int batch = cache.batch();
         int[] both = Arrays.copyOf(tokens, 2 * batch);
         System.arraycopy(cache.newest(), 0, both, batch, batch);
-        Tensor input = Tensors.indices(both).to(model.device()); // the only copy to the device in a step
+        if (cache instanceof KvCache own && replays(own)) {
+            model.layerStack().reserve(own.room()); // a replay reads positions up to the end of the room
+            return own.graphs().run(new StepShape(model, model.modules().active(), output, batch), both,
+                    input -> step(input, cache, output));
+        }
+        return step(Tensors.indices(both).to(model.device()), cache, output); // the only copy to the device in a step
+    }
+
+    /** Steps on one cache launch the same kernels if these values are equal. */
+    private record StepShape(Decoder model, Optional<ModuleTree.ActiveAdapter> adapter, Output output, int batch) {}
+
+    /** Whether a step needs nothing from the host but its tokens and positions, so that a CUDA graph can replay it. */
+    private boolean replays(KvCache cache) {
+        return Kernels.of(model.device()).replays() && model.layerStack() instanceof TransformerStack
+                && model.ranks().size() == 1 && model.sharded().stream().allMatch(Tensor::isLoaded)
+                && model.spec().attention().ropes().stream().flatMap(Optional::stream)
+                        .noneMatch(rope -> rope.dependsOnLength(cache.room()))
+                && (model.spec().feedForward().experts().isEmpty() || routesOnDevice());
+    }
+
+    /** Whether experts are computed without the host, which needs grouped products that do not wait. */
+    private boolean routesOnDevice() {
+        return model.dtype() == DType.BFLOAT16 && Gpu.hasGroupedProducts(model.device())
+                && model.stack().stream().allMatch(layer -> !(layer instanceof TransformerLayer own
+                        && own.mlp() instanceof MixtureOfExperts mixture) || GroupedExperts.supports(mixture.experts()));
+    }
+
+    /** @param input [2·batch] int64: the tokens, then their positions */
+    private Tensor step(Tensor input, DecodeCache cache, Output output) {
+        int batch = cache.batch();
         Tensor ids = input.narrow(0, 0, batch);
         Tensor positions = input.narrow(0, batch, batch);
         LayerStack.Step step = model.layerStack().step(cache, positions);
         int parts = cache.separate() && spreads() ? Math.min(Engine.threads(), batch) : 1;
-        if (parts == 1) { return end.apply(normed(layers(embedded(ids, positions), step.of(0, batch)))); }
-        Tensor out = Tensors.empty(model.dtype(), model.device(), batch, width);
+        if (parts == 1) { return finish(layers(embedded(ids, positions), step.of(0, batch)), output); }
+        Tensor out = Tensors.empty(model.dtype(), model.device(), batch,
+                output == Output.LOGITS ? model.vocabulary() : model.width());
         ParallelFor.each(parts, part -> {
             int from = part * batch / parts;
             int count = (part + 1) * batch / parts - from;
             try (Scope scope = Scope.open()) {
                 Tensor x = layers(embedded(ids.narrow(0, from, count), positions.narrow(0, from, count)),
                         step.of(from, count));
-                out.narrow(0, from, count).copyFrom(end.apply(normed(x)));
+                out.narrow(0, from, count).copyFrom(finish(x, output));
             }
         });
         return out;
+    }
+
+    private Tensor finish(Tensor x, Output output) {
+        return output == Output.LOGITS ? model.head().logits(normed(x)) : normed(x);
     }
 
     private Tensor embedded(Tensor ids, Tensor positions) { return model.embed(Tape.inference(), ids, positions); }

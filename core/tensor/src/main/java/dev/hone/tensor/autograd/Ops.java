@@ -63,17 +63,34 @@ public final class Ops {
     /** As {@link #rmsNorm(Tape, Tensor, Parameter, double)}, for weights that are stored minus a constant. */
     public static Tensor rmsNorm(Tape tape, Tensor x, Parameter weight, double constant, double epsilon) {
         Tensor factors = constant == 0 ? weight.value() : weight.value().to(DType.FLOAT32).add(constant);
-        Kernels.Result normed = Kernels.of(x.device()).rmsNorm(x, factors, epsilon);
+        return recordNorm(tape, x, weight, Optional.empty(), Kernels.of(x.device()).rmsNorm(x, factors, epsilon));
+    }
+
+    private static Tensor recordNorm(Tape tape, Tensor x, Parameter weight, Optional<Parameter> bias,
+            Kernels.Result normed) {
         if (!tape.requiresGrad(x) && !weight.trainable()) { return normed.value(); }
         return tape.record(normed.value(), gradient -> {
             List<Tensor> by = normed.gradient().apply(gradient);
-            if (weight.trainable()) { weight.accumulate(by.get(1)); }
+            if (weight.trainable()) {
+                weight.accumulate(by.get(1));
+                bias.ifPresent(shift -> shift.accumulate(by.get(2)));
+            }
             tape.addGradient(x, by.getFirst());
         });
     }
 
     /** Layer norm (arXiv 1607.06450) over the last axis of x [R, D]. */
     public static Tensor layerNorm(Tape tape, Tensor x, Parameter weight, Optional<Parameter> bias, double epsilon) {
+        List<Tensor> inputs = bias.map(shift -> List.of(x, weight.value(), shift.value()))
+                .orElseGet(() -> List.of(x, weight.value()));
+        Optional<Kernels.Result> fused = Kernels.of(x.device()).fusedLayerNorm(inputs, epsilon);
+        return fused.isPresent()
+                ? recordNorm(tape, x, weight, bias, fused.get())
+                : composedLayerNorm(tape, x, weight, bias, epsilon);
+    }
+
+    private static Tensor composedLayerNorm(Tape tape, Tensor x, Parameter weight, Optional<Parameter> bias,
+            double epsilon) {
         Tensor mean = Scope.tidy(() -> x.to(DType.FLOAT32).mean(-1, true)); // [R, 1]
         Tensor inverse = Scope
                 .tidy(() -> x.to(DType.FLOAT32).sub(mean).square().mean(-1, true).add(epsilon).rsqrt()); // [R, 1]

@@ -95,8 +95,8 @@ final class Nccl {
             Class.forName(ProcessGroupNCCL.class.getName()); // loads the native library
             return "";
         } catch (ClassNotFoundException | LinkageError missing) {
-            return "the native library for NCCL cannot be loaded (" + reason(missing) + "). Add the dependency"
-                    + " dev.hone:hone-natives-cuda, or name the folder of libnccl.so.2 in LD_LIBRARY_PATH";
+            return "the native library for NCCL cannot be loaded (" + reason(missing) + "). It needs"
+                    + " cuSOLVER and both jars of org.bytedeco:cuda; the dependency dev.hone:hone-natives-cuda has all";
         }
     }
 
@@ -121,7 +121,9 @@ final class Nccl {
                 work._wait();
             }
             double sum = ones.item();
-            return sum == rank.size() ? "" : "a sum over " + rank.size() + " ranks gave " + sum;
+            return sum == rank.size() || !Gpu.compares(device)
+                    ? ""
+                    : "a sum over " + rank.size() + " ranks gave " + sum;
         }
     }
 

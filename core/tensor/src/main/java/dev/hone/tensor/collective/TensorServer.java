@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
+import dev.hone.tensor.Tensors;
 
 /**
  * Serves tensors of this rank to the others at any time, in the background: reading needs no collective call. The owner
@@ -14,6 +15,7 @@ public final class TensorServer implements AutoCloseable {
     /** Axis (-1 = whole tensor), start and length. */
     private static final int PART = Integer.BYTES + 2 * Long.BYTES;
     private static final long PIECE = 1 << 30;
+    private static final long BUFFER = 2 << 20;
 
     private final Collective ranks;
     private final ServerSocketChannel server;
@@ -75,15 +77,41 @@ public final class TensorServer implements AutoCloseable {
                     Tensor whole = Objects.requireNonNull(lent.get(name), name).get();
                     int axis = part.getInt();
                     Tensor tensor = (axis < 0 ? whole : whole.narrow(axis, part.getLong(), part.getLong()))
-                            .to(Device.CPU).contiguous();
-                    sent.addAndGet(tensor.memory().byteSize());
-                    move(tensor.memory(), guest::write);
+                            .contiguous();
+                    sent.addAndGet(tensor.count() * tensor.dtype().bytes());
+                    throughHost(tensor, (piece, near) -> {
+                        if (near != piece) { near.copyFrom(piece); }
+                        move(near.memory(), guest::write);
+                    });
                 }
             }
         } catch (IOException ended) {
             // the other rank closed the connection or ended
         } finally {
             guests.remove(guest);
+        }
+    }
+
+    @FunctionalInterface
+    private interface Transfer {
+        /** @param near host memory of the size of the piece; the piece itself if it is on the CPU */
+        void run(Tensor piece, Tensor near) throws IOException;
+    }
+
+    /** Transfers a contiguous tensor. From a GPU it passes in pieces through one buffer, which stays in the cache. */
+    private static void throughHost(Tensor tensor, Transfer transfer) throws IOException {
+        if (tensor.isPlain()) {
+            transfer.run(tensor, tensor);
+            return;
+        }
+        long step = BUFFER / tensor.dtype().bytes();
+        Tensor flat = tensor.view(-1);
+        Tensor buffer = Tensors.empty(tensor.dtype(), Device.CPU, Math.min(step, flat.count()));
+        for (long from = 0; from < flat.count(); from += step) {
+            try (Scope scope = Scope.open()) {
+                long count = Math.min(step, flat.count() - from);
+                transfer.run(flat.narrow(0, from, count), buffer.narrow(0, 0, count));
+            }
         }
     }
 
@@ -125,9 +153,14 @@ public final class TensorServer implements AutoCloseable {
             ByteBuffer request = ByteBuffer.allocate(Integer.BYTES + asked.length + PART).putInt(asked.length)
                     .put(asked).putInt(axis).putLong(start).putLong(length);
             move(MemorySegment.ofArray(request.array()), way::write);
-            Tensor near = place.isPlain() ? place : place.to(Device.CPU).contiguous();
-            move(near.memory(), way::read);
-            if (near != place) { place.copyFrom(near); }
+            Tensor whole = place.raw().is_contiguous()
+                    ? place
+                    : Tensors.empty(place.dtype(), place.device(), place.shape());
+            throughHost(whole, (piece, near) -> {
+                move(near.memory(), way::read);
+                if (near != piece) { piece.copyFrom(near); }
+            });
+            if (whole != place) { place.copyFrom(whole); }
         } catch (IOException e) {
             throw new LostPeerException("rank " + ranks.rank() + " of " + ranks.size() + " cannot read " + name
                     + " from rank " + rank + " (" + e + "): it ended or cannot be reached. Check its output for the"

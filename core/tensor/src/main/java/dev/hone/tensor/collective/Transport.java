@@ -25,5 +25,8 @@ record Transport(Backend backend, Device.Kind kind) implements AutoCloseable {
     /** Ends all operations, also those that wait for other ranks. Any thread can call it. */
     void abort() { backend.abort(); }
 
-    @Override public void close() { backend.close(); }
+    @Override public void close() {
+        if (kind == Device.Kind.CUDA) { backend.shutdown(); } // NCCL warns if it is destroyed without this call
+        backend.close();
+    }
 }

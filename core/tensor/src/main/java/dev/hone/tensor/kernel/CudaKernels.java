@@ -3,39 +3,141 @@ package dev.hone.tensor.kernel;
 import module java.base;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
+import dev.hone.tensor.FastPath;
 import dev.hone.tensor.Native;
-import dev.hone.tensor.RandomKey;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
+import dev.hone.tensor.TokenStatistic;
 
 /**
- * {@link Kernels} with libtorch's fused ops for CUDA devices. Attention uses plain ops if flash attention does not
- * support the input, such as float32 or dropout on attention weights, or if it fails a first trial on a few rows.
+ * {@link Kernels} with libtorch's fused ops for CUDA devices. It uses plain ops if a {@link FastPath} is switched off or
+ * does not support the input, such as float32 or dropout for flash attention.
  */
 final class CudaKernels extends ReferenceKernels {
     private static final int LARGEST_HEAD = 256;
-    private static final System.Logger LOG = System.getLogger("dev.hone");
-    private static final Map<Device, Optional<String>> TRIALS = new ConcurrentHashMap<>();
+    /** The limit of a kernel's grid for the sequences of flash attention. */
+    private static final int MOST_SEQUENCES = 65_535;
 
-    CudaKernels(Device device) { super(device); }
+    private final Set<FastPath> paths;
+
+    CudaKernels(Device device, Set<FastPath> paths) {
+        super(device);
+        this.paths = paths;
+    }
 
     /**
      * Uses one fused op for each direction. Backward repeats the forward op, which is cheaper than keeping its
      * intermediate results.
      */
     @Override public Result rmsNorm(Tensor x, Tensor weight, double epsilon) {
+        if (!paths.contains(FastPath.FUSED_NORMS)) { return super.rmsNorm(x, weight, epsilon); }
         return Result.of(false, List.of(x, weight),
                 given -> Native.rmsNorm(given.getFirst(), given.getLast(), epsilon));
     }
 
+    @Override public Optional<Result> fusedLayerNorm(List<Tensor> inputs, double epsilon) {
+        if (!paths.contains(FastPath.FUSED_NORMS)) { return Optional.empty(); }
+        return Optional.of(Result.of(false, inputs,
+                given -> Native.layerNorm(given.get(0), given.get(1), given.stream().skip(2).findFirst(), epsilon)));
+    }
+
+    @Override public boolean replays() { return paths.contains(FastPath.DECODE_GRAPHS); }
+
+    @Override
+    public FusedCrossEntropy.Statistics statistics(Tensor scores, Tensor targets, Set<TokenStatistic> wanted) {
+        return composedStatistics(scores, targets, wanted);
+    }
+
+    /** Updates small parameters together, up to one {@link #piece} at a time. */
+    @Override public void adamW(List<AdamPart> parts, AdamPart.Rule rule, double gradientScale) {
+        Map<List<Object>, List<AdamPart>> groups = new LinkedHashMap<>();
+        for (AdamPart part : parts) {
+            if (!paths.contains(FastPath.FUSED_ADAM) || part.weight().count() > piece() / 2) {
+                super.adamW(List.of(part), rule, gradientScale);
+            } else {
+                groups.computeIfAbsent(List.of(part.step(), part.weightDecay(), part.weight().dtype(),
+                        part.gradient().dtype(), part.largest().isPresent(), part.rounded().map(Tensor::dtype)),
+                        any -> new ArrayList<>()).add(part);
+            }
+        }
+        for (List<AdamPart> group : groups.values()) {
+            int first = 0;
+            long numbers = 0;
+            for (int next = 0; next < group.size(); next++) {
+                numbers += group.get(next).weight().count();
+                if (numbers > piece() / 2 || next == group.size() - 1) {
+                    stepTogether(group.subList(first, next + 1), rule, gradientScale);
+                    first = next + 1;
+                    numbers = 0;
+                }
+            }
+        }
+    }
+
+    /** @param parts with the same step, weight decay and types */
+    private void stepTogether(List<AdamPart> parts, AdamPart.Rule rule, double gradientScale) {
+        try (Scope scope = Scope.open()) {
+            AdamPart first = parts.getFirst();
+            Tensor all = Tensors.cat(each(parts, part -> part.gradient().to(device).reshape(-1)), 0)
+                    .to(first.weight().dtype());
+            if (gradientScale != 1) { all.mulInPlace(gradientScale); }
+            List<Tensor> gradients = new ArrayList<>();
+            long from = 0;
+            for (AdamPart part : parts) {
+                gradients.add(all.narrow(0, from, part.weight().count()).view(part.weight().shape()));
+                from += part.weight().count();
+            }
+            List<Tensor> weights = each(parts, AdamPart::weight);
+            Native.fusedAdamOfLists(List.of(weights, gradients, each(parts, AdamPart::first),
+                    each(parts, AdamPart::second), parts.stream().flatMap(part -> part.largest().stream()).toList()),
+                    first.step(), numbers(rule, first), rule.decoupled());
+            if (first.rounded().isPresent()) {
+                Native.copyAll(each(parts, part -> part.rounded().orElseThrow()), weights);
+            }
+        }
+    }
+
+    private static List<Tensor> each(List<AdamPart> parts, Function<AdamPart, Tensor> tensor) {
+        return parts.stream().map(tensor).toList();
+    }
+
+    private static boolean fitsFlash(AttentionShape shape, DType dtype) {
+        return (dtype == DType.BFLOAT16 || dtype == DType.FLOAT16) && shape.size() % 8 == 0
+                && shape.size() <= LARGEST_HEAD && shape.scores().linear();
+    }
+
     @Override public Attention attention(Attention.Plan plan) {
-        boolean narrow = plan.dtype() == DType.BFLOAT16 || plan.dtype() == DType.FLOAT16;
-        boolean fits = plan.shape().size() % 8 == 0 && plan.shape().size() <= LARGEST_HEAD
-                && plan.shape().scores().linear();
-        return narrow && fits && plan.causal() && plan.dropout() == 0 && flashFailure(device).isEmpty()
-                ? flash(plan)
-                : super.attention(plan);
+        return paths.contains(FastPath.FLASH_ATTENTION) && fitsFlash(plan.shape(), plan.dtype()) && plan.causal()
+                && plan.dropout() == 0 ? flash(plan) : super.attention(plan);
+    }
+
+    /** Each key head of each row is one sequence for flash attention, which reads only the keys that the row has. */
+    @Override
+    public DecodeAttention decodeAttention(KvCache cache, int first, int rows, Optional<Rotation> rotation,
+            Tensor newest) {
+        AttentionShape shape = cache.shape();
+        long sequences = (long) rows * shape.keyHeads();
+        if (!paths.contains(FastPath.FLASH_DECODING) || !fitsFlash(shape, cache.dtype())
+                || sequences > MOST_SEQUENCES) {
+            return super.decodeAttention(cache, first, rows, rotation, newest);
+        }
+        Tensor own = newest.narrow(0, first, rows);
+        Tensor used = Scope.tidy(() -> own.add(Tensors.of(new long[]{1}).squeeze(0)).unsqueeze(1)
+                .expand(rows, shape.keyHeads()).to(DType.INT32).reshape(-1));
+        Native.Lengths queries = new Native.Lengths(multiples(1, sequences), 1);
+        Native.Lengths keys = new Native.Lengths(multiples(cache.width(), sequences), cache.room());
+        return ReferenceAttention.decode(cache, first, rotation, own, (heads, layer) -> {
+            KeysValues kept = cache.flat(layer, first, rows);
+            return Native.flashDecoding(heads.reshape(sequences, shape.group(), shape.size()).contiguous(),
+                    kept.keys(), kept.values(), queries, keys, used, shape.windows().get(layer), shape.scale())
+                    .reshape(rows, -1);
+        });
+    }
+
+    /** 0, step, …, count · step as int32, without a copy from the host. */
+    private Tensor multiples(long step, long count) {
+        return Scope.tidy(() -> Tensors.range(0, (count + 1) * step, step, device).to(DType.INT32));
     }
 
     /** Computes all sequences at once by their cumulative lengths. Keys that branches share are copied. */
@@ -60,39 +162,4 @@ final class CudaKernels extends ReferenceKernels {
         int longest = IntStream.range(1, starts.length).map(n -> starts[n] - starts[n - 1]).max().orElse(0);
         return new Native.Lengths(Scope.tidy(() -> Tensors.indices(starts, device).to(DType.INT32)), longest);
     }
-
-    /**
-     * Returns why flash attention is unavailable on a device, or empty if it works. The first call runs a trial and
-     * logs a failure.
-     */
-    static Optional<String> flashFailure(Device device) {
-        if (device.equals(Device.META)) { return Optional.of("it has no numbers"); }
-        return TRIALS.computeIfAbsent(device, key -> {
-            Optional<String> failure = trial(key);
-            failure.ifPresent(reason -> LOG.log(System.Logger.Level.WARNING, "flash attention is not used on " + key
-                    + ", training is several times slower: " + reason));
-            return failure;
-        });
-    }
-
-    private static Optional<String> trial(Device device) {
-        AttentionShape shape = new AttentionShape(2, 1, 64, List.of(0, 3));
-        Attention.Plan plan = new Attention.Plan(shape, DType.BFLOAT16, new int[]{0, 5, 7}, new int[]{-1, 0},
-                new int[]{0, 3}, 0, true, 0, Optional.empty(), Optional.empty());
-        try (Scope scope = Scope.open()) {
-            Tensor qkv = RandomKey.of(1).normal(1, DType.BFLOAT16, device, 7, shape.width());
-            boolean equal = IntStream.range(0, 2).allMatch(layer -> {
-                Attention.Call call = new Attention.Call(layer, 0, Optional.empty(), true);
-                Result fused = new CudaKernels(device).flash(plan).attend(qkv, call);
-                Result plain = new ReferenceKernels(device).attention(plan).attend(qkv, call);
-                return near(fused.value(), plain.value()) && near(fused.gradient().apply(fused.value()).getFirst(),
-                        plain.gradient().apply(plain.value()).getFirst());
-            });
-            return equal ? Optional.empty() : Optional.of("its results differ from those of plain ops");
-        } catch (RuntimeException | LinkageError absent) {
-            return Optional.of(String.valueOf(absent.getMessage()).lines().findFirst().orElse("no reason given"));
-        }
-    }
-
-    private static boolean near(Tensor one, Tensor other) { return one.sub(other).abs().max().item() < 0.1; }
 }

@@ -3,6 +3,7 @@ package dev.hone.tensor.kernel;
 import module java.base;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
+import dev.hone.tensor.TokenStatistic;
 
 /**
  * Log-probs, entropy and other statistics of logits for one target token per row, and the gradient of the logits. On
@@ -96,7 +97,7 @@ public final class FusedCrossEntropy {
     }
 
     /** The statistics that are always computed, with log Σ exp of each row. */
-    record Statistics(Tensor logProbs, Tensor meanLogProbs, Tensor entropy, Tensor correct, Tensor collisions,
+    public record Statistics(Tensor logProbs, Tensor meanLogProbs, Tensor entropy, Tensor correct, Tensor collisions,
             Tensor meanScores, Tensor normaliser) {}
 
     /**
@@ -105,12 +106,18 @@ public final class FusedCrossEntropy {
      * @param scores logits [R, V]; {@link #gradient} overwrites them
      * @param targets [R] int64
      */
-    public FusedCrossEntropy(Tensor scores, Tensor targets) { this(scores, targets, Optional.empty()); }
+    public FusedCrossEntropy(Tensor scores, Tensor targets) { this(scores, targets, TokenStatistic.ALL); }
 
-    private FusedCrossEntropy(Tensor scores, Tensor targets, Optional<Tensor> wholeLogProbs) {
+    /** @param wanted the optional statistics that the caller reads; the others may be NaN */
+    public FusedCrossEntropy(Tensor scores, Tensor targets, Set<TokenStatistic> wanted) {
+        this(scores, targets, wanted, Optional.empty());
+    }
+
+    private FusedCrossEntropy(Tensor scores, Tensor targets, Set<TokenStatistic> wanted,
+            Optional<Tensor> wholeLogProbs) {
         this.scores = scores;
         this.targets = targets;
-        Statistics all = Kernels.of(scores.device()).statistics(scores, targets);
+        Statistics all = Kernels.of(scores.device()).statistics(scores, targets, wanted);
         this.normaliser = all.normaliser;
         this.readings = new Readings(all.logProbs, all.meanLogProbs, all.entropy, all.correct, all.collisions,
                 all.meanScores, wholeLogProbs);
@@ -123,9 +130,14 @@ public final class FusedCrossEntropy {
      * @param targets [R] int64
      */
     public static FusedCrossEntropy within(Tensor scores, Tensor targets, Support support) {
-        Tensor whole = new FusedCrossEntropy(scores, targets).readings().logProbs();
+        return within(scores, targets, support, TokenStatistic.ALL);
+    }
+
+    /** As {@link #within(Tensor, Tensor, Support)}, with only some of the optional statistics. */
+    public static FusedCrossEntropy within(Tensor scores, Tensor targets, Support support, Set<TokenStatistic> wanted) {
+        Tensor whole = new FusedCrossEntropy(scores, targets, Set.of()).readings().logProbs();
         Tensor restricted = Kernels.of(scores.device()).restricted(scores, support, OUTSIDE);
-        return new FusedCrossEntropy(restricted, targets, Optional.of(whole));
+        return new FusedCrossEntropy(restricted, targets, wanted, Optional.of(whole));
     }
 
     /** Returns the logits [R, V]; {@link #gradient} may have overwritten them. */

@@ -3,9 +3,11 @@ package dev.hone.tensor.kernel;
 import module java.base;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
+import dev.hone.tensor.FastPath;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
+import dev.hone.tensor.TokenStatistic;
 import dev.hone.tensor.quantised.Nf4Matrix;
 import dev.hone.tensor.quantised.QuantisedMatrix;
 
@@ -18,15 +20,19 @@ import dev.hone.tensor.quantised.QuantisedMatrix;
  * {@code -Dhone.kernels=reference} selects the reference on all devices.
  */
 public interface Kernels {
+    /** Replaces the kernels of all devices within a call, so that the self-check can compare implementations. */
+    ScopedValue<Kernels> TRIED = ScopedValue.newInstance();
+
     /** Returns the kernels for a device. */
     static Kernels of(Device device) {
+        if (TRIED.isBound()) { return TRIED.get(); }
         boolean plain = "reference".equals(System.getProperty("hone.kernels"));
         if (plain) { return new ReferenceKernels(device); }
-        return device.isCpu() ? CpuKernels.HERE : new CudaKernels(device);
+        return device.isCpu() ? CpuKernels.HERE : with(device, FastPath.on(device));
     }
 
-    /** Returns why flash attention is unavailable on a GPU, or empty if it works. */
-    static Optional<String> flashFailure(Device gpu) { return CudaKernels.flashFailure(gpu); }
+    /** Returns the kernels for a GPU that use only some fast paths. */
+    static Kernels with(Device gpu, Set<FastPath> paths) { return new CudaKernels(gpu, paths); }
 
     /**
      * {@link Nf4Matrix#quantise} with the fastest encoder for this processor; the codes are stored on {@code device}.
@@ -78,6 +84,16 @@ public interface Kernels {
      */
     Result rmsNorm(Tensor x, Tensor weight, double epsilon);
 
+    /**
+     * Layer norm over the last axis in one op; empty if plain ops are used.
+     *
+     * @param inputs x [R, D], the weight [D], and the bias [D] if there is one
+     */
+    default Optional<Result> fusedLayerNorm(List<Tensor> inputs, double epsilon) { return Optional.empty(); }
+
+    /** Returns whether decode steps are replayed as CUDA graphs. */
+    default boolean replays() { return false; }
+
     /** silu(gate) · up for [gate | up] = x [T, 2F] → [T, F] (arXiv 2002.05202). */
     Result swiglu(Tensor gateUp);
 
@@ -114,6 +130,11 @@ public interface Kernels {
      * @param targets [R] int64
      */
     FusedCrossEntropy.Statistics statistics(Tensor scores, Tensor targets);
+
+    /** As {@link #statistics(Tensor, Tensor)}. The optional statistics that are not wanted may be NaN. */
+    default FusedCrossEntropy.Statistics statistics(Tensor scores, Tensor targets, Set<TokenStatistic> wanted) {
+        return statistics(scores, targets);
+    }
 
     /** Computes {@link FusedCrossEntropy#gradient}; may overwrite the logits. */
     Tensor scoresGradient(FusedCrossEntropy read, Tensor byLogProbs, Tensor byMeanLogProbs, Optional<Tensor> byEntropy);

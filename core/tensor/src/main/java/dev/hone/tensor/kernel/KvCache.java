@@ -2,6 +2,7 @@ package dev.hone.tensor.kernel;
 
 import module java.base;
 import dev.hone.tensor.DType;
+import dev.hone.tensor.DecodeGraphs;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
@@ -26,6 +27,7 @@ public final class KvCache extends DecodeCache {
     private final boolean atOnce;
     private final List<Tensor> keys = new ArrayList<>();
     private final List<Tensor> values = new ArrayList<>();
+    private final DecodeGraphs graphs;
     private int room = TILE;
     /** Number of tokens per slot that have memory, at least the room. */
     private int width;
@@ -49,6 +51,7 @@ public final class KvCache extends DecodeCache {
         this.dtype = dtype;
         this.device = device;
         this.tile = tile;
+        this.graphs = new DecodeGraphs(device);
         for (int layer = 0; layer < shape.windows().size(); layer++) {
             keys.add(Scope.owned(() -> emptyKeys(slots)));
             values.add(Scope.owned(() -> emptyValues(slots)));
@@ -83,6 +86,12 @@ public final class KvCache extends DecodeCache {
     /** Returns the number of tokens for which every slot has room now. */
     public int room() { return room; }
 
+    /** Returns the number of tokens per slot that have memory. */
+    int width() { return width; }
+
+    /** Returns the CUDA graphs of the decoding steps, which hold the addresses of this cache. */
+    public DecodeGraphs graphs() { return graphs; }
+
     DType dtype() { return dtype; }
 
     Device device() { return device; }
@@ -110,6 +119,7 @@ public final class KvCache extends DecodeCache {
         if (longest <= room) { return; }
         int before = room;
         room = room(longest);
+        graphs.expire();
         if (room <= width) { return; }
         width = atOnce ? Math.max(room, room(before() + capacity())) : room;
         change(slots(), before);
@@ -181,6 +191,12 @@ public final class KvCache extends DecodeCache {
                 values.get(layer).narrow(0, first, rows).narrow(2, 0, room).view(all));
     }
 
+    /** Returns all memory of some rows as [rows·Hkv·width, 1, K]. Requires tiles of one key. */
+    KeysValues flat(int layer, int first, int rows) {
+        return new KeysValues(keys.get(layer).narrow(0, first, rows).view(-1, 1, shape.size()),
+                values.get(layer).narrow(0, first, rows).view(-1, 1, shape.size()));
+    }
+
     /** Copies the keys and values of a slot's first tokens, virtual ones included. */
     public KeysValues seen(int layer, int slot, int length) {
         return new KeysValues(keys.get(layer).select(0, slot).narrow(1, 0, Math.ceilDiv(length, tile)).transpose(2, 3)
@@ -230,5 +246,6 @@ public final class KvCache extends DecodeCache {
     @Override public void close() {
         keys.forEach(Tensor::close);
         values.forEach(Tensor::close);
+        graphs.close();
     }
 }

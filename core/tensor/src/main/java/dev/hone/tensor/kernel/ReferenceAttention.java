@@ -111,22 +111,35 @@ final class ReferenceAttention implements Attention {
     static DecodeAttention decode(KvCache cache, int first, int rows, Optional<Rotation> rotation, Tensor newest) {
         AttentionShape shape = cache.shape();
         Tensor own = newest.narrow(0, first, rows);
-        Tensor places = Scope.tidy(() -> cache.places(first, own));
         Tensor back = Scope.tidy(() -> own.view(rows, 1, 1).sub(Tensors.range(cache.room(), cache.device())));
         Map<Integer, Tensor> masks = masks(back, shape, cache.dtype()); // [B, 1, room]
-        Optional<Rotation.Tables> tables = rotation.map(turn -> turn.tables(shape.size()));
-        return (qkv, layer) -> Scope.tidy(() -> {
-            Heads heads = Heads.of(qkv, shape, tables);
-            cache.write(layer, places, heads.keys, heads.values);
+        return decode(cache, first, rotation, own, (queries, layer) -> {
             KeysValues kept = cache.heads(layer, first, rows);
             Tensor mask = Objects.requireNonNull(masks.get(shape.windows().get(layer)));
-            if (shape.scores().cap() == 0) { return fused(heads.queries, kept, mask, shape); }
-            Tensor scores = heads.queries.reshape((long) rows * shape.keyHeads(), shape.group(), shape.size())
+            if (shape.scores().cap() == 0) { return fused(queries, kept, mask, shape); }
+            Tensor scores = queries.reshape((long) rows * shape.keyHeads(), shape.group(), shape.size())
                     .bmm(kept.keys().transpose(1, 2)).mul(shape.scale()); // [B·Hkv, G, room]
             Tensor seen = shape.scores().capped(scores).view(rows, shape.heads(), cache.room())
                     .add(mask);
             return seen.softmax(-1).view(scores.shape()).bmm(kept.values()).view(rows,
                     (long) shape.heads() * shape.size());
+        });
+    }
+
+    /**
+     * Creates attention that writes the new keys and values to the cache and then calls {@code mix}.
+     *
+     * @param positions [rows] int64, of the new tokens
+     * @param mix computes the result [rows, H·K] from the rotated queries [rows, H, K] of a layer
+     */
+    static DecodeAttention decode(KvCache cache, int first, Optional<Rotation> rotation, Tensor positions,
+            DecodeAttention mix) {
+        Tensor places = Scope.tidy(() -> cache.places(first, positions));
+        Optional<Rotation.Tables> tables = rotation.map(turn -> turn.tables(cache.shape().size()));
+        return (qkv, layer) -> Scope.tidy(() -> {
+            Heads heads = Heads.of(qkv, cache.shape(), tables);
+            cache.write(layer, places, heads.keys, heads.values);
+            return mix.attend(heads.queries, layer);
         });
     }
 

@@ -7,6 +7,7 @@ import dev.hone.tensor.Native;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
+import dev.hone.tensor.TokenStatistic;
 import dev.hone.tensor.kernel.ReferenceAttention.Padded;
 import dev.hone.tensor.quantised.QuantisedMatrix;
 import org.bytedeco.pytorch.global.torch;
@@ -82,15 +83,29 @@ class ReferenceKernels implements Kernels {
     }
 
     @Override public FusedCrossEntropy.Statistics statistics(Tensor scores, Tensor targets) {
-        Tensor wide = scores.to(scores.dtype().wide());
-        Tensor column = wide.logSumExp(-1, true);
-        Tensor normaliser = column.squeeze(1);
-        Tensor logProbs = wide.gather(1, targets.unsqueeze(1)).squeeze(1).sub(normaliser);
-        Tensor entropy = normaliser.sub(wide.sub(column).exp().mul(wide).sum(-1, false));
-        Tensor means = wide.mean(-1, false);
-        return new FusedCrossEntropy.Statistics(logProbs, means.sub(normaliser), entropy,
-                wide.argmax(1).eq(targets).to(DType.FLOAT32), wide.sub(column).mul(2).logSumExp(-1, false), means,
-                normaliser);
+        return composedStatistics(scores, targets, TokenStatistic.ALL);
+    }
+
+    /** Frees each intermediate result [R, V] as soon as possible, because these are the largest tensors of a step. */
+    static FusedCrossEntropy.Statistics composedStatistics(Tensor scores, Tensor targets, Set<TokenStatistic> wanted) {
+        try (Tensor wide = scores.to(scores.dtype().wide())) {
+            Tensor column = Scope.tidy(() -> wide.logSumExp(-1, true));
+            Tensor normaliser = column.squeeze(1);
+            Tensor logProbs = wide.gather(1, targets.unsqueeze(1)).squeeze(1).sub(normaliser);
+            Tensor means = wide.mean(-1, false);
+            BiFunction<TokenStatistic, Supplier<Tensor>, Tensor> optional = (statistic, compute) -> Scope
+                    .tidy(wanted.contains(statistic) ? compute : () -> means.mul(Double.NaN));
+            Tensor entropy = optional.apply(TokenStatistic.ENTROPY, () -> {
+                Tensor weighted = Scope.tidy(() -> wide.sub(column).exp());
+                weighted.mulInPlace(wide);
+                return normaliser.sub(weighted.sum(-1, false));
+            });
+            Tensor correct = optional.apply(TokenStatistic.CORRECT, () -> wide.argmax(1).eq(targets).to(DType.FLOAT32));
+            Tensor collisions = optional.apply(TokenStatistic.COLLISIONS,
+                    () -> Scope.tidy(() -> wide.sub(column).mul(2)).logSumExp(-1, false));
+            return new FusedCrossEntropy.Statistics(logProbs, means.sub(normaliser), entropy, correct, collisions,
+                    means, normaliser);
+        }
     }
 
     @Override public Tensor scoresGradient(FusedCrossEntropy read, Tensor byLogProbs, Tensor byMeanLogProbs,
@@ -99,7 +114,7 @@ class ReferenceKernels implements Kernels {
         Tensor normaliser = read.normaliser();
         Tensor target = byLogProbs.to(normaliser.dtype()).unsqueeze(1);
         Tensor mean = byMeanLogProbs.to(normaliser.dtype()).unsqueeze(1);
-        Tensor logProbs = scores.to(normaliser.dtype()).sub(normaliser.unsqueeze(1));
+        Tensor logProbs = Scope.tidy(() -> scores.to(normaliser.dtype()).sub(normaliser.unsqueeze(1)));
         Tensor gradient = logProbs.exp();
         Tensor factor = target.add(mean).neg();
         gradient.mulInPlace(byEntropy.map(given -> factor.sub(logProbs.add(read.readings().entropy().unsqueeze(1))
@@ -197,9 +212,13 @@ class ReferenceKernels implements Kernels {
     private void step(AdamPart part, AdamPart.Rule rule, double gradientScale) {
         Tensor near = part.gradient().to(device).to(part.weight().dtype());
         Native.fusedAdam(part.state(gradientScale == 1 ? near : near.mul(gradientScale)), part.largest(), part.step(),
-                new double[]{rule.learningRate(), rule.beta1(), rule.beta2(), part.weightDecay(), rule.epsilon()},
-                rule.decoupled());
+                numbers(rule, part), rule.decoupled());
         part.rounded().ifPresent(narrow -> narrow.copyFrom(part.weight()));
+    }
+
+    /** Returns the hyperparameters in the order of libtorch's kernel. */
+    static double[] numbers(AdamPart.Rule rule, AdamPart part) {
+        return new double[]{rule.learningRate(), rule.beta1(), rule.beta2(), part.weightDecay(), rule.epsilon()};
     }
 
     @Override public void adamW8bit(BlockwiseAdam.Part part, AdamPart.Rule rule, double gradientScale) {

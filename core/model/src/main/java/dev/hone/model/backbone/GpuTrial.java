@@ -1,0 +1,137 @@
+package dev.hone.model.backbone;
+
+import module java.base;
+import dev.hone.model.HubConfig;
+import dev.hone.model.TokenBatch;
+import dev.hone.tensor.DType;
+import dev.hone.tensor.Device;
+import dev.hone.tensor.RandomKey;
+import dev.hone.tensor.Scope;
+import dev.hone.tensor.Tensor;
+import dev.hone.tensor.Tensors;
+import dev.hone.tensor.autograd.Parameter;
+import dev.hone.tensor.autograd.Tape;
+import dev.hone.tensor.kernel.AdamPart;
+import dev.hone.tensor.kernel.DecodeCache;
+import dev.hone.tensor.kernel.Kernels;
+import dev.hone.tensor.kernel.KvCache;
+import dev.hone.text.encode.Packed;
+
+/**
+ * The results of two tiny models on a device: forward pass, gradients, optimizer steps and cached decoding. The models
+ * have heads of size 64 and grouped keys, so that flash attention applies. One has RMS norms, the other one layer norms
+ * and a window.
+ *
+ * @param results the numbers of each computation, by its name
+ */
+record GpuTrial(DType dtype, Map<String, float[]> results) {
+    private static final int VOCABULARY = 96;
+    private static final String COMMON = "\"vocab_size\": " + VOCABULARY + ", \"num_hidden_layers\": 2,"
+            + " \"intermediate_size\": 64, \"num_attention_heads\": 4, \"num_key_value_heads\": 2,"
+            + " \"hidden_size\": 256, \"initializer_range\": 0.06, \"max_position_embeddings\": 512}";
+    private static final List<String> CONFIGS = List.of("{\"model_type\": \"llama\", " + COMMON,
+            "{\"model_type\": \"starcoder2\", \"sliding_window\": 5, " + COMMON);
+    /** The longest prompt outgrows the room of the cache and the rotary table while it is decoded. */
+    private static final int[] PROMPTS = {252, 7, 30};
+    private static final int DECODE_STEPS = 8;
+    /** Largest error relative to the norm of a result. Rounding causes at most a third of it. */
+    private static final double WIDE_TOLERANCE = 1e-3;
+    static final double NARROW_TOLERANCE = 0.06;
+
+    /** Computes all results with the kernels that {@link Kernels#of} returns. */
+    static GpuTrial run(Device device, DType dtype) {
+        GpuTrial trial = new GpuTrial(dtype, new LinkedHashMap<>());
+        for (int i = 0; i < CONFIGS.size(); i++) {
+            try (Decoder model = Decoder.random(HubConfig.parse(CONFIGS.get(i)), 1, dtype, device);
+                    Scope scope = Scope.open()) {
+                trial.train(model, " of model " + (i + 1));
+                trial.decode(model, " of model " + (i + 1));
+            }
+        }
+        trial.optimize(device);
+        return trial;
+    }
+
+    private static int[] tokens(int seed, int count) { return new Random(seed).ints(count, 0, VOCABULARY).toArray(); }
+
+    /** Two answers that share a prompt, and a separate sequence. */
+    private void train(Decoder model, String name) {
+        float[] weights = new float[48];
+        Arrays.fill(weights, 1);
+        Packed packed = new Packed(tokens(0, weights.length), new int[]{0, 20, 29, 48}, weights, new int[]{-1, 0, -1},
+                new int[]{0, 11, 0});
+        TokenBatch rows = TokenBatch.of(packed, VOCABULARY, model.device());
+        Tape tape = Tape.gradients();
+        Tensor hidden = model.hidden(tape, rows);
+        results.put("forward pass" + name, model.head().logits(hidden).toFloats());
+        model.head().sweep(tape, hidden, rows, (scores, first) -> {
+            Tensor zeros = Tensors.zerosLike(scores.readings().logProbs());
+            return scores.gradient(zeros.sub(1), zeros);
+        });
+        tape.run();
+        Map<Boolean, List<Tensor>> gradients = model.parameters().stream()
+                .collect(Collectors.partitioningBy(parameter -> parameter.value().rank() == 1,
+                        Collectors.mapping(GpuTrial::gradient, Collectors.toList())));
+        gradients.forEach((vectors, all) -> results
+                .put("gradient for the " + (vectors ? "norms" : "matrices") + name, joined(all)));
+    }
+
+    private static Tensor gradient(Parameter parameter) { return parameter.gradient().orElseThrow(); }
+
+    private static float[] joined(List<Tensor> tensors) {
+        return Tensors.cat(tensors.stream().map(each -> each.reshape(-1).to(DType.FLOAT32)).toList(), 0).toFloats();
+    }
+
+    private void decode(Decoder model, String name) {
+        try (DecodeCache cache = model.cache(PROMPTS.length + 1, PROMPTS[0] + DECODE_STEPS)) {
+            results.put("prefill" + name,
+                    model.prefill(IntStream.of(PROMPTS).mapToObj(length -> tokens(length, length)).toList(), cache)
+                            .toFloats());
+            for (int step = 1; step <= DECODE_STEPS; step++) {
+                results.put("decode step " + step + name,
+                        model.decodeLogits(tokens(step, PROMPTS.length), cache).toFloats());
+            }
+            Optional<String> failure = ((KvCache) cache).graphs().failure();
+            if (failure.isPresent()) { throw new IllegalStateException(failure.get()); }
+        }
+    }
+
+    /** The gradients are given, because Adam would turn the rounding of a small gradient into a full step. */
+    private void optimize(Device device) {
+        try (Scope scope = Scope.open()) {
+            RandomKey random = RandomKey.of(1);
+            List<AdamPart> parts = new ArrayList<>();
+            for (int size : new int[]{301, 64, 4096}) {
+                Supplier<Tensor> values = () -> random.normal(1, DType.FLOAT32, device, size);
+                parts.add(new AdamPart(values.get(), values.get().to(dtype), values.get(), values.get().square().add(1),
+                        Optional.empty(), 3, Optional.of(Tensors.zeros(dtype, device, size)), size == 64 ? 0 : 0.1));
+            }
+            Kernels.of(device).adamW(parts, new AdamPart.Rule(1, 0.5, 0.5, 1e-8, true), 0.5);
+            results.put("optimizer step", joined(parts.stream().map(part -> part.rounded().orElseThrow()).toList()));
+            results.put("optimizer state", joined(parts.stream()
+                    .flatMap(part -> Stream.of(part.weight(), part.first(), part.second())).toList()));
+        }
+    }
+
+    /** Describes the first result that differs from the expected one by more than rounding; empty if all agree. */
+    Optional<String> difference(GpuTrial expected) {
+        for (Map.Entry<String, float[]> each : results.entrySet()) {
+            double error = error(each.getValue(), Objects.requireNonNull(expected.results.get(each.getKey())));
+            if (!(error <= (dtype == DType.FLOAT32 ? WIDE_TOLERANCE : NARROW_TOLERANCE))) {
+                return Optional.of(String.format(Locale.ROOT, "the %s in %s differs from the CPU's by %.3g %%",
+                        each.getKey(), dtype == DType.FLOAT32 ? "fp32" : "bf16", 100 * error));
+            }
+        }
+        return Optional.empty();
+    }
+
+    static double error(float[] found, float[] expected) {
+        double errors = 0;
+        double squares = 0;
+        for (int i = 0; i < expected.length; i++) {
+            errors += Math.pow(found[i] - expected[i], 2);
+            squares += Math.pow(expected[i], 2);
+        }
+        return Math.sqrt(errors / squares);
+    }
+}

@@ -1,0 +1,99 @@
+package dev.hone.model.backbone;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import module java.base;
+import dev.hone.model.ModelException;
+import dev.hone.tensor.DType;
+import dev.hone.tensor.Device;
+import dev.hone.tensor.FastPath;
+import dev.hone.tensor.Tensor;
+import dev.hone.tensor.kernel.Kernels;
+import java.lang.reflect.Proxy;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The kernels of a GPU run on the CPU here, which has all their ops except flash attention and graphs. */
+class GpuCheckTest {
+    private static final List<DType> WIDE = List.of(DType.FLOAT32);
+
+    private static Kernels kernels(Set<FastPath> paths) {
+        return Kernels.with(Device.CPU,
+                paths.stream().filter(path -> path != FastPath.DECODE_GRAPHS).collect(Collectors.toSet()));
+    }
+
+    /** Kernels that change the arguments of one op before they compute it. */
+    private static Kernels broken(Kernels right, String op, Consumer<Object[]> change) {
+        return (Kernels) Proxy.newProxyInstance(Kernels.class.getClassLoader(), new Class<?>[]{Kernels.class},
+                (proxy, method, arguments) -> {
+                    if (method.getName().equals(op)) { change.accept(arguments); }
+                    return method.invoke(right, arguments);
+                });
+    }
+
+    private static Map<FastPath, String> check(FastPath path, String op, Consumer<Object[]> change) {
+        Map<FastPath, String> off = new GpuCheck(Device.CPU, WIDE,
+                paths -> paths.contains(path) ? broken(kernels(paths), op, change) : kernels(paths)).run();
+        assertThat(off.get(path)).contains("differs from the CPU's");
+        return off;
+    }
+
+    @Test
+    void rightPathsStayOnAndPathsThatCannotRunAreSwitchedOff() {
+        Map<FastPath, String> off = new GpuCheck(Device.CPU, List.of(DType.FLOAT32, DType.BFLOAT16),
+                GpuCheckTest::kernels).run();
+        assertThat(off).containsOnlyKeys(FastPath.FLASH_ATTENTION, FastPath.FLASH_DECODING);
+        assertThat(off.get(FastPath.FLASH_ATTENTION)).contains("ended with an error").doesNotContain("\n");
+    }
+
+    @Test
+    void roundingUsesAtMostAThirdOfTheTolerance() {
+        GpuTrial expected = GpuTrial.run(Device.CPU, DType.FLOAT32);
+        ScopedValue.where(Kernels.TRIED, kernels(Set.of(FastPath.FUSED_NORMS, FastPath.FUSED_ADAM)))
+                .call(() -> GpuTrial.run(Device.CPU, DType.BFLOAT16)).results()
+                .forEach((name, found) -> assertThat(GpuTrial.error(found, expected.results().get(name))).as(name)
+                        .isBetween(0.0, GpuTrial.NARROW_TOLERANCE / 3));
+    }
+
+    @Test
+    void aNormWithWrongNumbersIsSwitchedOff() {
+        Map<FastPath, String> off = check(FastPath.FUSED_NORMS, "rmsNorm",
+                arguments -> arguments[1] = ((Tensor) arguments[1]).mul(1.01));
+        assertThat(off).containsOnlyKeys(FastPath.FUSED_NORMS);
+        assertThat(off.get(FastPath.FUSED_NORMS)).contains("forward pass", "fp32");
+    }
+
+    @Test
+    void anOptimizerThatIgnoresClippingIsSwitchedOff() {
+        assertThat(check(FastPath.FUSED_ADAM, "adamW", arguments -> arguments[2] = 1.0))
+                .containsOnlyKeys(FastPath.FUSED_ADAM);
+    }
+
+    @Test
+    void decodingWithoutRotationIsSwitchedOff() {
+        assertThat(check(FastPath.FLASH_DECODING, "decodeAttention", arguments -> arguments[3] = Optional.empty()))
+                .containsOnlyKeys(FastPath.FLASH_DECODING);
+    }
+
+    @Test
+    void wrongPlainOpsRefuseTheDevice() {
+        GpuCheck check = new GpuCheck(Device.CPU, WIDE, paths -> broken(kernels(paths), "swiglu",
+                arguments -> arguments[0] = ((Tensor) arguments[0]).mul(Double.NaN)));
+        assertThatThrownBy(check::run).isInstanceOf(ModelException.class).hasMessageContaining("without any fast path")
+                .hasMessageContaining("differs").hasMessageContaining("set device to cpu");
+    }
+
+    @Test
+    void theResultIsStoredAndADamagedFileIsIgnored(@TempDir Path folder) throws IOException {
+        Path file = folder.resolve("checks/key");
+        assertThat(GpuCheck.read(file)).isEmpty();
+        for (Map<FastPath, String> off : List.of(Map.<FastPath, String>of(),
+                Map.of(FastPath.DECODE_GRAPHS, "step 3 differs by 9 %"))) {
+            GpuCheck.write(file, off);
+            assertThat(GpuCheck.read(file)).contains(off);
+        }
+        Files.writeString(file, "DECODE_GRAPHS step");
+        assertThat(GpuCheck.read(file)).isEmpty();
+    }
+}
