@@ -347,7 +347,7 @@ public final class RolloutEngine {
         private static final int MOST_READ_TOKENS = 32_768;
         /** Copies of the weights can use the free memory divided by this number. */
         public static final int LAYOUT_SHARE = 16;
-        private static final int GPU_LAYOUT_SHARE = 3;
+        public static final int GPU_LAYOUT_SHARE = 3;
         private static final int READ_TOKENS = 4096;
         private static final int SERVED_READ_TOKENS = 512;
 

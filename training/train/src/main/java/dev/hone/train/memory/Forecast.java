@@ -26,7 +26,7 @@ import dev.hone.train.settings.TrainMode;
  */
 public final class Forecast {
     /** Bytes per weight in NF4 with block size 64 and double quantisation, arXiv 2305.14314 §3. */
-    private static final double QUANTISED = (4 + 8.0 / 64 + 32.0 / (64 * 256)) / 8;
+    static final double QUANTISED = (4 + 8.0 / 64 + 32.0 / (64 * 256)) / 8;
 
     /** Minimum duration of an all-reduce in seconds; {@link ForecastScaling#assumptions} names the source. */
     static final double LATENCY = 40e-6;
@@ -42,7 +42,7 @@ public final class Forecast {
     private final ForecastRows rows;
     private final ParameterCount policy;
     private final Optional<ParameterCount> reward;
-    private final Optional<Heads> heads;
+    private final Optional<ForecastHeads> heads;
     private final ParameterCount speaking;
     private final Optional<ParameterCount> judge;
     private final boolean whole;
@@ -51,6 +51,7 @@ public final class Forecast {
     private final Set<ModelRole> here;
     private final int peers;
     private final RankPart part;
+    private final ForecastCut cut;
 
     /**
      * @param speed of the device
@@ -78,7 +79,7 @@ public final class Forecast {
         this.reward = taught
                 ? reward.or(() -> Optional.of(policy).filter(itself -> whole)) // adapter off = teacher
                 : reward.map(ParameterCount::scoring);
-        this.heads = rows.judges() ? Optional.of(new Heads(policy)) : Optional.empty();
+        this.heads = rows.judges() ? Optional.of(new ForecastHeads(policy)) : Optional.empty();
         this.bytes = settings.computed().bytes();
         new Checks().require(settings.tensorParallelSize() <= writers(), "tensor_parallel_size",
                 settings.tensorParallelSize(), "at most " + writers() + " for this model and method",
@@ -87,6 +88,8 @@ public final class Forecast {
                 settings.maxStaleness(), "0 for this method or several devices",
                 "Background generation works only for RL methods on one device.").done();
         this.part = part();
+        this.cut = ForecastCut.of(settings, rows, layers(), settings.gradientCheckpointing() || spread(),
+                tried -> Math.max(ahead(tried).total(), behind(tried).total()) - StepMemory.PROCESS);
     }
 
     /** Maximum number of devices that can generate the same completions together. */
@@ -139,35 +142,6 @@ public final class Forecast {
     record Role(String name, ParameterCount census, boolean trains, ModelRole model) {}
 
     /**
-     * Size of the ILQL heads: two Q heads, their target copies and a V head. Each has two projections D → 2D → V or 1
-     * in float32.
-     *
-     * @param policy the model whose hidden states the heads read
-     */
-    private record Heads(ParameterCount policy) {
-        static final int BYTES = 4;
-        static final int QS = 2;
-
-        private double head(long outputs) {
-            double width = policy.load().hidden();
-            return 2 * width * (width + 1) + outputs * (2 * width + 1);
-        }
-
-        private double copies() { return QS * head(policy.vocabulary()); }
-
-        /** Number of trainable elements. */
-        double trained() { return copies() + head(1); }
-
-        /** Bytes of all weights. */
-        double weights() { return (trained() + copies()) * BYTES; }
-
-        /**
-         * Multiplications per token: one forward pass for all heads, and twice as many backward for the trainable ones.
-         */
-        double products() { return 3 * trained() + copies(); }
-    }
-
-    /**
      * Seconds of a step by phase. Matrix products run at the speed that the device reaches. Decoding is limited by
      * memory bandwidth if that is slower.
      */
@@ -200,9 +174,10 @@ public final class Forecast {
         double head = role.model() == ModelRole.POLICY || role.model() == ModelRole.REFERENCE
                 ? (double) speaking.vocabulary() * speaking.load().hidden()
                 : 0;
-        double attention = model.load().state() > 0
-                ? model.load().state()
-                : (double) model.load().layers() * model.load().hidden() * settings.maxLength();
+        double attention = model.load().state()
+                + (model.cachedPerToken() > 0 || model.load().state() == 0
+                        ? (double) model.load().layers() * model.load().hidden() * settings.maxLength()
+                        : 0);
         double part = role.name().equals(BRANCH)
                 ? settings.numValueLayersUnfrozen() / (double) model.load().layers()
                 : 1;
@@ -216,9 +191,9 @@ public final class Forecast {
         return own().filter(Role::trains).mapToDouble(role -> {
             // Share of the weights for which backward computes a second product, next to the input's gradient.
             double share = !whole ? 0.5 : role.name().equals(POLICY) ? layers() / (double) policy.load().layers() : 1;
-            double again = again() ? Math.min(1, 2 * share) : 0;
+            double again = Math.min(1, 2 * share) * Math.min(1, cut.recomputed() / Math.max(1.0, layers()));
             return (1 + 2 * share + again) * forward(role);
-        }).sum() + 2 * tokens(peers) * heads.map(Heads::products).orElse(0.0) / speed.reached();
+        }).sum() + 2 * tokens(peers) * heads.map(ForecastHeads::products).orElse(0.0) / speed.reached();
     }
 
     /**
@@ -302,31 +277,31 @@ public final class Forecast {
 
     private List<Moment> steps() {
         List<Moment> moments = new ArrayList<>();
-        if (own().anyMatch(Role::trains)) { moments.addAll(List.of(ahead(), behind())); }
+        if (own().anyMatch(Role::trains)) { moments.addAll(List.of(ahead(cut), behind(cut))); }
         if (rows.online()) { moments.add(writing()); }
         return moments;
     }
 
-    private Moment ahead() {
+    private Moment ahead(ForecastCut cut) {
         List<Part> parts = resident();
-        if (several()) { parts.addAll(gradients(Float.BYTES)); }
+        if (several(cut)) { parts.addAll(gradients(cut, Float.BYTES)); }
         addLayer(parts);
-        long kept = batch().kept();
-        parts.add(new Part("activations of " + tokens() + " tokens", kept));
+        long kept = batch(cut).kept();
+        parts.add(new Part("activations of " + batch(cut).tokens() + " tokens", kept));
         parts.add(new Part(rows.speaks() ? "output layer: logits and their gradients" : "work space of one layer",
-                batch().ahead(head()) - kept));
+                batch(cut).ahead(head(cut)) - kept));
         parts.addAll(background());
-        return new Moment("at the end of the forward pass", ended(parts));
+        return new Moment("at the end of the forward pass", ended(parts, cut));
     }
 
-    private Moment behind() {
+    private Moment behind(ForecastCut cut) {
         List<Part> parts = resident();
-        parts.addAll(gradients(several() || settings.devices() > 1 ? Float.BYTES : bytes)); // sums are float32
+        parts.addAll(gradients(cut, several(cut) || settings.devices() > 1 ? Float.BYTES : bytes)); // sums are float32
         if (settings.devices() > 1) { parts.add(new Part("gradient buffers for communication", part.moving())); }
         addLayer(parts);
-        parts.add(new Part("work space of one layer for " + tokens() + " tokens", batch().behind()));
+        parts.add(new Part("work space of one layer for " + batch(cut).tokens() + " tokens", batch(cut).behind()));
         parts.addAll(background());
-        return new Moment("during the backward pass", ended(parts));
+        return new Moment("during the backward pass", ended(parts, cut));
     }
 
     /** Before the first step: each device loads a quantised base model completely. */
@@ -334,7 +309,7 @@ public final class Forecast {
         List<Part> parts = resident();
         parts.add(new Part("weights gathered from other devices",
                 roles().stream().filter(Role::trains).mapToDouble(this::elsewhere).sum()));
-        return new Moment("before the first step, during quantisation", ended(parts));
+        return new Moment("before the first step, during quantisation", ended(parts, cut));
     }
 
     /** Adds the current layer, if its matrices are on other devices. */
@@ -346,14 +321,16 @@ public final class Forecast {
 
     private Moment writing() {
         List<Part> parts = resident();
-        parts.addAll(generation(rows.masked() ? 2 : 1, EngineLimits.LAYOUT_SHARE)); // the mask reads the same tokens
-        return new Moment("while completions are generated", ended(parts));
+        parts.addAll(generation(rows.masked() ? 2 : 1, layoutShare())); // the mask reads the same tokens
+        return new Moment("while completions are generated", ended(parts, cut));
     }
+
+    private int layoutShare() { return onHost() ? EngineLimits.LAYOUT_SHARE : EngineLimits.GPU_LAYOUT_SHARE; }
 
     /** Generations in the background use memory during the whole step. */
     private List<Part> background() {
         int copies = settings.maxStaleness();
-        return copies == 0 ? List.of() : generation(copies, 2 * copies * EngineLimits.LAYOUT_SHARE);
+        return copies == 0 ? List.of() : generation(copies, 2 * copies * layoutShare());
     }
 
     /**
@@ -364,7 +341,8 @@ public final class Forecast {
      */
     private List<Part> generation(int models, int share) {
         List<Part> parts = new ArrayList<>();
-        double free = Machine.memoryAvailable() - resident().stream().mapToDouble(Part::bytes).sum();
+        double free = (onHost() ? Machine.memoryAvailable() : settings.device().memory())
+                - resident().stream().mapToDouble(Part::bytes).sum();
         long slots = Math.min(answers(), EngineLimits.SLOTS);
         int longest = settings.maxLength() + virtual();
         parts.add(new Part("KV cache of " + slots + " completions",
@@ -386,8 +364,12 @@ public final class Forecast {
      * is estimated from the memory that is free on this machine now, minus the resident parts.
      */
     private double layout(double most) {
-        boolean copied = onHost() && settings.computed() == DType.BFLOAT16;
+        boolean copied = settings.computed() == DType.BFLOAT16;
         boolean codes = settings.trainMode() == TrainMode.QLORA && settings.tensorParallelSize() == 1;
+        if (!onHost()) { // a GPU copies only quantised matrices
+            double dequantised = (double) policy.projected() * bytes;
+            return copied && codes && dequantised <= most ? dequantised : 0;
+        }
         double dense = codes ? 0 : written() * policy.projected();
         double all = (dense + (double) policy.vocabulary() * policy.load().hidden()) * bytes;
         return copied && all <= most ? all : 0;
@@ -398,14 +380,14 @@ public final class Forecast {
      */
     private boolean onHost() { return settings.device() == ForecastSettings.DeviceKind.CPU; }
 
-    private List<Part> ended(List<Part> parts) {
+    private List<Part> ended(List<Part> parts, ForecastCut cut) {
         parts.add(new Part("process: Java, libraries, kernels", StepMemory.PROCESS));
         if (!onHost() || part.returns()) { return parts; }
         long start = whole
                 ? own().filter(Role::trains)
                         .mapToLong(role -> StepMemory.start((long) trained(role), bytes)).sum()
                 : 0;
-        parts.add(new Part("process: memory fragmentation", batch().gaps(start)));
+        parts.add(new Part("process: memory fragmentation", batch(cut).gaps(start)));
         return parts;
     }
 
@@ -429,7 +411,7 @@ public final class Forecast {
         }
         if (heads.isPresent()) {
             double weights = heads.get().weights();
-            double optimizer = heads.get().trained() * momentBytes();
+            double optimizer = heads.get().trained() * stateBytes(OptimizerKind.of(settings.optim()), Float.BYTES);
             parts.add(new Part(HEADS + ": weights and target copies", weights));
             parts.add(new Part(HEADS + ": optimizer", optimizer));
             copied += weights + optimizer;
@@ -477,9 +459,6 @@ public final class Forecast {
     /** Whether layer matrices are sharded over the devices that compute with them. */
     private boolean spread() { return peers > 1 && settings.sharding() == Sharding.ZERO3; }
 
-    /** Whether backward recomputes layers, which sharded matrices always require. */
-    private boolean again() { return settings.gradientCheckpointing() || spread(); }
-
     /** The part of the device with the highest load among the devices that train the same models. */
     private RankPart part() {
         List<ParameterCount> trained = own().filter(Role::trains).map(Role::census).toList();
@@ -516,21 +495,21 @@ public final class Forecast {
 
     private int virtual() { return settings.trainMode().virtual() ? settings.numVirtualTokens() : 0; }
 
-    private List<Part> gradients(int wide) {
+    private List<Part> gradients(ForecastCut cut, int wide) {
         List<Part> parts = new ArrayList<>();
-        double kept = part.kept(several());
+        double kept = part.kept(several(cut));
         own().filter(Role::trains)
                 .forEach(role -> parts.add(new Part(role.name() + ": gradients", trained(role) * wide * kept)));
-        heads.ifPresent(each -> parts.add(new Part(HEADS + ": gradients", each.trained() * Heads.BYTES)));
+        heads.ifPresent(each -> parts.add(new Part(HEADS + ": gradients", each.trained() * ForecastHeads.BYTES)));
         return parts;
     }
 
     /** Bytes of moments and master weight per trainable element. */
-    private double state() { return (bytes == 2 ? 4 : 0) + momentBytes(); }
+    private double state() { return stateBytes(OptimizerKind.of(settings.optim()), bytes); }
 
-    /** Bytes of the moments per trainable element. */
-    private double momentBytes() {
-        return switch (OptimizerKind.of(settings.optim())) {
+    /** @param bytes per weight */
+    static double stateBytes(OptimizerKind optimizer, int bytes) {
+        return (bytes == 2 ? Float.BYTES : 0) + switch (optimizer) {
             case ADAMW, ADAM -> 8;
             case ADAMW_8BIT -> 2.04;
             case SCHEDULE_FREE_ADAMW -> 8;
@@ -540,13 +519,10 @@ public final class Forecast {
     }
 
     /** Whether a step has several micro-batches, whose gradients are summed in float32. */
-    private boolean several() { return rows.together(settings.microbatchTokens()) < rows.rows(); }
+    private boolean several(ForecastCut cut) { return cut.rows() < rows.rows(); }
 
-    private long tokens() { return rows.together(settings.microbatchTokens()) * rows.row(); }
-
-    private Batch batch() {
-        return new Batch(models(), tokens(),
-                new Keeping(again() ? Integer.MAX_VALUE : 0, false, false));
+    private Batch batch(ForecastCut cut) {
+        return new Batch(models(), cut.rows() * rows.row(), new Keeping(cut.recomputed(), false, false));
     }
 
     /** The models whose activations are on the tape together. */
@@ -560,7 +536,7 @@ public final class Forecast {
                         drops, settings.trainMode() == TrainMode.QLORA)
                 : StepMemory.Adapting.NONE;
         return new StepMemory(census.load(), adapterMemory, bytes,
-                new StepMemory.Sequences(settings.maxLength(), true, virtual()),
+                new StepMemory.Sequences(settings.maxLength(), true, virtual(), !onHost()),
                 switch (role.name()) {
                     case POLICY -> policy.load().layers() - layers();
                     case BRANCH -> policy.load().layers() - settings.numValueLayersUnfrozen();
@@ -568,12 +544,14 @@ public final class Forecast {
                 });
     }
 
-    private long head() {
+    private long head(ForecastCut cut) {
         if (!rows.speaks() || !isHere(roles().getFirst())) { return 0; }
         boolean trains = whole && (settings.numLayersUnfrozen() < 0 || policy.head() > 0); // tied = the embedding
         StepMemory.Table speaking = new StepMemory.Table(policy.vocabulary(), policy.load().hidden(), bytes, trains,
-                several(), onHost(), TokenHead.chunkBytes(Device.CPU));
-        return StepMemory.head(rows.together(settings.microbatchTokens()) * rows.read(),
-                StepMemory.Table.of(speaking, 1 + heads.map(each -> Heads.QS).orElse(0)));
+                several(cut), onHost(), onHost()
+                        ? TokenHead.chunkBytes(Device.CPU)
+                        : TokenHead.chunkBytes((long) settings.device().memory()));
+        return StepMemory.head(cut.rows() * rows.read(),
+                StepMemory.Table.of(speaking, 1 + heads.map(each -> ForecastHeads.QS).orElse(0)));
     }
 }

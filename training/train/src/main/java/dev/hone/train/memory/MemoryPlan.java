@@ -6,6 +6,7 @@ import dev.hone.model.adapter.LoraSpec;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.backbone.TokenHead;
+import dev.hone.model.hub.GpuWeights;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Machine;
 import dev.hone.tensor.Tensor;
@@ -31,6 +32,10 @@ public record MemoryPlan(int microbatchTokens, int stepTokens, int checkpointedL
     private static final int SMALLEST = 512;
     private static final int ROUNDING = 64;
     private static final double SHARE = 0.7;
+    /** A GPU has no other users, so its reserve only covers the allocator's fragmentation and errors of the estimate. */
+    static final double GPU_SHARE = 0.87;
+    /** A run is refused only if the estimate exceeds the free memory by more than its error. */
+    private static final double ERROR = 1.1;
 
     /**
      * The limits for a micro-batch.
@@ -86,7 +91,12 @@ public record MemoryPlan(int microbatchTokens, int stepTokens, int checkpointedL
                 : Math.max(cut.longestRow(), step.fitting(available));
         int tokens = cut.tokens(wanted);
         int again = step.again(available, tokens);
-        return new MemoryPlan(wanted, tokens, again, fixed, step.bytes(tokens, again));
+        MemoryPlan plan = new MemoryPlan(wanted, tokens, again, fixed, step.bytes(tokens, again));
+        if (device.kind() == Device.Kind.CUDA && plan.stepBytes > ERROR * free / cut.ranks().gpuSharers()) {
+            throw GpuWeights.refusal("in addition to weights and optimizer, a micro-batch of " + tokens + " tokens needs",
+                    plan.stepBytes, device, free, free + fixed, step.remedy(tokens, again));
+        }
+        return plan;
     }
 
     /**
@@ -95,7 +105,7 @@ public record MemoryPlan(int microbatchTokens, int stepTokens, int checkpointedL
      * @param ranks that share the GPU
      */
     static long onGpu(long free, long fixed, int ranks) {
-        return (long) (SHARE * (free / (double) ranks + fixed)) - fixed;
+        return (long) (GPU_SHARE * (free / (double) ranks + fixed)) - fixed;
     }
 
     /** Estimates a step of a model with its critics. */
@@ -141,7 +151,8 @@ public record MemoryPlan(int microbatchTokens, int stepTokens, int checkpointedL
                     .orElse(StepMemory.Adapting.NONE);
             int before = Adapter.of(model).map(Adapter::virtualTokens).orElse(0);
             return new StepMemory(load, adapterMemory, bytes,
-                    new StepMemory.Sequences(cut.longestSequence(), false, before), frozen);
+                    new StepMemory.Sequences(cut.longestSequence(), false, before, !model.backbone().device().isCpu()),
+                    frozen);
         }
 
         private long head(long tokens, boolean several) {
@@ -163,7 +174,7 @@ public record MemoryPlan(int microbatchTokens, int stepTokens, int checkpointedL
                     : policy.trainableParameters().stream().map(Parameter::value)
                             .mapToLong(value -> StepMemory.start(value.count(), value.dtype().bytes())).sum();
             double kept = part.kept(several);
-            return (part.returns() ? 0 : batch.gaps(start)) + layer()
+            return (part.returns() || !policy.backbone().device().isCpu() ? 0 : batch.gaps(start)) + layer()
                     + Math.max((several ? (long) (kept * gradients(true)) : 0) + batch.ahead(head(own, several)),
                             (long) (kept * gradients(several || cut.ranks().size() > 1)) + part.moving()
                                     + batch.behind());
@@ -196,6 +207,19 @@ public record MemoryPlan(int microbatchTokens, int stepTokens, int checkpointedL
             int tokens = StepMemory.mostTokens(policy.backbone().device()) * settings.contextParallelSize();
             while (tokens > SMALLEST && bytes(cut.tokens(tokens), 0) > available) { tokens -= ROUNDING; }
             return tokens;
+        }
+
+        /** The changes that can make a step smaller. */
+        String remedy(int tokens, int again) {
+            List<String> changes = new ArrayList<>();
+            if (again < policy.backbone().load().layers() - models.getFirst().frozen()) {
+                changes.add("gradient_checkpointing on");
+            }
+            changes.add(tokens > Math.max(SMALLEST, cut.longestRow()) ? "a smaller microbatch_tokens" : "a smaller max_length");
+            changes.add(policy.adapter().isEmpty()
+                    ? "train_mode lora, optim adamw_8bit or optim_offload true"
+                    : policy.quantised().isEmpty() ? "train_mode qlora" : "a smaller model");
+            return "Try " + String.join(", ", changes);
         }
 
         /** The minimum number of layers to recompute. */

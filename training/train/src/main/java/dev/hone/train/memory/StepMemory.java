@@ -23,7 +23,7 @@ record StepMemory(TokenCost load, Adapting adapter, int bytes, Sequences sequenc
      */
     static final int MOST_TOKENS = 4096;
     /** Maximum on a GPU, which needs larger products for full utilisation. */
-    private static final int MOST_TOKENS_ON_GPU = 16_384;
+    static final int MOST_TOKENS_ON_GPU = 16_384;
     /** Memory of a process after loading a model and some steps: Java's heap and code, libraries, compiled kernels. */
     static final long PROCESS = 420_000_000;
     /**
@@ -63,8 +63,9 @@ record StepMemory(TokenCost load, Adapting adapter, int bytes, Sequences sequenc
      * @param longest tokens of the longest sequence, which determine the size of the stored attention weights
      * @param uniform whether all sequences have this length; otherwise it is the maximum
      * @param virtual learned tokens before each sequence; the keys and values of a prefix count the same
+     * @param fused whether attention stores its rotated inputs instead of its weights, as on a GPU
      */
-    record Sequences(int longest, boolean uniform, int virtual) {
+    record Sequences(int longest, boolean uniform, int virtual, boolean fused) {
         /** Tokens that pass through the layers, including virtual ones. */
         long through(long tokens) { return tokens + Math.ceilDiv(tokens, Math.max(1, longest)) * virtual; }
 
@@ -139,8 +140,11 @@ record StepMemory(TokenCost load, Adapting adapter, int bytes, Sequences sequenc
         return (load.activations() + adapter.kept() / load.layers()) * bytes * through + scores(through) * bytes;
     }
 
-    /** Attention weights that a layer stores. */
+    /** Elements that the attention of a layer stores. */
     private long scores(long through) {
+        if (sequences.fused()) { // queries, keys and values: the activations besides the feed-forward and four rows
+            return load.heads() == 0 ? 0 : Math.max(0, load.activations() - load.inner() - 4L * load.hidden()) * through;
+        }
         long all = load.scores(sequences.length()) * through / sequences.length();
         return all <= TokenCost.mostScores() ? all : sequences.uniform() ? 0 : TokenCost.mostScores();
     }

@@ -3,6 +3,8 @@ package dev.hone.train.online.step;
 import module java.base;
 import dev.hone.model.ModelException;
 import dev.hone.tensor.DType;
+import dev.hone.tensor.Device;
+import dev.hone.tensor.Gpu;
 import dev.hone.train.data.Batch;
 import dev.hone.train.loop.StepCallback;
 import dev.hone.train.loop.TrainStep;
@@ -20,18 +22,23 @@ public final class LogProbCheck implements StepCallback {
 
     private final double bound;
     private final boolean sameReference;
+    private final boolean compares;
 
     /**
      * @param dtype determines the largest allowed mean |Δ log π|, in nats
      * @param sameReference whether the reference, if there is one, is the initial policy
      */
-    public LogProbCheck(DType dtype, boolean sameReference) {
+    public LogProbCheck(DType dtype, boolean sameReference) { this(dtype, sameReference, Device.CPU); }
+
+    /** @param device of the policy; the check is off if Hone does not {@linkplain Gpu#compares compare} its numbers */
+    public LogProbCheck(DType dtype, boolean sameReference, Device device) {
+        this.compares = Gpu.compares(device);
         this.bound = dtype == DType.FLOAT32 || dtype == DType.FLOAT64 ? WIDE : NARROW;
         this.sameReference = sameReference;
     }
 
     @Override public TrainStep.Result after(Batch batch, long step, TrainStep.Result result) {
-        if (step == 0) {
+        if (step == 0 && compares) {
             Map<String, Double> metrics = new HashMap<>(batch.metrics());
             metrics.putAll(result.metrics().reported());
             require("the sampler's log-probs differ from the trainer's by %.3g nats per token",
