@@ -58,9 +58,9 @@ record DoraMagnitude(List<Parameter> magnitudes, Tensor squares) implements Auto
             }
             return all.clampMin(0).sqrt();
         });
-        Tensor inverses = Scope.tidy(() -> Tensors.full(1, wide).to(norms.device()).div(norms));
+        Tensor inverses = Scope.tidy(() -> Tensors.zerosLike(norms).add(1).div(norms));
         Tensor m = Scope.tidy(() -> {
-            Tensor all = Tensors.full(1, wide, squares.shape()).to(norms.device());
+            Tensor all = Tensors.zerosLike(squares).add(1);
             each(factors, (part, magnitude) -> all.narrow(0, part.start(), part.outputs())
                     .copyFrom(magnitude.value().mul(inverses.narrow(0, part.start(), part.outputs()))));
             return all.to(dtype);

@@ -38,6 +38,7 @@ public abstract sealed class Backbone implements AutoCloseable permits Decoder, 
 
     /** Requests every parameter from the source. The caller then finishes the source. */
     Backbone(HubConfig config, Families.Family family, ParameterSource source, DType dtype, Device device) {
+        GpuCheck.require(device);
         TensorNames names = family.names();
         this.config = config;
         this.spec = family.spec().apply(config);
@@ -97,7 +98,7 @@ public abstract sealed class Backbone implements AutoCloseable permits Decoder, 
     final Tensor placed(Tape tape, Tensor tokens, Tensor at) {
         return positions.map(table -> tape.add(tokens, table.rows(tape, spec.embedding().firstPosition() == 0
                 ? at
-                : at.add(Tensors.of(new long[]{spec.embedding().firstPosition()}).to(device))))).orElse(tokens);
+                : at.add(Tensors.of(new long[]{spec.embedding().firstPosition()}).squeeze(0))))).orElse(tokens);
     }
 
     /** The maximum number of ranks that can share the tokens of a row in one pass. */

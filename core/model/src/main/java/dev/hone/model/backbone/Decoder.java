@@ -403,12 +403,12 @@ public final class Decoder extends Backbone implements Model {
 
     /** Reads one more token for every live slot and returns the hidden states, [live, D]. */
     public Tensor decode(int[] tokens, DecodeCache cache) {
-        return new CacheReader(this).decode(tokens, cache, width(), hidden -> hidden);
+        return new CacheReader(this).decode(tokens, cache, CacheReader.Output.HIDDEN);
     }
 
     /** As {@link #decode}, followed by the head. Returns the scores of the next tokens, [live, V]. */
     public Tensor decodeLogits(int[] tokens, DecodeCache cache) {
-        return new CacheReader(this).decode(tokens, cache, vocabulary(), head()::logits);
+        return new CacheReader(this).decode(tokens, cache, CacheReader.Output.LOGITS);
     }
 
     /** All projections, including the head. */

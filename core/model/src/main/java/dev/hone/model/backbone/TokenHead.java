@@ -12,6 +12,7 @@ import dev.hone.tensor.RandomKey;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
+import dev.hone.tensor.TokenStatistic;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.collective.Collective;
@@ -65,7 +66,7 @@ public final class TokenHead {
     @FunctionalInterface
     public interface ChunkLoss {
         /**
-         * @param scores the scores of a chunk, [R, V], with their log-probabilities
+         * @param scores the scores of a chunk, [R, V], with their log-probabilities and {@link TokenStatistic#LOGGED}
          * @param first the index of the chunk's first token among all tokens with a loss
          * @return the gradient for the scores, [R, V], which may reuse their memory. It is ignored if the tape does not
          *     record
@@ -98,7 +99,7 @@ public final class TokenHead {
             next = first + count;
             if (!own.has(first)) { continue; }
             try (Scope scope = Scope.open()) {
-                Chunk chunk = chunk(hidden, rows, first, count, seed, Reading.PLAIN);
+                Chunk chunk = chunk(hidden, rows, first, count, seed, Reading.PLAIN.only(TokenStatistic.LOGGED));
                 Tensor byScores = loss.of(chunk.scores(), first);
                 if (tape.isRecording()) { give(gradient, rows, first, chunk, byScores, 1); }
             }
@@ -108,7 +109,7 @@ public final class TokenHead {
 
     /** The log-probabilities of {@link #readings}, [P] float32. */
     public Tensor logProbs(Tape tape, Tensor hidden, TokenBatch rows) {
-        return readings(tape, hidden, rows).logProbs();
+        return readings(tape, hidden, rows, Reading.PLAIN.only(Set.of())).logProbs();
     }
 
     /**
@@ -128,9 +129,22 @@ public final class TokenHead {
      * @param temperature the sampling temperature, above 0, which divides the scores
      * @param entropy whether the entropy is differentiable, in addition to the log-probabilities
      * @param support the tokens that could be sampled, for each token with a loss; empty if all tokens could be
+     * @param statistics the optional statistics that the caller reads; the others may be NaN
      */
-    public record Reading(double temperature, boolean entropy, Optional<FusedCrossEntropy.Support> support) {
+    public record Reading(double temperature, boolean entropy, Optional<FusedCrossEntropy.Support> support,
+            Set<TokenStatistic> statistics) {
         static final Reading PLAIN = new Reading(1, false);
+
+        public Reading(double temperature, boolean entropy, Optional<FusedCrossEntropy.Support> support) {
+            this(temperature, entropy, support, TokenStatistic.ALL);
+        }
+
+        /** The same options with fewer statistics. A differentiable entropy is always computed. */
+        public Reading only(Set<TokenStatistic> wanted) {
+            Set<TokenStatistic> all = new HashSet<>(wanted);
+            if (entropy) { all.add(TokenStatistic.ENTROPY); }
+            return new Reading(temperature, entropy, support, all);
+        }
 
         public Reading(double temperature, boolean entropy) { this(temperature, entropy, Optional.empty()); }
     }
@@ -239,7 +253,7 @@ public final class TokenHead {
      * @return [P] float32
      */
     public Tensor compared(Tape tape, Tensor hidden, TokenBatch rows, double temperature, Comparison comparison) {
-        Reading reading = new Reading(temperature, false);
+        Reading reading = new Reading(temperature, false).only(Set.of());
         OptionalLong seed = seed(tape);
         Part own = Part.of(rows, tape.context());
         List<Tensor> parts = new ArrayList<>(List.of(Tensors.zeros(DType.FLOAT32, hidden.device(), 0)));
@@ -313,8 +327,8 @@ public final class TokenHead {
         Optional<Tensor> slope = slope(scores, reading.temperature());
         Tensor targets = rows.targets().narrow(0, first, count);
         return new Chunk(chunk, pass, slope, reading.support()
-                .map(all -> FusedCrossEntropy.within(scores, targets, all.from(first)))
-                .orElseGet(() -> new FusedCrossEntropy(scores, targets)));
+                .map(all -> FusedCrossEntropy.within(scores, targets, all.from(first), reading.statistics()))
+                .orElseGet(() -> new FusedCrossEntropy(scores, targets, reading.statistics())));
     }
 
     private OptionalLong seed(Tape tape) {
@@ -339,8 +353,8 @@ public final class TokenHead {
                 : CHUNK;
     }
 
-    /** @param memory of a GPU in bytes */
-    static long chunkBytes(long memory) { return Math.max(CHUNK, memory / GPU_SHARE); }
+    /** As {@link #chunkBytes(Device)}, for a GPU with this many bytes of memory. */
+    public static long chunkBytes(long memory) { return Math.max(CHUNK, memory / GPU_SHARE); }
 
     /** The number of rows whose scores are computed together on a CPU. */
     public static long chunkRows(long vocabulary, int bytes) { return chunkRows(vocabulary, bytes, CHUNK); }

@@ -112,7 +112,7 @@ public record QHead(Linear dense, Linear output) {
         Tensor inner = inner(x);
         Tensor scores = output.affine(inner);
         Tensor targets = targets(rows, first);
-        return new Chunk(x, inner, new FusedCrossEntropy(scores, targets), at(scores, targets));
+        return new Chunk(x, inner, new FusedCrossEntropy(scores, targets, Set.of()), at(scores, targets));
     }
 
     private Tensor inner(Tensor x) { return dense.affine(x).clampMin(0); }

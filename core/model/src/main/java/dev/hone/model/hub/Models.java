@@ -53,6 +53,7 @@ public final class Models {
     /** Like {@link #decoder(Path, DType, Device)}, with quantised layer matrices. */
     public static Decoder decoder(Path folder, DType dtype, Device device, Quantisation quantisation) {
         ScoreConfig.requireNone(folder);
+        GpuWeights.require(folder, dtype, device, quantisation);
         return AdapterFolder.isAdapter(folder)
                 ? with(restored(Decoder.load(AdapterFolder.baseFolder(folder), dtype, device, quantisation), folder),
                         folder)
@@ -65,6 +66,7 @@ public final class Models {
      * @throws ModelException like {@link #decoder(Path, DType, Device)}
      */
     public static RewardModel reward(Path folder, DType dtype, Device device) {
+        GpuWeights.require(folder, dtype, device, Quantisation.NONE);
         return AdapterFolder.isAdapter(folder)
                 ? reward(folder, AdapterFolder.baseFolder(folder), dtype, device)
                 : RewardModel.load(folder, dtype, device);

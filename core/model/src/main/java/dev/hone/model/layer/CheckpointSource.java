@@ -122,6 +122,9 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
         return ScopedValue.where(LEFT, left).call(open::get);
     }
 
+    /** Whether models are being opened by {@link #leaving}. */
+    public static boolean isLeaving() { return LEFT.isBound(); }
+
     @Override public Parameter make(List<Part> parts, Start start) { return make(parts, dtype); }
 
     public Parameter make(List<Part> parts, DType type) {
