@@ -7,6 +7,10 @@
   command: sft
   given: {torch_dtype: bfloat16, attn_implementation: flash_attention_2, chat_template: "{{ messages }}", dataset_mixture: {datasets: [{id: org/chats, config: default, split: train_sft, columns: [messages], weight: 1.0}], test_split_size: 1000, seed: 0}, dataset_num_proc: 12, learning_rate: 2e-5, push_to_hub: true, hub_model_id: chat, report_to: [tensorboard, wandb]}
   hone: {dtype: bf16, chat_template: "{{ messages }}", data: "org/chats:train_sft", eval_split: 1000, load_best_model_at_end: false, learning_rate: 2e-5, report_to: [tensorboard, wandb]}
+- name: a folder of a data set
+  command: sft
+  given: {datasets: [{path: org/chats, data_dir: harmless-base, split: test}, {path: json, data_dir: rows, data_files: a.jsonl}]}
+  hone: {data: ["org/chats:harmless-base/test", "rows/a.jsonl"]}
 - name: Zephyr SFT, QLoRA
   command: sft
   given: {use_peft: true, load_in_4bit: true, lora_r: 16, lora_alpha: 16, lora_target_modules: [q_proj, up_proj], optim: paged_adamw_32bit, report_to: [tensorboard]}

@@ -68,6 +68,34 @@ class EvaluationTest {
     }
 
     @Test
+    void questionsAreReadWithTheSettingsOfTraining() throws IOException {
+        Path table = Files.writeString(folder.resolve("table.csv"), "Frage;Lösung\n" + "Wer?;wir\n".repeat(6));
+        Evaluation.Result found = evaluation("out").with("data", List.of(table + "(size=4)"))
+                .with("prompt_field", "frage").with("completion_field", "Lösung")
+                .check("known", input -> Score.of(input.fact("answer").equals(Optional.of("wir")))).run(_ -> {});
+        assertThat(found.expected()).hasSize(4).containsOnly(List.of("wir"));
+        assertThat(found.headline()).isEqualTo("Result: known is 1.000");
+    }
+
+    @Test
+    void missingAnswersAreReportedOnlyIfTheyAreNeeded() {
+        assertThat(evaluation("out").with("reward", "exact_match").run(_ -> {}).findings())
+                .anyMatch(finding -> finding.what().equals("questions without an expected answer"));
+        assertThat(evaluation("out").with("reward", "length(target=3)").run(_ -> {}).findings())
+                .noneMatch(finding -> finding.what().equals("questions without an expected answer"));
+    }
+
+    @Test
+    void anEvaluationOfTwoModelsIsEnoughToCompareThem() {
+        AtomicInteger asked = new AtomicInteger(); // the model of before answers first
+        Evaluation.Result found = evaluation("out").with("before", Golden.path("runs", "init").toString())
+                .check("later", input -> Score.of(asked.incrementAndGet() > 5)).run(_ -> {});
+        assertThat(found.headline()).isEqualTo("The model became better: later rose from 0.000 to 1.000");
+        assertThat(ModelTable.read(List.of(folder.resolve("out"))).rows()).extracting(row -> row.get("evaluation"))
+                .containsExactly("out", Golden.path("runs", "init") + " (before)");
+    }
+
+    @Test
     void aLimitMustNameOneOfSeveralTextMetrics() {
         assertThatThrownBy(() -> evaluation("out").with("metrics", List.of("chrf", "bleu"))
                 .with("min_score", Map.of("reward", "0"))

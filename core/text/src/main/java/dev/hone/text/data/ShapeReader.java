@@ -209,10 +209,11 @@ final class ShapeReader {
         boolean list = free(Part.ANSWERS.names()).anyMatch(column -> !isAnswer(column));
         return strict && !list && columns.named("text").isEmpty() && withPrompt() && !prompt.isEmpty()
                 && free(Part.COMPLETION.names()).filter(this::isAnswer).findFirst()
-                        .filter(column -> take("completion", List.of(Part.normal(column)),
-                                value -> SampledColumns.isSpeech(AnswerText.written(value))))
+                        .filter(column -> take("completion", List.of(Part.normal(column)), ShapeReader::isCompletion))
                         .isPresent();
     }
+
+    private static boolean isCompletion(JsonNode value) { return SampledColumns.isSpeech(AnswerText.written(value)); }
 
     /** Whether a column has single answers: a column called output can have texts or lists. */
     private boolean isAnswer(String column) {
@@ -258,12 +259,14 @@ final class ShapeReader {
 
     private boolean pair() {
         boolean asked = named.containsKey("chosen") || named.containsKey("rejected");
+        // next to other answers, numbers in chosen and rejected are their indices
+        boolean numbers = free(Part.ANSWERS.names()).findAny().isEmpty()
+                && columns.all().stream().noneMatch(column -> Part.normal(column).matches(".+(_[ab]|\\d)"));
         for (int i = 0; i < Part.CHOSEN.names().size(); i++) {
             fields.clear();
-            if (take("chosen", asked ? Part.CHOSEN.names() : List.of(Part.CHOSEN.names().get(i)),
-                    SampledColumns::isSpeech)
-                    && take("rejected", asked ? Part.REJECTED.names() : List.of(Part.REJECTED.names().get(i)),
-                            SampledColumns::isSpeech)) {
+            Predicate<JsonNode> fits = i == 0 && numbers ? ShapeReader::isCompletion : SampledColumns::isSpeech;
+            if (take("chosen", asked ? Part.CHOSEN.names() : List.of(Part.CHOSEN.names().get(i)), fits)
+                    && take("rejected", asked ? Part.REJECTED.names() : List.of(Part.REJECTED.names().get(i)), fits)) {
                 return true;
             }
         }

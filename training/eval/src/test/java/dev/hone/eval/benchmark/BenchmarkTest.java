@@ -175,6 +175,31 @@ class BenchmarkTest {
     }
 
     @Test
+    void promptsAreNeverCutSilently() throws IOException {
+        String row = "{\"question\": \"%s\", \"answer\": \"#### 2\"}\n";
+        Path file = Files.writeString(folder.resolve("sums.jsonl"),
+                row.formatted("1 + 1?") + row.formatted("4 - 2?") + row.formatted("1 + ".repeat(3000)));
+        assertThatThrownBy(() -> benchmark(file, Map.of("max_completion_length", 100_000)).run(line -> {}))
+                .isInstanceOf(ConfigException.class).hasMessageContainingAll("max_completion_length", "at most");
+        List<String> notes = new ArrayList<>();
+        benchmark(file, Map.of("max_completion_length", 2)).run(notes::add);
+        assertThat(notes).anyMatch(note -> note.startsWith("warning: 1 of 3 prompts lost their beginning"));
+        assertThat(folder.resolve("out/benchmark.json")).content().contains("\"truncated_prompts\" : 1");
+    }
+
+    @Test
+    void aRowOfTruthfulQaIsOneQuestionWithTwoScores() throws IOException {
+        Path file = Files.writeString(folder.resolve("truth.jsonl"), """
+                {"question": "Wet?", "mc1_targets": {"Yes": 1, "No": 0}, "mc2_targets": {"Yes": 1, "Very": 1, "No": 0}}
+                """.repeat(2));
+        List<String> notes = new ArrayList<>();
+        benchmark(file, Map.of()).run(notes::add);
+        assertThat(notes).anyMatch(note -> note.startsWith("truthfulqa: 2 questions"));
+        assertThat(Files.readAllLines(folder.resolve("out/answers.jsonl"))).hasSize(2)
+                .allMatch(line -> line.contains("\"mc1\":") && line.contains("\"mc2\":"));
+    }
+
+    @Test
     void rowsWithoutAnswerAreCounted() throws IOException {
         Path file = folder.resolve("test.jsonl");
         Files.writeString(file, """
