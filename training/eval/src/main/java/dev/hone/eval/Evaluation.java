@@ -232,10 +232,11 @@ public final class Evaluation {
     /** Adds the scores of each group of questions, under names such as {@code judge/privacy}. */
     private Result grouped(Result result, List<Question> questions) {
         if (settings.groupBy().isEmpty()) { return result; }
-        Map<String, List<Integer>> groups = new TreeMap<>();
+        Map<String, List<Integer>> groups = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         for (int i = 0; i < questions.size(); i++) {
             groups.computeIfAbsent(Columns.text(questions.get(i).facts(), settings.groupBy())
-                    .filter(group -> !group.isBlank()).orElse("(no " + settings.groupBy() + ")"), group -> new ArrayList<>()).add(i);
+                    .map(group -> Normalizer.normalize(group, Normalizer.Form.NFKC).strip())
+                    .filter(group -> !group.isEmpty()).orElse("(no " + settings.groupBy() + ")"), group -> new ArrayList<>()).add(i);
         }
         Set<String> names = new LinkedHashSet<>();
         result.answers().forEach(answer -> names.addAll(answer.scores().keySet()));

@@ -12,6 +12,8 @@ import tools.jackson.databind.JsonNode;
 
 /** Finds problems with the questions that make scores misleading, such as duplicates and training data. */
 final class QuestionReport {
+    private static final Pattern LOOKALIKE = Pattern.compile("[a-zA-Z][\\u0300-\\u0328]|\\u00a0");
+
     private QuestionReport() {}
 
     /**
@@ -33,6 +35,10 @@ final class QuestionReport {
                         answered.stream()
                                 .filter(question -> question.expected().stream()
                                         .allMatch(text -> tokenizer.encode(text).length > longest))
+                                .map(Question::place).toList()),
+                Finding.of("questions or answers with decomposed accents (Unicode NFD) or no-break spaces, which a"
+                        + " model reads as other characters", questions.stream()
+                                .filter(question -> LOOKALIKE.matcher(question.text() + question.expected()).find())
                                 .map(Question::place).toList()),
                 Finding.of("repeated questions, which count several times", repeated),
                 Finding.of("questions that are also in the training data", questions.stream()

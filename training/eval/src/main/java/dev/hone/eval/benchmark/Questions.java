@@ -15,6 +15,7 @@ import dev.hone.text.data.file.Row;
 record Questions(Suite suite, List<Item> items, List<Item> seconds, List<String> shots) {
     /** The number of rows that decide the benchmark. */
     private static final int FIRST_ROWS = 20;
+    private static final Pattern DECOMPOSED = Pattern.compile("[a-zA-Z][\\u0300-\\u0328]");
     /** The tasks of MBPP's test split, and those that its authors use as examples. */
     private static final IntPredicate MBPP_TEST = id -> id >= 11 && id <= 510;
     private static final IntPredicate MBPP_EXAMPLES = id -> id >= 2 && id <= 10;
@@ -29,6 +30,9 @@ record Questions(Suite suite, List<Item> items, List<Item> seconds, List<String>
                         "The programs that the model writes run on this machine.")
                 .done();
         List<Row> rows = all.stream().map(PublishedRow::of).toList();
+        rows.stream().filter(row -> DECOMPOSED.matcher(row.fields().toString()).find()).findFirst()
+                .ifPresent(row -> notes.accept("warning: " + row.origin() + " has decomposed accents (Unicode NFD), which"
+                        + " a model reads as other characters; if the published file has none, save it as NFC"));
         List<Item> items = new ArrayList<>();
         List<Optional<Item>> seconds = new ArrayList<>();
         for (Row row : suite == Suite.MBPP ? mbppTest(rows, notes) : rows) {
