@@ -1,6 +1,7 @@
 package dev.hone.text.encode;
 
 import module java.base;
+import dev.hone.config.io.RowList;
 import dev.hone.text.DataException;
 import dev.hone.text.Message;
 import dev.hone.text.RenderedText;
@@ -30,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ExampleEncoder {
     private static final int EXAMPLES = 5;
+    /** Samples that are encoded in parallel. Only their results must fit the heap together. */
+    private static final int BLOCK = 2048;
 
     private final Tokenizer tokenizer;
     private final @Nullable ConversationRenderer renderer;
@@ -70,11 +73,20 @@ public final class ExampleEncoder {
 
     private EncodedDataset demonstrations(Dataset dataset) {
         boolean dialogues = dataset.samples().stream().anyMatch(sample -> sample.prompt() instanceof Passage.Dialogue);
-        List<Encoded> wholes = attempts(dataset, sample -> whole(sample, dialogues), problem -> true).stream()
-                .map(attempt -> attempt.row().orElseThrow()).toList();
-        List<Encoded> cut = wholes.stream().map(this::truncated).toList();
-        int[] places = IntStream.range(0, cut.size()).filter(i -> cut.get(i).trainedTokens() > 0).toArray();
-        int truncated = (int) wholes.stream().filter(whole -> whole.length() > options.maxLength()).count();
+        List<Example> examples = new RowList<>();
+        IntStream.Builder kept = IntStream.builder();
+        int[] lengths = new int[dataset.size()];
+        attempts(dataset, sample -> whole(sample, dialogues), problem -> true, (attempt, place) -> {
+            Encoded whole = attempt.row().orElseThrow();
+            lengths[place] = whole.length();
+            Encoded cut = truncated(whole);
+            if (cut.trainedTokens() > 0) {
+                examples.add(new Example(Packer.batch(List.of(cut))));
+                kept.add(place);
+            }
+        });
+        int[] places = kept.build().toArray();
+        int truncated = (int) IntStream.of(lengths).filter(length -> length > options.maxLength()).count();
         if (places.length == 0) {
             throw new DataException("none of the " + dataset.size() + " samples has a trained token with loss mode "
                     + options.loss() + " and max_length " + options.maxLength() + " (" + truncated
@@ -82,15 +94,12 @@ public final class ExampleEncoder {
                     + "): it should have a reply of the assistant within max_length. Otherwise raise max_length or"
                     + " choose another loss");
         }
-        return new EncodedDataset(
-                IntStream.of(places).mapToObj(i -> new Example(Packer.batch(List.of(cut.get(i))))).toList(), places,
-                origins(dataset, places), new EncodedDataset.Counts(dataset.size(), truncated, 0, 0,
-                        dataset.size() - places.length,
-                        wholes.stream().mapToInt(Encoded::length).toArray(), List.of()));
+        return new EncodedDataset(examples, places, origins(dataset, places), new EncodedDataset.Counts(dataset.size(),
+                truncated, 0, 0, dataset.size() - places.length, lengths, List.of()));
     }
 
     private static List<Origin> origins(Dataset dataset, int[] places) {
-        return IntStream.of(places).mapToObj(i -> dataset.samples().get(i).origin()).toList();
+        return RowList.map(RowList.part(dataset.samples(), places), Sample::origin);
     }
 
     /**
@@ -265,35 +274,50 @@ public final class ExampleEncoder {
     }
 
     private EncodedDataset labelled(Dataset dataset, DataKind kind) {
-        List<Attempt<Fitted>> attempts = attempts(dataset, sample -> fitted(sample, kind),
-                problem -> !(problem instanceof LeftOutException out) || out.tooLong && !options.skipLongRows());
-        int[] places = IntStream.range(0, attempts.size()).filter(i -> attempts.get(i).row().isPresent()).toArray();
-        List<Fitted> rows = attempts.stream().flatMap(attempt -> attempt.row().stream()).toList();
-        EncodedDataset.Counts counts = new EncodedDataset.Counts(attempts.size(),
-                (int) rows.stream().filter(Fitted::shortened).count(),
-                (int) attempts.stream().filter(a -> a.failed(e -> e instanceof LeftOutException out && out.tooLong))
-                        .count(),
-                (int) attempts.stream().filter(a -> a.failed(e -> e instanceof LeftOutException out && !out.tooLong))
-                        .count(),
-                0, new int[0], attempts.stream().flatMap(attempt -> attempt.problem().stream()).limit(EXAMPLES)
-                        .map(problem -> String.valueOf(problem.getMessage())).toList());
+        List<Example> rows = new RowList<>();
+        IntStream.Builder kept = IntStream.builder();
+        BitSet shortened = new BitSet();
+        BitSet tooLong = new BitSet();
+        List<String> problems = new ArrayList<>();
+        attempts(dataset, sample -> fitted(sample, kind),
+                problem -> !(problem instanceof LeftOutException out) || out.tooLong && !options.skipLongRows(),
+                (attempt, place) -> {
+                    if (attempt.row().isPresent()) {
+                        rows.add(attempt.row().get().example());
+                        kept.add(place);
+                        shortened.set(place, attempt.row().get().shortened());
+                    } else if (attempt.problem().orElseThrow() instanceof LeftOutException out) {
+                        tooLong.set(place, out.tooLong);
+                        if (problems.size() < EXAMPLES) { problems.add(String.valueOf(out.getMessage())); }
+                    }
+                });
+        int[] places = kept.build().toArray();
+        EncodedDataset.Counts counts = new EncodedDataset.Counts(dataset.size(), shortened.cardinality(),
+                tooLong.cardinality(), dataset.size() - places.length - tooLong.cardinality(), 0, new int[0], problems);
         if (rows.isEmpty()) {
             throw new DataException("none of the " + dataset.size() + " samples can be used: " + counts.equal()
                     + " pairs of equal answers, " + counts.tooLong() + " longer than max_length " + options.maxLength()
                     + "; the first: "
                     + String.join("", counts.problems().stream().limit(1).toList()));
         }
-        return new EncodedDataset(rows.stream().map(Fitted::example).toList(), places, origins(dataset, places),
-                counts);
+        return new EncodedDataset(rows, places, origins(dataset, places), counts);
     }
 
-    /** Encodes each sample, and throws the first problem that must end the read. */
-    private <R> List<Attempt<R>> attempts(Dataset dataset, Function<Sample, R> each, Predicate<DataException> ends) {
-        List<Attempt<R>> attempts = dataset.samples().parallelStream().map(sample -> attempt(sample, each)).toList();
-        attempts.stream().filter(attempt -> attempt.failed(ends)).findFirst().ifPresent(attempt -> {
-            throw attempt.problem().orElseThrow();
-        });
-        return attempts;
+    /**
+     * Encodes each sample, and throws the first problem that must end the read.
+     *
+     * @param results receives the result and the index of each sample, in their order
+     */
+    private <R> void attempts(Dataset dataset, Function<Sample, R> each, Predicate<DataException> ends,
+            ObjIntConsumer<Attempt<R>> results) {
+        for (int from = 0; from < dataset.size(); from += BLOCK) {
+            List<Sample> block = List.copyOf(dataset.samples().subList(from, Math.min(dataset.size(), from + BLOCK)));
+            int place = from;
+            for (Attempt<R> attempt : block.parallelStream().map(sample -> attempt(sample, each)).toList()) {
+                if (attempt.failed(ends)) { throw attempt.problem().orElseThrow(); }
+                results.accept(attempt, place++);
+            }
+        }
     }
 
     private <R> Attempt<R> attempt(Sample sample, Function<Sample, R> each) {
