@@ -1,6 +1,7 @@
 package dev.hone.train.loop;
 
 import module java.base;
+import dev.hone.config.io.RowList;
 import dev.hone.text.encode.Example;
 import dev.hone.train.data.Batch;
 import dev.hone.train.data.EpochBatches;
@@ -22,7 +23,7 @@ public record TrainingRows(JobSettings settings, List<Example> training, SampleO
     private static final int DIGESTED = 64;
 
     public TrainingRows {
-        training = List.copyOf(training);
+        training = RowList.copyOf(training);
         heldOut = List.copyOf(heldOut);
     }
 
@@ -57,7 +58,7 @@ public record TrainingRows(JobSettings settings, List<Example> training, SampleO
     }
 
     private static String digest(List<Example> rows, boolean separate) {
-        return RowsDigest.of(separate ? rows.stream().map(row -> row.shared(false)).toList() : rows);
+        return RowsDigest.of(separate ? RowList.map(rows, row -> row.shared(false)) : rows);
     }
 
     private EpochBatches batches(int microbatchTokens, RowColumns columns, long end) {

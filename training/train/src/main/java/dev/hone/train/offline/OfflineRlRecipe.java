@@ -1,6 +1,7 @@
 package dev.hone.train.offline;
 
 import module java.base;
+import dev.hone.config.io.RowList;
 import dev.hone.model.ModelException;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.head.IlqlModel;
@@ -79,7 +80,7 @@ public final class OfflineRlRecipe extends OfflineRecipe<IlqlModel> {
     }
 
     @Override public Training prepare(Run run, IlqlModel model) {
-        TrainingRows rows = rows(examples -> examples.stream().map(row -> rewarded(row, mean, deviation)).toList());
+        TrainingRows rows = rows(examples -> RowList.map(examples, row -> rewarded(row, mean, deviation)));
         StepPlan plan = run.plan(rows.size(digestsSeparate(model.policy())));
         TrainStep step = new SequenceStep<>(new IlqlInputBuilder(model, plan.options()), objective);
         return rows.trainedBy(step, plan, RowColumns.NONE,

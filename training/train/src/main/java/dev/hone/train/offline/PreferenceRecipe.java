@@ -2,6 +2,7 @@ package dev.hone.train.offline;
 
 import module java.base;
 import dev.hone.config.Checks;
+import dev.hone.config.io.RowList;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.objective.Need;
 import dev.hone.objective.Objective;
@@ -93,7 +94,7 @@ public final class PreferenceRecipe extends OfflineRecipe<Decoder> {
                     settings.data().maxLength());
         }
         return data.kind() == DataKind.PREFERENCES
-                ? examples.stream().map(pair -> pair(pair, objective.needs()).shared(shared)).toList()
+                ? RowList.map(examples, pair -> pair(pair, objective.needs()).shared(shared))
                 : examples;
     }
 

@@ -2,6 +2,7 @@ package dev.hone.train.offline;
 
 import module java.base;
 import dev.hone.config.Checks;
+import dev.hone.config.io.RowList;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.backbone.ForwardOptions;
 import dev.hone.model.head.HeadOptions;
@@ -95,7 +96,7 @@ public final class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe
 
     @Override public Training prepare(Run run, RewardModel model) {
         boolean shared = sharesPrompt(model.sharesPrefixes(run.dropout()));
-        TrainingRows rows = rows(examples -> examples.stream().map(row -> kind.row(row, shared)).toList());
+        TrainingRows rows = rows(examples -> RowList.map(examples, row -> kind.row(row, shared)));
         StepPlan plan = run.plan(rows.size(digestsSeparate(model.backbone())));
         TrainStep step = new SequenceStep<>(new ScoreInputBuilder<>(model, plan.options(), kind), objective);
         return rows.trainedBy(step, plan, RowColumns.NONE, samples(model)).endingWith(() -> quality(model));
