@@ -56,10 +56,10 @@ final class PlayedEpisode {
 
     /** @throws InterruptedException if the other episodes are cancelled */
     Episode play(EnvironmentFactory environments) throws InterruptedException {
-        begun = System.nanoTime();
         long seed = generation.sampling().seed() * 0x9E3779B97F4A7C15L + task.index();
         try {
             Environment environment = ask("start", () -> environments.create(task, seed));
+            begun = System.nanoTime(); // the wait for a free environment does not count
             try {
                 return play(environment);
             } finally {

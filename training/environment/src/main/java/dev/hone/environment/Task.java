@@ -2,6 +2,7 @@ package dev.hone.environment;
 
 import module java.base;
 import dev.hone.text.Message;
+import dev.hone.text.RowTexts;
 
 /**
  * A row of prompts, from which episodes start.
@@ -18,7 +19,7 @@ public record Task(int index, List<Message> messages, List<?> tools, int[] promp
     public Task {
         messages = List.copyOf(messages);
         tools = List.copyOf(tools);
-        facts = Map.copyOf(facts);
+        facts = RowTexts.copyOf(facts);
         variables = Map.copyOf(variables);
     }
 
