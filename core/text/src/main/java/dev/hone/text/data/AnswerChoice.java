@@ -1,6 +1,7 @@
 package dev.hone.text.data;
 
 import module java.base;
+import dev.hone.config.io.RowList;
 import dev.hone.text.DataException;
 
 /** Converts compared answers to the form that a method needs: pairs, rankings, or answers with labels. */
@@ -9,7 +10,7 @@ public final class AnswerChoice {
     private static final int BLOCK = 1000;
 
     private final Dataset before;
-    private final List<Sample> samples = new ArrayList<>();
+    private final List<Sample> samples = new RowList<>();
     private final List<String> skipped = new ArrayList<>();
 
     private AnswerChoice(Dataset before) { this.before = before; }

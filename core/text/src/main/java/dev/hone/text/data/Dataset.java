@@ -1,17 +1,18 @@
 package dev.hone.text.data;
 
 import module java.base;
+import dev.hone.config.io.RowList;
 import dev.hone.text.DataException;
 
 /**
- * A complete dataset in memory.
+ * A complete dataset. If it is large, its samples are kept in a temporary file.
  *
  * @param samples in the order of the files
  * @param schema meaning of the columns
  * @param skipped unusable rows
  */
 public record Dataset(List<Sample> samples, Schema schema, Skipped skipped) {
-    public Dataset { samples = List.copyOf(samples); }
+    public Dataset { samples = RowList.copyOf(samples); }
 
     /**
      * Skipped rows.
@@ -52,6 +53,6 @@ public record Dataset(List<Sample> samples, Schema schema, Skipped skipped) {
 
     /** The dataset with a subset of its samples. */
     public Dataset part(int[] places) {
-        return new Dataset(IntStream.of(places).mapToObj(samples::get).toList(), schema, skipped);
+        return new Dataset(RowList.part(samples, places), schema, skipped);
     }
 }

@@ -1,6 +1,7 @@
 package dev.hone.text.data;
 
 import module java.base;
+import dev.hone.config.io.RowList;
 
 /**
  * Keeps all samples of a dataset, or an even selection if their text exceeds a limit: every second, every fourth and so
@@ -8,14 +9,17 @@ import module java.base;
  */
 final class KeptSamples {
     private final long most;
-    private final List<Sample> samples = new ArrayList<>();
+    private final List<Sample> samples;
     private final List<Integer> lengths = new ArrayList<>();
     private long characters;
     private long seen;
     private long step = 1;
 
     /** @param most maximum number of characters */
-    KeptSamples(long most) { this.most = most; }
+    KeptSamples(long most) {
+        this.most = most;
+        this.samples = most == Long.MAX_VALUE ? new RowList<>() : new ArrayList<>();
+    }
 
     void add(Sample sample) {
         if (seen++ % step != 0) { return; }

@@ -1,6 +1,7 @@
 package dev.hone.text.data;
 
 import module java.base;
+import dev.hone.config.io.RowList;
 import dev.hone.text.DataException;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
@@ -62,7 +63,7 @@ public record ReplyProperties(List<String> names, double dropout, boolean apart)
      */
     public Dataset of(Dataset data) {
         Set<String> found = new HashSet<>();
-        List<Sample> samples = new ArrayList<>();
+        List<Sample> samples = new RowList<>();
         for (Sample sample : data.samples()) {
             samples.add(withProperties(sample, new SplittableRandom(samples.size()), found));
         }

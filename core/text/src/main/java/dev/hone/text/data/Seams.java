@@ -1,6 +1,7 @@
 package dev.hone.text.data;
 
 import module java.base;
+import dev.hone.config.io.RowList;
 
 /** Checks the boundary between prompts and completions if there is no chat template. */
 public final class Seams {
@@ -10,15 +11,21 @@ public final class Seams {
 
     /** A warning if most prompts are joined to their completions without a blank. */
     public static Optional<String> warning(Dataset dataset) {
-        List<Sample> pairs = dataset.samples().stream().filter(sample -> sample.prompt().messages().size() == 1
-                && !sample.answers().isEmpty() && sample.answers().getFirst().messages().size() == 1).toList();
-        List<Sample> bare = pairs.stream().filter(Seams::isBare).toList();
-        if (bare.size() <= MOST * pairs.size()) { return Optional.empty(); }
+        int pairs = 0;
+        List<Sample> bare = new RowList<>();
+        for (Sample sample : dataset.samples()) {
+            if (sample.prompt().messages().size() == 1 && !sample.answers().isEmpty()
+                    && sample.answers().getFirst().messages().size() == 1) {
+                pairs++;
+                if (isBare(sample)) { bare.add(sample); }
+            }
+        }
+        if (bare.size() <= MOST * pairs) { return Optional.empty(); }
         return Optional.of(String.format(Locale.ROOT,
                 "%,d of %,d completions follow their prompt without a space or line break, as in \"%s\": without a chat"
                         + " template, prompt and completion are joined directly. Begin the completions with a space, or"
                         + " choose a chat_template",
-                bare.size(), pairs.size(), excerpt(bare.getFirst())));
+                bare.size(), pairs, excerpt(bare.getFirst())));
     }
 
     private static boolean isBare(Sample pair) {

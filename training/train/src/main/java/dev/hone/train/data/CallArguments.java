@@ -1,6 +1,7 @@
 package dev.hone.train.data;
 
 import module java.base;
+import dev.hone.config.io.RowList;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
 import dev.hone.text.TemplateException;
@@ -28,8 +29,9 @@ final class CallArguments {
                 || !writes(template.get(), text(ARGUMENTS))) {
             return dataset;
         }
-        return new Dataset(dataset.samples().stream().map(sample -> sample.withPrompt(changed(sample.prompt()))
-                .withAnswers(sample.answers().stream().map(CallArguments::changed).toList())).toList(), dataset.schema(), dataset.skipped());
+        return new Dataset(RowList.map(dataset.samples(), sample -> sample.withPrompt(changed(sample.prompt()))
+                .withAnswers(sample.answers().stream().map(CallArguments::changed).toList())),
+                dataset.schema(), dataset.skipped());
     }
 
     private static Stream<Message> turns(Sample sample) {

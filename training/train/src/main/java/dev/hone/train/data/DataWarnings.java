@@ -72,10 +72,12 @@ final class DataWarnings {
 
     /** Warns about held-out rows with a prompt of the training rows. */
     static Optional<String> seen(List<Sample> training, List<Sample> held) {
-        Set<Passage> prompts = new HashSet<>();
-        training.forEach(sample -> PromptGroups.key(sample).ifPresent(prompts::add));
+        if (held.isEmpty()) { return Optional.empty(); }
+        Set<Passage> unseen = new HashSet<>();
+        held.forEach(sample -> PromptGroups.key(sample).ifPresent(unseen::add));
+        training.forEach(sample -> PromptGroups.key(sample).ifPresent(unseen::remove));
         long both = held.stream()
-                .filter(sample -> PromptGroups.key(sample).filter(prompts::contains).isPresent()).count();
+                .filter(sample -> PromptGroups.key(sample).filter(key -> !unseen.contains(key)).isPresent()).count();
         return both == 0
                 ? Optional.empty()
                 : Optional.of(String.format(Locale.ROOT,

@@ -1,6 +1,7 @@
 package dev.hone.train.data;
 
 import module java.base;
+import dev.hone.config.io.RowList;
 import dev.hone.text.encode.Example;
 
 /**
@@ -12,7 +13,11 @@ public final class EpochBatches implements BatchSource {
     /** Number of steps whose columns are computed together, because a model processes many rows faster. */
     private static final int STRETCH = 16;
 
-    private final Example[] rows;
+    private final List<Example> rows;
+    private final int[] tokens;
+    /** The rows that have got columns, and the index of each row among them; -1 for other rows. */
+    private final List<Example> changed = new RowList<>();
+    private final int[] slots;
     private final SampleOrder samples;
     private final Plan plan;
     private final RowColumns columns;
@@ -52,7 +57,10 @@ public final class EpochBatches implements BatchSource {
      */
     public EpochBatches(List<Example> rows, SampleOrder samples, Plan plan, RowColumns columns, long end) {
         if (rows.isEmpty()) { throw new IllegalArgumentException("no rows to train on"); }
-        this.rows = rows.toArray(Example[]::new);
+        this.rows = RowList.copyOf(rows);
+        this.tokens = rows.stream().mapToInt(EpochBatches::tokens).toArray();
+        this.slots = new int[rows.size()];
+        Arrays.fill(slots, -1);
         this.samples = samples;
         this.plan = plan;
         this.columns = columns;
@@ -76,7 +84,7 @@ public final class EpochBatches implements BatchSource {
     @Override public Batch unprepared(long step) {
         int[] chosen = chosen(step).toArray();
         double seen = step / stepsPerEpoch() + last(step) / (double) samples.size();
-        return new Batch(inOrder(IntStream.of(chosen).mapToObj(row -> rows[row]).toList(), plan.microbatchTokens()),
+        return new Batch(inOrder(IntStream.of(chosen).mapToObj(this::row).toList(), plan.microbatchTokens()),
                 seen, IntStream.of(chosen).mapToObj(row -> "row " + (samples.places()[row] + 1)).toList());
     }
 
@@ -96,13 +104,13 @@ public final class EpochBatches implements BatchSource {
         }
         int first = Math.toIntExact(step % stepsPerEpoch()) * plan.rowsPerStep();
         return IntStream.range(first, last(step)).map(place -> order[place]).boxed()
-                .sorted(Comparator.comparingInt((Integer row) -> -tokens(rows[row])).thenComparing(row -> row))
+                .sorted(Comparator.comparingInt((Integer row) -> -tokens[row]).thenComparing(row -> row))
                 .mapToInt(row -> row);
     }
 
     /** Adds the columns to all rows that the run reads from the given step on. */
     public void fillFrom(long step) {
-        fill(samples.mixture().isPresent() ? IntStream.range(0, rows.length) : read(step, end));
+        fill(samples.mixture().isPresent() ? IntStream.range(0, rows.size()) : read(step, end));
     }
 
     private IntStream read(long from, long to) {
@@ -111,17 +119,21 @@ public final class EpochBatches implements BatchSource {
 
     private void fill(IntStream read) {
         List<Integer> missing = read.filter(row -> !filled.get(row)).distinct().boxed()
-                .sorted(Comparator.comparingInt(row -> -tokens(rows[row]))).toList();
-        List<Example> made = columns.fill(missing.stream().map(row -> rows[row]).toList());
+                .sorted(Comparator.comparingInt(row -> -tokens[row])).toList();
+        List<Example> plain = missing.stream().map(this::row).toList();
+        List<Example> made = columns.fill(plain);
         for (int i = 0; i < made.size(); i++) {
-            rows[missing.get(i)] = made.get(i);
+            if (made.get(i) != plain.get(i)) {
+                slots[missing.get(i)] = changed.size();
+                changed.add(made.get(i));
+            }
             filled.set(missing.get(i));
         }
     }
 
     /** The first rows of a run, at most {@code count}. */
     public List<Example> first(int count) {
-        return IntStream.of(samples.rows(plan.shuffle(), plan.seed(), 0)).limit(count).mapToObj(row -> rows[row])
+        return IntStream.of(samples.rows(plan.shuffle(), plan.seed(), 0)).limit(count).mapToObj(this::row)
                 .toList();
     }
 
@@ -148,6 +160,8 @@ public final class EpochBatches implements BatchSource {
         return new EpochBatches(rows, SampleOrder.of(rows.size()),
                 new Plan(rows.size(), 1, microbatchTokens, false, 0), columns, 1);
     }
+
+    private Example row(int index) { return slots[index] < 0 ? rows.get(index) : changed.get(slots[index]); }
 
     private static int tokens(Example row) { return row.packed().tokens(); }
 }

@@ -1,6 +1,7 @@
 package dev.hone.train.data;
 
 import module java.base;
+import dev.hone.config.io.RowList;
 
 /**
  * The endless sequence of prompts for a run. Each epoch has all prompts once, or a sample from the mixture, in an order
@@ -15,7 +16,7 @@ public final class PromptOrder {
     private int[] order = {};
 
     public PromptOrder(List<PromptRow> prompts, Optional<Mixture> mixture, boolean shuffle, long seed) {
-        this.prompts = List.copyOf(prompts);
+        this.prompts = RowList.copyOf(prompts);
         this.mixture = mixture;
         this.shuffle = shuffle;
         this.seed = seed;

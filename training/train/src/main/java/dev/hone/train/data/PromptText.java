@@ -2,6 +2,7 @@ package dev.hone.train.data;
 
 import module java.base;
 import dev.hone.config.Checks;
+import dev.hone.config.io.RowList;
 import dev.hone.rollout.ModelText;
 import dev.hone.rollout.sampling.TokenText;
 import dev.hone.text.data.DataKind;
@@ -41,7 +42,7 @@ public record PromptText(ModelText modelText, List<PromptRow> training,
                 ? whole.subList(whole.size() - held, whole.size())
                 : heldOut(data, rows(DataFolder.forEvaluation(data.evalInputs()), data, encoder, tokenizer, template,
                         warnings));
-        List<PromptRow> training = List.copyOf(whole.subList(0, whole.size() - held));
+        List<PromptRow> training = RowList.derived(whole.size() - held, whole::get, whole);
         DataWarnings.seen(samples(training), samples(evaluation)).ifPresent(warnings::add);
         return new PromptText(modelText, training, List.copyOf(evaluation),
                 Mixture.of(data.parts(), samples(training)), List.copyOf(warnings));
@@ -60,7 +61,7 @@ public record PromptText(ModelText modelText, List<PromptRow> training,
                 .mapToObj(rows::get).toList();
     }
 
-    private static List<Sample> samples(List<PromptRow> rows) { return rows.stream().map(PromptRow::prompt).toList(); }
+    private static List<Sample> samples(List<PromptRow> rows) { return RowList.map(rows, PromptRow::prompt); }
 
     public Tokenizer tokenizer() { return modelText.tokenizer(); }
 
@@ -103,8 +104,8 @@ public record PromptText(ModelText modelText, List<PromptRow> training,
                     encoded.counts().tooLong()));
         }
         warnings.addAll(DataWarnings.of(read, Optional.empty(), DataKind.PROMPTS, template));
-        return IntStream.range(0, encoded.size()).mapToObj(i -> new PromptRow(i,
-                read.samples().get(encoded.places()[i]), encoded.examples().get(i).packed().ids())).toList();
+        return RowList.derived(encoded.size(), i -> new PromptRow(i, read.samples().get(encoded.places()[i]),
+                encoded.examples().get(i).packed().ids()), read.samples(), encoded.examples());
     }
 
     /** Decodes completions. An untrained policy can sample ids that the vocabulary does not have; they are ignored. */

@@ -1,6 +1,7 @@
 package dev.hone.train.data;
 
 import module java.base;
+import dev.hone.config.io.RowList;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.Sample;
 import dev.hone.text.encode.EncodedDataset;
@@ -69,7 +70,7 @@ public record SampleOrder(int samples, int[] places, boolean whole, Optional<Mix
             }
         }
         EncodedDataset rows = encode.apply(data);
-        List<Sample> made = IntStream.of(rows.places()).mapToObj(data.samples()::get).toList();
+        List<Sample> made = RowList.part(data.samples(), rows.places());
         return new Encoded(rows, new SampleOrder(size, rows.places(), true, Mixture.of(parts, made)));
     }
 

@@ -2,6 +2,7 @@ package dev.hone.train.data;
 
 import module java.base;
 import dev.hone.config.Checks;
+import dev.hone.config.io.RowList;
 import dev.hone.model.family.Families;
 import dev.hone.rollout.ModelText;
 import dev.hone.text.DataException;
@@ -41,7 +42,7 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
      */
     private static final int LOOK = 48;
 
-    public TrainingData { reportSamples = List.copyOf(reportSamples); }
+    public TrainingData { reportSamples = RowList.copyOf(reportSamples); }
 
     /** @deprecated Use {@link #reportSamples}. */
     @Deprecated

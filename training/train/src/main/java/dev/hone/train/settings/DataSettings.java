@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
+import dev.hone.config.io.RowList;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
 import dev.hone.text.data.Columns;
@@ -135,12 +136,12 @@ public record DataSettings(
         new Checks().require(template.isPresent(), "system_prompt", systemPrompt, "no value without a chat template",
                 "Choose one with chat_template.").done();
         Message first = Message.system(systemPrompt);
-        return new Dataset(given.samples().stream().map(sample -> sample.prompt() instanceof Passage.Dialogue prompt
+        return new Dataset(RowList.map(given.samples(), sample -> sample.prompt() instanceof Passage.Dialogue prompt
                 && prompt.messages().stream().noneMatch(turn -> turn.role() == Role.SYSTEM)
                         ? sample.withPrompt(new Passage.Dialogue(
                                 Stream.concat(Stream.of(first), prompt.messages().stream()).toList(), prompt.tools()))
-                        : sample)
-                .toList(), given.schema(), given.skipped());
+                        : sample),
+                given.schema(), given.skipped());
     }
 
     /** Options for reading the files. */
