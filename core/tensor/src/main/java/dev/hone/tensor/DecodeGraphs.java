@@ -7,9 +7,6 @@ import module java.base;
  * libraries and tables. The second step of this shape is captured, and all further ones are replayed.
  */
 public final class DecodeGraphs implements AutoCloseable {
-    private static final System.Logger LOG = System.getLogger("dev.hone");
-    private static final AtomicBoolean WARNED = new AtomicBoolean();
-
     private final Device device;
     private final Set<Object> seen = new HashSet<>();
     private final Map<Object, Step> steps = new HashMap<>();
@@ -57,10 +54,6 @@ public final class DecodeGraphs implements AutoCloseable {
         } catch (RuntimeException | LinkageError e) {
             input.close();
             failure = Optional.of(String.valueOf(e.getMessage()).lines().findFirst().orElse(""));
-            if (!WARNED.getAndSet(true)) {
-                LOG.log(System.Logger.Level.WARNING, "generating without a CUDA graph, which is slower: "
-                        + failure.get());
-            }
         }
         expired.forEach(Step::close);
         expired.clear();

@@ -31,6 +31,7 @@ record CacheReader(Decoder model) {
     private static final int PART_TOKENS = 256;
     /** Maximum size of the longest part, relative to an equal share of the tokens. */
     private static final double UNEVEN = 1.25;
+    private static final AtomicBoolean WARNED = new AtomicBoolean();
 
     /** Returns the hidden states of the last tokens, [N, D]. */
     Tensor prefill(List<int[]> prompts, DecodeCache cache) {
@@ -163,10 +164,20 @@ record CacheReader(Decoder model) {
         System.arraycopy(cache.newest(), 0, both, batch, batch);
         if (cache instanceof KvCache own && replays(own)) {
             model.layerStack().reserve(own.room()); // a replay reads positions up to the end of the room
-            return own.graphs().run(new StepShape(model, model.modules().active(), output, batch), both,
+            Tensor result = own.graphs().run(new StepShape(model, model.modules().active(), output, batch), both,
                     input -> step(input, cache, output));
+            own.graphs().failure().ifPresent(CacheReader::warn);
+            return result;
         }
         return step(Tensors.indices(both).to(model.device()), cache, output); // the only copy to the device in a step
+    }
+
+    /** Logs the first failed capture, except during the self-check, which reports it itself. */
+    private static void warn(String failure) {
+        if (!Kernels.TRIED.isBound() && !WARNED.getAndSet(true)) {
+            System.getLogger("dev.hone").log(System.Logger.Level.WARNING,
+                    "generating without a CUDA graph, which is slower: " + failure);
+        }
     }
 
     /** Steps on one cache launch the same kernels if these values are equal. */

@@ -6,6 +6,7 @@ import dev.hone.model.HubConfig;
 import dev.hone.model.ModelException;
 import dev.hone.model.layer.CheckpointSource;
 import dev.hone.model.layer.Quantisation;
+import dev.hone.model.layer.StoredTensors;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Machine;
@@ -25,6 +26,14 @@ public final class GpuWeights {
     /** Whether a folder holds a whole model instead of an adapter. */
     public static boolean isWhole(Path folder) {
         return !AdapterFolder.isAdapter(folder) && Files.isRegularFile(folder.resolve("config.json"));
+    }
+
+    /** Whether a model on a GPU has exactly the numbers of its files, so that reading them in float32 adds nothing. */
+    public static boolean areExact(Path folder, DType dtype, Device device) {
+        if (device.kind() != Device.Kind.CUDA || !isWhole(folder)) { return false; }
+        try (StoredTensors stored = StoredTensors.ofModel(folder)) {
+            return stored.names().stream().allMatch(name -> stored.info(name).dtype() == dtype);
+        }
     }
 
     /** @throws ModelException if the device is a GPU and the weights do not fit */

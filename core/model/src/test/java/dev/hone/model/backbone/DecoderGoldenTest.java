@@ -11,6 +11,7 @@ import dev.hone.model.family.Families;
 import dev.hone.model.family.TensorNames;
 import dev.hone.model.hub.ModelFolder;
 import dev.hone.tensor.DType;
+import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
@@ -21,6 +22,7 @@ import dev.hone.tensor.safetensors.Fixture;
 import dev.hone.testkit.Golden;
 import dev.hone.text.encode.Packed;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -170,6 +172,16 @@ public class DecoderGoldenTest {
                 assertThat(logits(again, rows).toFloats()).containsExactly(logits(model, rows).toFloats());
             }
         }
+    }
+
+    /**
+     * The golden models run in fp32 and have small heads, so none reaches flash attention on a GPU. This case has bf16,
+     * heads of size 64, shared prompts and a window.
+     */
+    @Test
+    void bf16WithLargeHeadsAgreesWithFp32OnTheCpu() {
+        GpuTrial expected = GpuTrial.run(Device.CPU, DType.FLOAT32);
+        assertThat(GpuTrial.run(TestDevice.HERE, DType.BFLOAT16).difference(expected)).isEmpty();
     }
 
     /** Rows of a padded batch without their padding. */
