@@ -44,6 +44,15 @@
 
   <profiles>
     <profile>
+      <!-- libtorch for GPUs and the binding that NCCL needs, for users who have the CUDA libraries. -->
+      <id>gpu</id>
+      <dependencies>
+        <dependency><groupId>org.bytedeco</groupId><artifactId>pytorch</artifactId><version>${pytorch.version}</version><classifier>linux-x86_64-gpu</classifier><scope>runtime</scope></dependency>
+        <dependency><groupId>org.bytedeco</groupId><artifactId>cuda</artifactId><version>${cuda.version}</version><scope>runtime</scope></dependency>
+        <dependency><groupId>org.bytedeco</groupId><artifactId>cuda</artifactId><version>${cuda.version}</version><classifier>linux-x86_64</classifier><scope>runtime</scope></dependency>
+      </dependencies>
+    </profile>
+    <profile>
       <id>cuda</id>
       <dependencies>
         <dependency><groupId>dev.hone</groupId><artifactId>hone-natives-cuda</artifactId><version>${project.version}</version><type>pom</type><scope>runtime</scope></dependency>

@@ -194,7 +194,8 @@ class LauncherTest {
         Files.move(jdk("bundled", "25.0.3"), root.resolve("runtime"));
         Ran ran = hone("version");
         assertThat(ran.code()).isZero();
-        assertThat(ran.out()).contains("java of " + root + "/runtime/bin/java", "<" + root + "/lib/*>", "<version>");
+        assertThat(ran.out()).contains("java of " + root + "/runtime/bin/java", "<" + root + "/lib/*>", "<version>",
+                "<-Dhone.lib=" + root + "/lib>");
         environment.put("HONE_JAVA_HOME", jdk("named", "26").toString());
         assertThat(hone("version").out()).contains("named/bin/java");
     }
@@ -250,6 +251,86 @@ class LauncherTest {
         Files.delete(root.resolve("library.jar"));
         assertThat(hone("version").err()).contains("building again");
         assertThat(Files.readString(root.resolve("mvn.txt"))).contains("-Pcuda -Dx=y -pl cli");
+    }
+
+    /** A machine with a GPU, and a Maven that lists the jars of its profile. */
+    private void gpuMachine(String driver) throws IOException {
+        assumeTrue(System.getProperty("os.arch").equals("amd64") && !Files.exists(Path.of("/usr/local/cuda")),
+                "expected x86-64 without a toolkit");
+        environment.put("JAVA_HOME", jdk("good", "25").toString());
+        executable(Files.writeString(tools.resolve("nvidia-smi"), "#!/bin/sh\necho " + driver + "\n"));
+        maven("""
+                echo "$*" >> mvn.txt
+                case "$*" in *-Pcuda*) jar=cuda-redist.jar ;; *-Pgpu*) jar=pytorch-gpu.jar ;; *) jar=cpu.jar ;; esac
+                : > $jar
+                echo "$PWD/$jar" > cli/target/classpath
+                """);
+    }
+
+    /** A virtual environment with the libraries that the class {@code CudaLibraries} needs. */
+    private Path wheels() throws IOException {
+        Path folder = Files.createDirectories(temporary.resolve("my env/lib/python3.12/site-packages/nvidia/cu13/lib"));
+        List<MatchResult> libraries = Pattern.compile("new Library\\(\"(.+?)\", \"(.+?)\"")
+                .matcher(Files.readString(Clone.path("core/tensor/src/main/java/dev/hone/tensor/CudaLibraries.java")))
+                .results().toList();
+        assertThat(libraries).hasSize(11);
+        for (MatchResult library : libraries) {
+            assertThat(root.resolve("hone")).content().contains(library.group(1) + ":" + library.group(2));
+            Files.createFile(folder.resolve(library.group(1)));
+        }
+        environment.put("VIRTUAL_ENV", temporary.resolve("my env").toString());
+        return folder;
+    }
+
+    @Test
+    void aGpuGetsItsBuildOnceAndTheSizeIsSaid() throws Exception {
+        gpuMachine("580.95.05");
+        Ran first = hone("version");
+        assertThat(first.err()).containsPattern("found an NVIDIA GPU: .* about \\d{4} MB");
+        assertThat(first.out()).contains("cuda-redist.jar");
+        Files.delete(tools.resolve("nvidia-smi"));
+        assertThat(hone("version").out()).contains("cuda-redist.jar");
+        assertThat(Files.readAllLines(root.resolve("mvn.txt"))).singleElement().asString().contains("-Pcuda");
+    }
+
+    @Test
+    void theUsersCudaLibrariesAreUsedAndRemembered() throws Exception {
+        gpuMachine("595.1");
+        wheels();
+        assertThat(hone("version").err()).contains("the CUDA libraries in " + temporary.resolve("my env"), "460 MB");
+        environment.remove("VIRTUAL_ENV");
+        assertThat(hone("version").out()).contains("pytorch-gpu.jar");
+        assertThat(Files.readAllLines(root.resolve("mvn.txt"))).singleElement().asString().contains("-Pgpu");
+    }
+
+    @Test
+    void theOneMissingLibraryIsNamedAlsoIfMavenRefusesIt() throws Exception {
+        gpuMachine("580.1");
+        Files.delete(wheels().resolve("libcurand.so.10"));
+        maven("echo '[ERROR] Could not find artifact org.bytedeco:cuda-redist-cublas'");
+        Ran ran = hone("version");
+        assertThat(ran.code()).isEqualTo(1);
+        assertThat(ran.err()).contains("hone: pip install nvidia-curand\n", "CUDA_VISIBLE_DEVICES=");
+    }
+
+    @Test
+    void librariesOfCuda12DoNotCount() throws Exception {
+        gpuMachine("580.1");
+        Path folder = wheels();
+        Files.move(folder.resolve("libcudart.so.13"), folder.resolve("libcudart.so.12"));
+        Ran ran = hone("version");
+        assertThat(ran.err()).contains("nvidia-cudnn-cu13");
+        assertThat(ran.out()).contains("cuda-redist.jar");
+    }
+
+    @Test
+    void anOldDriverOrAHiddenGpuFetchesNothing() throws Exception {
+        gpuMachine("570.86");
+        assertThat(hone("version").code()).isZero();
+        gpuMachine("580.1");
+        environment.put("CUDA_VISIBLE_DEVICES", "");
+        assertThat(hone("version").code()).isZero();
+        assertThat(root.resolve("mvn.txt")).doesNotExist();
     }
 
     @Test
