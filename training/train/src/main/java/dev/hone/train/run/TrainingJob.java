@@ -5,6 +5,7 @@ import dev.hone.environment.EpisodeSource;
 import dev.hone.model.HubConfig;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.Model;
+import dev.hone.model.hub.GpuWeights;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Engine;
@@ -30,6 +31,7 @@ import dev.hone.train.loop.Resources;
 import dev.hone.train.loop.RunLoop;
 import dev.hone.train.loop.Trainer;
 import dev.hone.train.loop.Training;
+import dev.hone.train.memory.GpuFit;
 import dev.hone.train.offline.ModelOpening;
 import dev.hone.train.optim.GradientSum;
 import dev.hone.train.optim.LisaLayers;
@@ -167,6 +169,7 @@ public final class TrainingJob<M extends Model> {
         if (context.ranks().isFirst()) { RunStart.requireFree(settings.run(), folder); }
         ModelPlacement placement = ModelPlacement.of(settings.training().placed(), context.ranks(),
                 settings.model().place());
+        GpuFit.require(settings, context.ranks());
         Recipe<M> recipe = recipes.get();
         ModelRole.requireOnly(placement.models(), recipe.models());
         DataFolder.notes(settings.data().inputs()).forEach(listener::message);
@@ -276,7 +279,8 @@ public final class TrainingJob<M extends Model> {
         Optional<CheckpointState> resumed = resumption.restore(checkpointing);
         if (resumed.isEmpty() && policy.adapter().isPresent()) {
             ModelOpening.of(settings).masters(policy, optimizer);
-        } else if (resumed.isEmpty()) {
+        } else if (resumed.isEmpty()
+                && !GpuWeights.areExact(settings.model().model(), policy.dtype(), policy.backbone().device())) {
             checkpointing.masters(() -> models.passing(() -> recipe.open(DType.FLOAT32, Device.CPU)));
         }
         listener.message(resumed.map(state -> "resuming after step " + state.step()).orElse(
