@@ -11,6 +11,8 @@ import dev.hone.hub.Hub;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.References;
 import dev.hone.reward.Score;
+import dev.hone.reward.judge.chat.JudgeException;
+import dev.hone.reward.judge.chat.JudgeReward;
 import dev.hone.reward.metric.Diversity;
 import dev.hone.reward.metric.SetMetric;
 import dev.hone.reward.registry.RewardRules;
@@ -427,6 +429,11 @@ public final class Evaluation {
      * @throws GateException with all scores that miss their limits
      */
     public void require(Result result) {
+        for (RewardRules.Chosen check : chosen) {
+            if (check.settings() instanceof JudgeReward.Settings && result.score(check.name()).judged() == 0) {
+                throw new JudgeException("scored no answer", result.score(check.name()).missing());
+            }
+        }
         List<String> faults = new ArrayList<>();
         settings.limits().forEach((name, limit) -> {
             ScoreSummary score = name.equals(TOTAL) ? result.total() : result.score(name);

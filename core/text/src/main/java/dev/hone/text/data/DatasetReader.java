@@ -174,7 +174,7 @@ final class DatasetReader {
         try {
             Schema own = anyKind && !hasParts(row, known) ? alone(row, known) : own(row, known);
             boolean prompts = own.shape() == Shape.PROMPT;
-            Map<String, String> fields = row.texts(anyKind ? row.fields().propertyNames() : options.fields());
+            Map<String, String> fields = row.typedTexts(anyKind ? row.fields().propertyNames() : options.fields());
             for (Sample read : SampleReader.read(row, own)) {
                 Sample sample = prompts && !anyKind ? read : read.at(row.origin(), fields);
                 if (anyKind) {

@@ -22,8 +22,8 @@ final class PromptReader extends PassageReader {
         if (prompt.messages().stream().allMatch(turn -> turn.content().isBlank())) {
             throw row.bad(field, "no message with text before the reply, expected a prompt");
         }
-        Map<String, String> others = row.texts(row.fields().propertyNames());
-        others.remove(field);
+        Map<String, String> others = row
+                .typedTexts(row.fields().propertyNames().stream().filter(name -> !name.equals(field)).toList());
         return new Sample(prompt, List.of(), Map.of(), others, row.origin(),
                 new ExpectedAnswer(row, schema, prompt.messages().getLast().content()).find(reply));
     }

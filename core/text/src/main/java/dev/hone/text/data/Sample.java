@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.text.DataException;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
+import dev.hone.text.RowTexts;
 import dev.hone.text.data.file.Origin;
 
 /**
@@ -25,7 +26,7 @@ public record Sample(Passage prompt, List<Passage> answers, Map<Label, List<Doub
     public Sample {
         answers = List.copyOf(answers);
         numbers = Map.copyOf(numbers);
-        fields = Map.copyOf(fields);
+        fields = RowTexts.copyOf(fields);
     }
 
     /** A sample without an expected answer. */
@@ -95,10 +96,7 @@ public record Sample(Passage prompt, List<Passage> answers, Map<Label, List<Doub
 
     /** The fields for rewards, with the expected answer under the name {@link ExpectedAnswer#FACT}. */
     public Map<String, String> facts() {
-        if (expected.isEmpty()) { return fields; }
-        Map<String, String> facts = new HashMap<>(fields);
-        facts.put(ExpectedAnswer.FACT, expected);
-        return facts;
+        return expected.isEmpty() ? fields : RowTexts.with(fields, ExpectedAnswer.FACT, expected);
     }
 
     /** The sample with only its best answer and without numbers, as a demonstration. */

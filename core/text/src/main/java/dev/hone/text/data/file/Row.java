@@ -1,6 +1,7 @@
 package dev.hone.text.data.file;
 
 import module java.base;
+import dev.hone.text.RowTexts;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -129,6 +130,13 @@ public record Row(ObjectNode fields, Origin origin) {
             if (fields.hasNonNull(name)) { texts.put(name, value.isString() ? value.stringValue() : value.toString()); }
         }
         return texts;
+    }
+
+    /** Like {@link #texts}, but the result knows which values are not strings. */
+    public RowTexts typedTexts(Collection<String> names) {
+        return new RowTexts(texts(names),
+                names.stream().filter(name -> fields.hasNonNull(name) && !fields.path(name).isString())
+                        .collect(Collectors.toSet()));
     }
 
     public JsonNode required(String field) {
