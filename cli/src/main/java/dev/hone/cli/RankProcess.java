@@ -2,6 +2,7 @@ package dev.hone.cli;
 
 import module java.base;
 import dev.hone.config.Checks;
+import dev.hone.config.ConfigException;
 import dev.hone.tensor.Engine;
 import dev.hone.tensor.Machine;
 import dev.hone.tensor.collective.Collective;
@@ -25,6 +26,15 @@ public record RankProcess(Optional<Rank> rank, boolean launched) {
     /** @throws dev.hone.config.ConfigException if the environment is incomplete */
     public static RankProcess here() {
         return new RankProcess(Rank.of(System.getenv()), Boolean.getBoolean(LAUNCHED));
+    }
+
+    /** Whether this process prints for its run: it is alone, or the first rank. */
+    public static boolean prints() {
+        try {
+            return here().rank().map(Rank::rank).orElse(0) == 0;
+        } catch (ConfigException invalid) {
+            return true; // the command reports the mistake
+        }
     }
 
     /** Index of this rank's device on its host. */

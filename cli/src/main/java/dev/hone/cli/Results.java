@@ -1,6 +1,7 @@
 package dev.hone.cli;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.train.checkpoint.RunFiles;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -11,18 +12,32 @@ public final class Results implements AutoCloseable {
     private static final JsonMapper JSON = new JsonMapper();
 
     private final Path file;
+    /** The file that receives the rows: a temporary one if {@link #file} has content to protect. */
+    private final Path written;
     private final Optional<BufferedWriter> writer;
     private final Consumer<String> otherwise;
+    private final boolean existed;
+    private boolean empty = true;
+    private boolean complete;
 
-    /** Opens a file for rows; without a file, {@code otherwise} receives the lines. */
+    /**
+     * Opens a file for rows; without a file, {@code otherwise} receives the lines. An existing file keeps its content
+     * until {@link #complete}.
+     */
     public Results(Optional<Path> file, Consumer<String> otherwise) {
-        this.file = file.orElse(Path.of(""));
+        Path given = file.orElse(Path.of(""));
         this.otherwise = otherwise;
+        this.existed = Files.exists(given);
         try {
-            if (file.isPresent()) { RunFiles.createFolder(RunFiles.folderOf(this.file)); }
-            this.writer = file.isPresent() ? Optional.of(Files.newBufferedWriter(this.file)) : Optional.empty();
+            // Pipes and devices are written directly, also if /dev/stdout leads to a file.
+            boolean replaces = Files.isRegularFile(given) && !given.startsWith("/dev") && !given.startsWith("/proc");
+            if (replaces && !Files.isWritable(given)) { throw new AccessDeniedException(given.toString()); }
+            this.file = replaces ? given.toRealPath() : given;
+            this.written = replaces ? this.file.resolveSibling("." + this.file.getFileName() + ".tmp") : given;
+            if (file.isPresent()) { RunFiles.createFolder(RunFiles.folderOf(given)); }
+            this.writer = file.isPresent() ? Optional.of(Files.newBufferedWriter(written)) : Optional.empty();
         } catch (IOException e) {
-            throw RunFiles.unwritable(this.file, e);
+            throw RunFiles.unwritable(given, e);
         }
     }
 
@@ -45,6 +60,7 @@ public final class Results implements AutoCloseable {
             otherwise.accept(line);
             return;
         }
+        empty = false;
         try {
             writer.get().write(line + '\n'); // the line end of JSON Lines on all systems
         } catch (IOException e) {
@@ -52,12 +68,30 @@ public final class Results implements AutoCloseable {
         }
     }
 
+    /** Declares that all rows were written, so that {@link #close} replaces an existing file. */
+    public void complete() { complete = true; }
+
+    /** If the rows are not complete, an existing file stays as it was, and a new one keeps the rows so far. */
     @Override public void close() {
+        if (writer.isEmpty()) { return; }
+        boolean replaces = !written.equals(file);
         try {
-            if (writer.isPresent()) { writer.get().close(); }
+            try {
+                writer.get().close();
+                if (replaces && (complete || !empty)) { install(); }
+            } finally {
+                if (replaces || !existed && empty && !complete) { Files.deleteIfExists(written); }
+            }
         } catch (IOException e) {
             throw RunFiles.unwritable(file, e);
         }
+    }
+
+    private void install() throws IOException {
+        if (Files.getFileAttributeView(file, PosixFileAttributeView.class) != null) {
+            Files.setPosixFilePermissions(written, Files.getPosixFilePermissions(file));
+        }
+        AtomicFiles.install(written, file);
     }
 
     /** Replaces a small file atomically. */

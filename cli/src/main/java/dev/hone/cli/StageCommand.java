@@ -26,5 +26,11 @@ public abstract class StageCommand extends Command {
     /** Throws a {@link dev.hone.config.ConfigException} with all mistakes that can be found without reading files. */
     public void require(Config config) {}
 
+    /**
+     * Reads the data as {@link #perform} would, and throws if it would refuse them. Only the tokenizers and
+     * configurations of the models are read.
+     */
+    public void requireData(Config config) {}
+
     public abstract Outcome perform(Config config, TrainingJob.RunContext context);
 }

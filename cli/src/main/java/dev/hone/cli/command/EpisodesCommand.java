@@ -101,6 +101,7 @@ public final class EpisodesCommand extends Command {
                             String.format(Locale.ROOT, "%,d of %,d tasks · %s", from + TOGETHER, rows.size(), tally));
                 }
             }
+            results.complete();
             terminal.result(tally.toString());
             tally.advice(settings.minReward()).ifPresent(terminal::note);
         }

@@ -61,16 +61,30 @@ public final class GateCommand extends StageCommand {
 
     private static RewardQuality quality(Settings gate, TrainingJob.RunContext context) {
         ModelSettings files = new ModelSettings(gate.rewardModel(), gate.dtype(), gate.device(), 0);
-        ScoreSettings scoring = ConfigReader.record(ScoreSettings.class,
-                Map.of("data", gate.data(), "chat_template", gate.chatTemplate())).of(files);
+        ScoreSettings scoring = scoring(gate);
         LabelledSettings labelled = ConfigReader.record(LabelledSettings.class, Map.of());
-        RewardData data = RewardData.read(scoring, labelled);
+        RewardData data = pairs(gate);
+        try (Results results = new Results(gate.out().map(out -> out.resolve("scores.jsonl")), row -> {})) {
+            RewardQuality quality = RewardRun.run(data, files, scoring, labelled, results, context.out()::println)
+                    .orElseThrow();
+            results.complete();
+            return quality;
+        }
+    }
+
+    @Override public void requireData(Config config) { pairs(config.get(Settings.class)); }
+
+    private static ScoreSettings scoring(Settings gate) {
+        return ConfigReader.record(ScoreSettings.class, Map.of("data", gate.data(), "chat_template", gate.chatTemplate()))
+                .of(new ModelSettings(gate.rewardModel(), gate.dtype(), gate.device(), 0));
+    }
+
+    private static RewardData pairs(Settings gate) {
+        RewardData data = RewardData.read(scoring(gate), ConfigReader.record(LabelledSettings.class, Map.of()));
         if (data.kind() != DataKind.PREFERENCES) {
             throw new DataException("found rows of single texts in " + gate.data()
                     + ", expected pairs of a better and a worse answer: name a file of pairs as data");
         }
-        try (Results results = new Results(gate.out().map(out -> out.resolve("scores.jsonl")), row -> {})) {
-            return RewardRun.run(data, files, scoring, labelled, results, context.out()::println).orElseThrow();
-        }
+        return data;
     }
 }

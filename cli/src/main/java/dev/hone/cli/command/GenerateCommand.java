@@ -153,6 +153,7 @@ public final class GenerateCommand extends Command {
                             generator.model().tokenizer(),
                             new CompletionWriter(prompts, 1, rows, terminal));
                 }
+                results.complete();
             }
         }
     }

@@ -61,6 +61,7 @@ public final class ScoreCommand extends Command {
             RewardData data = RewardData.read(settings, labelled);
             try (Results results = new Results(settings.out(), terminal::result)) {
                 RewardRun.run(data, files, settings, labelled, results, terminal::note);
+                results.complete();
             }
             return 0;
         }
@@ -71,6 +72,7 @@ public final class ScoreCommand extends Command {
                         settings.chatTemplate(), terminal::note)) {
             ScoreRun run = new ScoreRun(model, dataset, settings);
             run.into(results);
+            results.complete();
             terminal.note(run.summary());
         }
         return 0;

@@ -70,7 +70,7 @@ class TrainingChoicesTest {
     void frozenLayersKeepTheirWeights() {
         RecipeRuns runs = RecipeRuns.in(folder);
         Path data = runs.data("dpo");
-        runs.run("dpo", "none", RecipeRuns.POLICY, data, "--max_steps", "1", "--learning_rate", "0");
+        runs.run("dpo", "none", RecipeRuns.POLICY, data, "--max_steps", "1", "--learning_rate", "1e-30");
         runs.run("dpo", "top", RecipeRuns.POLICY, data, "--max_steps", "2", "--learning_rate", "1e-2",
                 "--num_layers_unfrozen", "1");
         Map<String, List<Float>> begun = weights("none");

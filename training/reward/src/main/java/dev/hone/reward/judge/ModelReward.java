@@ -13,6 +13,8 @@ import dev.hone.model.ModelException;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.head.RewardModel;
 import dev.hone.model.head.RewardScorer;
+import dev.hone.model.head.ScoreConfig;
+import dev.hone.model.head.ScoreMeaning;
 import dev.hone.model.head.ScoreNormaliser;
 import dev.hone.model.hub.Models;
 import dev.hone.model.hub.ParameterCount;
@@ -88,9 +90,19 @@ public final class ModelReward implements BatchReward, AutoCloseable {
         if (at < 0) {
             throw new ConfigException(new Problem("label", settings.label().isEmpty() ? "nothing" : settings.label(),
                     "one of the labels of " + settings.path() + ": " + String.join(", ", names), "",
-                    Nearest.of(settings.label(), names).map(near -> "Did you mean " + near + "?").orElse("")));
+                    Nearest.of(settings.label(), names).map(near -> "Did you mean " + near + "?")
+                            .orElse("Write model(path=…, label=" + names.getLast() + ").")));
         }
         return at;
+    }
+
+    /** The labels of a classifier, from its configuration alone; empty for all other models. */
+    public static List<String> labels(Path folder) {
+        HubConfig config = HubConfig.read(folder);
+        if (!ScoreConfig.scores(config) || ScoreConfig.meaning(config).kind() != ScoreMeaning.Kind.LABELS) {
+            return List.of();
+        }
+        return ScoreConfig.names(config, ScoreConfig.labels(config));
     }
 
     /** The reward model, for inspection. */

@@ -30,6 +30,7 @@ public final class RunLoop {
     private final Phases phases = new Phases();
     private final MetricWindow window = new MetricWindow();
     private final RankPace pace;
+    private final WeightUpdates updates = new WeightUpdates();
     private double epoch;
     private long logsEvery = 1;
     private long savedAt = -1;
@@ -42,6 +43,7 @@ public final class RunLoop {
     /** Reason for the end of a run. */
     public enum End {
         FINISHED,
+        /** The evaluations have stopped improving, or {@code max_time} has passed. */
         EARLY_STOPPED,
         INTERRUPTED,
         /** The run was stopped by a {@link StepCallback} and has the weights of an earlier checkpoint. */
@@ -66,6 +68,7 @@ public final class RunLoop {
         begun = System.nanoTime() - Math.round(1e9 * own.number(SECONDS));
         window.loadStateDict(own.part(MetricWindow.KEY));
         phases.loadStateDict(own.part(PHASES));
+        updates.loadStateDict(own);
     }
 
     /** Returns the warnings of the run. */
@@ -103,10 +106,14 @@ public final class RunLoop {
     /**
      * Runs steps until {@code total} or until the run is stopped, and saves a final checkpoint. If that fails,
      * {@link #unsaved} returns the error.
+     *
+     * @throws NoUpdateException if the run is complete, but no step has changed a weight
      */
     public End run(long total) {
         try {
-            return steps(total);
+            End end = steps(total);
+            if (end == End.FINISHED || end == End.EARLY_STOPPED) { updates.require(); }
+            return end;
         } catch (UnavailableException away) {
             throw kept(away);
         } finally {
@@ -115,6 +122,7 @@ public final class RunLoop {
     }
 
     private End steps(long total) {
+        long started = System.nanoTime();
         if (trainer.canRollBack() && trainer.stepsDone() == 0) { save(0, OptionalDouble.empty(), false); }
         // Evaluating first also reports an unknown metric early.
         boolean evaluatesFirst = settings.evalOnStart() || settings.metricForBestModel().isPresent();
@@ -132,9 +140,16 @@ public final class RunLoop {
             Trainer.Outcome outcome = trainer.step(batch);
             epoch = outcome.report().epoch();
             reportStep(outcome);
+            updates.add(outcome.report(), batch).ifPresent(this::warn);
             long step = trainer.stepsDone();
-            OptionalDouble evaluated = evaluatesAt(step, total) ? evaluate(step) : OptionalDouble.empty();
-            boolean exhausted = settings.earlyStoppingPatience() > 0 && withoutGain >= settings.earlyStoppingPatience();
+            boolean late = step < until && isLate(started);
+            if (late) {
+                warn("max_time has passed after step " + step + " of " + total + ", so the run ends; --resume true"
+                        + " continues it.");
+            }
+            OptionalDouble evaluated = evaluatesAt(step, late ? step : total) ? evaluate(step) : OptionalDouble.empty();
+            boolean exhausted = late
+                    || settings.earlyStoppingPatience() > 0 && withoutGain >= settings.earlyStoppingPatience();
             boolean ends = step == until && until < total;
             // This evaluation is only reported and does not affect the best checkpoint.
             if (ends && evaluated.isEmpty() && evaluates()) { measure(step); }
@@ -150,6 +165,18 @@ public final class RunLoop {
         }
         settle();
         return trainer.stepsDone() < total ? End.INTERRUPTED : End.FINISHED;
+    }
+
+    /** Whether {@code max_time} has passed on any rank. */
+    private boolean isLate(long started) {
+        Optional<Duration> limit = settings.timeLimit();
+        return limit.isPresent()
+                && trainer.ranks().sum(System.nanoTime() - started >= limit.get().toNanos() ? 1 : 0)[0] > 0;
+    }
+
+    private void warn(String warning) {
+        warnings.add(warning);
+        watch.listener().message("warning: " + warning);
     }
 
     /** Saves a checkpoint before the run ends because a service is unavailable. */
@@ -193,13 +220,10 @@ public final class RunLoop {
         window.add(report.step(), metrics);
         if (report.step() % logsEvery == 0 || report.step() == 1) {
             window.add(report.step(), pace.lap());
-            pace.news().ifPresent(news -> {
-                warnings.add(news);
-                watch.listener().message("warning: " + news);
-            });
+            pace.news().ifPresent(this::warn);
             row();
         }
-        watch.listener().step(report.step(), window.recent());
+        watch.listener().step(report.step(), metrics);
     }
 
     private void row() { window.close().ifPresent(metrics -> watch.listener().metrics(window.step(), metrics)); }
@@ -229,7 +253,7 @@ public final class RunLoop {
 
     private void save(long step, OptionalDouble evaluated, boolean last) {
         StateDict own = StateDict.ofValues(Map.of(PATIENCE_USED, withoutGain, SECONDS, time().toMillis() / 1e3))
-                .with(PHASES, phases.stateDict()).with(MetricWindow.KEY, window.stateDict());
+                .with(PHASES, phases.stateDict()).with(MetricWindow.KEY, window.stateDict()).and(updates.stateDict());
         CheckpointState state = new CheckpointState(step, trainer.tokensSeen(), epoch, evaluated, best, own.values());
         try {
             watch.checkpointing().save(state, last);

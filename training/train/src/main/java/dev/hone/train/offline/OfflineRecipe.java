@@ -15,6 +15,7 @@ import dev.hone.train.loop.Training;
 import dev.hone.train.loop.TrainingRows;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.LabelledSettings;
+import dev.hone.train.settings.TeacherSettings;
 
 /** Base class of recipes that read their rows from files. */
 public abstract class OfflineRecipe<M extends Model> implements Recipe<M> {
@@ -66,7 +67,8 @@ public abstract class OfflineRecipe<M extends Model> implements Recipe<M> {
     protected final Training.Samples samples(Decoder policy) { return samples(policy, LogitsProcessor.NONE); }
 
     final Training.Samples samples(Decoder policy, LogitsProcessor constraint) {
-        return new SampleTexts(data.modelText()).from(data.reportSamples(), settings.run().samples())
-                .by(policy, constraint);
+        SampleTexts texts = new SampleTexts(data.modelText()).from(data.reportSamples(), settings.run().samples());
+        settings.find(TeacherSettings.class).ifPresent(teacher -> texts.until(teacher.maxNewTokens(), List.of()));
+        return texts.by(policy, constraint);
     }
 }

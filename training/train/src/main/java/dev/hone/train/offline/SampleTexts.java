@@ -29,6 +29,8 @@ public final class SampleTexts {
     private final Optional<ChatTemplate> template;
     private final List<String> texts = new ArrayList<>();
     private final List<int[]> prompts = new ArrayList<>();
+    private int newTokens = NEW_TOKENS;
+    private List<String> stopStrings = List.of();
 
     public SampleTexts(ModelText modelText) {
         this.modelText = modelText;
@@ -49,6 +51,13 @@ public final class SampleTexts {
         for (int i = 0; i < rows.size() && prompts.size() < wanted; i += stride) {
             add(rows.get(i).text(), rows.get(i).ids());
         }
+        return this;
+    }
+
+    /** Ends the completions where those of the training end. */
+    public SampleTexts until(int tokens, List<String> texts) {
+        newTokens = tokens;
+        stopStrings = List.copyOf(texts);
         return this;
     }
 
@@ -96,10 +105,16 @@ public final class SampleTexts {
     /** Greedy completions in the order of the prompts. The constraint can change the logits. */
     private List<String> answers(Decoder model, LogitsProcessor constraint) {
         if (prompts.isEmpty()) { return List.of(); }
-        GenerationConfig generation = new GenerationConfig(NEW_TOKENS, 1, Sampling.GREEDY,
-                StoppingCriteria.at(modelText.endTokens()))
+        GenerationConfig generation = new GenerationConfig(newTokens, 1, Sampling.GREEDY,
+                new StoppingCriteria(modelText.endTokens(), stopStrings))
                 .with(AllowedTokens.WHOLE.withConstraint(constraint));
-        return new RolloutEngine(model).generate(PromptTokens.of(prompts), generation).stream()
-                .map(rollout -> tokenizer.decodeWithoutSpecialTokens(rollout.completionIds()).strip()).toList();
+        return new RolloutEngine(model, this::decoded).generate(PromptTokens.of(prompts), generation).stream()
+                .map(rollout -> rollout.text().orElseThrow().strip()).toList();
+    }
+
+    /** An untrained policy can choose ids that the vocabulary does not have. */
+    private String decoded(int[] ids) {
+        int known = tokenizer.vocabulary().size();
+        return tokenizer.decodeWithoutSpecialTokens(Arrays.stream(ids).filter(id -> id < known).toArray());
     }
 }

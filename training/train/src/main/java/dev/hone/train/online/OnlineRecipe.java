@@ -7,9 +7,11 @@ import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.hub.Models;
 import dev.hone.objective.advantage.Selection;
+import dev.hone.reward.Score;
 import dev.hone.rollout.StoppingCriteria;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
+import dev.hone.tensor.RunningMeanStd;
 import dev.hone.text.DataException;
 import dev.hone.text.encode.EncodeOptions;
 import dev.hone.text.encode.Example;
@@ -198,6 +200,10 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
         double loss = -found.metrics().getOrDefault("reward", Double.NaN);
         metrics.put("eval_loss", loss);
         found.metrics().forEach((name, value) -> metrics.put("eval_" + name, value));
+        RunningMeanStd rewards = RunningMeanStd.NONE.plus(found.groups().stream()
+                .flatMap(group -> group.scores().stream()).filter(Score::usable).mapToDouble(Score::total).toArray());
+        if (rewards.count() > 0) { metrics.put("eval_reward_std", rewards.standardDeviation()); }
+        metrics.put("eval_samples", (double) rewards.count());
         return new ModelEvaluation.Result(loss, metrics);
     }
 
@@ -213,6 +219,6 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
         return new SampleTexts(text.modelText())
                 .fromPrompts(text.evaluation().isEmpty() ? text.training() : text.evaluation(),
                         settings.run().samples())
-                .by(policy);
+                .until(rollouts.maxCompletionLength(), rollouts.stopStrings()).by(policy);
     }
 }

@@ -136,16 +136,24 @@ final class RolloutBatches implements BatchSource, AutoCloseable {
         if (made.rows().isEmpty()) {
             throw new DataException("no completion to learn from in " + GroupCollector.MOST_TRIES
                     + " tries of " + plan.prompts() + " prompts: "
-                    + (collected.unusable().isEmpty()
-                            ? "all rewards of every group are equal"
-                            : "the rewards were unusable: " + collected.unusable())
-                    + ". Check the reward, or rollouts.jsonl. The weights from before this step are intact");
+                    + cause(collected) + ". The weights from before this step are intact");
         }
         current = generation;
         rows = made.rows();
         generationMetrics = new LinkedHashMap<>(collected.metrics());
         generationMetrics.putAll(made.metrics());
         listener.answers(step + 1, answers(step + 1, collected.groups(), made));
+    }
+
+    private String cause(Collected collected) {
+        if (rollouts.maskTruncatedCompletions()
+                && collected.metrics().getOrDefault("completions/clipped_ratio", 0.0) == 1) {
+            return "every completion was truncated at max_completion_length, and mask_truncated_completions leaves"
+                    + " such completions out. Raise max_completion_length";
+        }
+        return (collected.unusable().isEmpty()
+                ? "all rewards of every group are equal"
+                : "the rewards were unusable: " + collected.unusable()) + ". Check the reward, or rollouts.jsonl";
     }
 
     private ExperienceMaker.Result make(Collected collected, long generation) {

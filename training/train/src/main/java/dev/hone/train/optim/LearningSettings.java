@@ -8,7 +8,8 @@ import dev.hone.config.SettingGroup;
 /** Settings of the optimizer and the learning rate schedule, named as in transformers' TrainingArguments. */
 @SettingGroup("Optimizer and learning rate")
 public record LearningSettings(
-        @Setting(value = "2e-5", min = 0, max = 1000, doc = "Peak learning rate.")
+        @Setting(value = "2e-5", min = 0, max = 1000, doc = "Peak learning rate. With train_mode lora or qlora, the"
+                + " default is ten times as high.")
         double learningRate,
         @Setting(value = "adamw", doc = "Optimizer: adamw (also adamw_torch, adamw_torch_fused), adamw_8bit"
                 + " (also adamw_bnb_8bit, paged_adamw_8bit), schedule_free_adamw, muon, adam, sgd, adafactor, lion,"

@@ -10,15 +10,21 @@ import module java.base;
  * @param secondary further metrics to draw in the report
  */
 public record KeyMetrics(List<Figure> watched, List<String> secondary) {
+    /** Shorter runs are trials, which need no advice. */
+    private static final int ENOUGH_STEPS = 10;
+    private static final double SMALL_CHANGE = 0.01;
+    private static final double MOST = 0.9;
+    /** A higher learning rate is not advised. */
+    private static final double HIGH_RATE = 1e-3;
     private static final List<KeyMetrics> ALL = List.of(new KeyMetrics(
             List.of(new Figure("reward", "reward", change -> "mean " + change.heldOut("reward") + change.moved()),
-                    new Figure("completions/mean_length", "length", Change::longer),
+                    new Figure("completions/mean_length", "length", MetricChange::longer),
                     new Figure("objective/kl", "kl",
                             change -> String.format(Locale.ROOT, "%.1f nats from the start", change.last()))),
             List.of()),
             new KeyMetrics(List.of(
                     new Figure("rewards/accuracies", "accuracy",
-                            change -> "the model favours the better answer in " + change.share("pairs")),
+                            change -> "the model favours the better answer in " + change.shareOfPairs()),
                     new Figure("rewards/margins", "margin",
                             change -> "the margin of good over bad answers" + change.moved())),
                     List.of("loss")),
@@ -37,7 +43,7 @@ public record KeyMetrics(List<Figure> watched, List<String> secondary) {
      * @param label short name for the progress line
      * @param description describes the change of the metric as part of a sentence
      */
-    record Figure(String metric, String label, Function<Change, String> description) {}
+    record Figure(String metric, String label, Function<MetricChange, String> description) {}
 
     /** Selects the key metrics for a run that reports these names; empty if no name matches. */
     public static KeyMetrics of(Collection<String> names) {
@@ -59,82 +65,54 @@ public record KeyMetrics(List<Figure> watched, List<String> secondary) {
         return Stream.concat(watched.stream().map(Figure::metric), secondary.stream()).toList();
     }
 
+    /** As {@link #sentence(RunHistory, StepNoise, long, Duration)}, if the noise of the steps is unknown. */
+    public static String sentence(RunHistory history, long step, Duration time) {
+        return sentence(history, new StepNoise(1), step, time);
+    }
+
     /**
-     * Summarizes the changes of a run in one sentence without a full stop.
+     * Summarizes the changes of a run in one sentence without a full stop. It says "rose" or "fell" only if the change
+     * is larger than the noise.
      *
      * @param step step of the saved weights
      * @param time duration of the training
      */
-    public static String sentence(RunHistory history, long step, Duration time) {
-        String text = of(history.names()).watched().stream().flatMap(figure -> Change
-                .of(history, figure.metric(), step, time).stream().map(change -> figure.description().apply(change)))
-                .collect(Collectors.joining("; "));
+    public static String sentence(RunHistory history, StepNoise noise, long step, Duration time) {
+        List<String> parts = new ArrayList<>();
+        for (Figure figure : of(history.names()).watched()) {
+            MetricChange.of(history, noise, figure.metric(), step, time).map(figure.description())
+                    .ifPresent(parts::add);
+        }
+        String text = String.join("; ", parts);
         return text.isEmpty()
                 ? "Nothing was learned"
                 : text.substring(0, 1).toUpperCase(Locale.ROOT) + text.substring(1);
     }
 
     /**
-     * The change of a metric during a run.
+     * Returns a warning with the first setting to try if a run has hardly moved its loss or reward.
      *
-     * @param first value on held-out data before the run, or the mean over the first tenth of the steps
-     * @param last value on held-out data with the saved weights, or the mean over the last tenth of the steps
-     * @param held whether the values are from held-out data
-     * @param time duration of the training
+     * @param step step of the saved weights
+     * @param rate peak learning rate
      */
-    record Change(double first, double last, boolean held, Duration time) {
-        private static final double TENTH = 0.1;
+    public static Optional<String> stagnation(RunHistory history, StepNoise noise, long step, double rate) {
+        String metric = history.names().contains("reward") ? "reward" : "loss";
+        return MetricChange.of(history, noise, metric, step, Duration.ZERO)
+                .filter(change -> step >= ENOUGH_STEPS && (change.isNoise()
+                        || Math.abs(change.last() - change.first()) < SMALL_CHANGE * Math.abs(change.first())))
+                .map(change -> "the " + change.heldOut(metric) + " has hardly moved. " + advice(history, step, rate));
+    }
 
-        /**
-         * Computes the change of a metric; empty if it has no finite values.
-         *
-         * @param step step of the saved weights
-         */
-        static Optional<Change> of(RunHistory history, String metric, long step, Duration time) {
-            Curve evaluated = history.curve("eval_" + metric);
-            Curve trained = history.curve(metric);
-            double part = Math.max(1, TENTH * step);
-            boolean held = evaluated.size() > 1 && evaluated.xs()[0] == 0;
-            Change change = held
-                    ? new Change(evaluated.ys()[0], evaluated.nearest(step), true, time)
-                    : new Change(trained.mean(0, part), trained.mean(step - part, step), false, time);
-            return Double.isFinite(change.first + change.last) ? Optional.of(change) : Optional.empty();
+    private static String advice(RunHistory history, long step, double rate) {
+        if (history.curve("frac_reward_zero_std").mean(0, step) > MOST) {
+            return "Nearly all completions of a prompt have the same reward, so they teach nothing. First try a higher "
+                    + (history.curve("completions/clipped_ratio").mean(0, step) > MOST
+                            ? "max_completion_length: nearly all completions are truncated."
+                            : "num_generations, or a graded reward.");
         }
-
-        /** Prefixes a noun with "held-out" if the values are from held-out data. */
-        String heldOut(String noun) { return (held ? "held-out " : "") + noun; }
-
-        /** {@code " fell from 2.31 to 1.42 in 3 min 10 s"}. */
-        String moved() {
-            double size = Math.max(Math.abs(first), Math.abs(last));
-            int decimals = size >= 100 ? 0 : size >= 10 ? 1 : size >= 0.1 ? 2 : 1 - (int) Math.floor(Math.log10(size));
-            String from = fixed(first, decimals);
-            String to = fixed(last, decimals);
-            return (from.equals(to)
-                    ? " stayed at " + to
-                    : (first < last ? " rose" : " fell") + " from " + from + " to " + to)
-                    + " in " + Numbers.duration(time);
-        }
-
-        private static String fixed(double value, int decimals) {
-            return value == 0 ? "0" : String.format(Locale.ROOT, "%." + decimals + "f", value);
-        }
-
-        /** {@code "81 % of held-out pairs, up from 48 %"}. */
-        String share(String rows) {
-            long from = Math.round(100 * first);
-            long to = Math.round(100 * last);
-            return to + " % of " + heldOut(rows)
-                    + (from == to ? ", as before" : ", " + (from < to ? "up" : "down") + " from " + from + " %");
-        }
-
-        /** {@code "answers are 12 tokens shorter"}. */
-        String longer() {
-            long tokens = Math.round(last - first);
-            return "answers are " + (tokens == 0
-                    ? "as long as before"
-                    : Math.abs(tokens) + (Math.abs(tokens) == 1 ? " token " : " tokens ")
-                            + (tokens < 0 ? "shorter" : "longer"));
-        }
+        return rate < HIGH_RATE
+                ? "First try learning_rate " + Numbers.scientific(Math.min(HIGH_RATE, 10 * rate)) + " instead of "
+                        + Numbers.scientific(rate) + "."
+                : "First try more steps: max_steps " + 4 * step + ".";
     }
 }

@@ -57,7 +57,10 @@ public final class MetricWindow implements Stateful {
     /**
      * Aggregates the last row and all steps since then, so that the result covers at least one full row and the newest
      * step.
+     *
+     * @deprecated The result is a mean over several steps. {@link RunListener#step} has the metrics of each step.
      */
+    @Deprecated
     public Map<String, Double> recent() { return last.plus(open).reported(); }
 
     /** Saves the open window, so that a resumed run writes the same rows as an uninterrupted one. */

@@ -1,6 +1,7 @@
 package dev.hone.train.report;
 
 import module java.base;
+import dev.hone.hub.Hub;
 
 /**
  * Prints the progress of a run in one line:
@@ -51,9 +52,11 @@ public final class ProgressLine implements RunListener, MetricSink {
      * @param out standard error or a replacement for it
      */
     public static ProgressLine standard(PrintStream out) {
-        return new ProgressLine(out, rewrites(onTerminal(), System.getenv()), 0, Duration.ofSeconds(10), 100,
-                System::nanoTime);
+        return new ProgressLine(out, updatesInPlace(), 0, Duration.ofSeconds(3), 100, System::nanoTime);
     }
+
+    /** Whether standard error is a terminal on which a line can be updated. */
+    public static boolean updatesInPlace() { return rewrites(onTerminal(), System.getenv()); }
 
     /** @deprecated Use {@link #standard(PrintStream)}; {@link #started} has the number of steps. */
     @Deprecated
@@ -113,7 +116,8 @@ public final class ProgressLine implements RunListener, MetricSink {
     }
 
     /** Prints a message, such as a warning or a saved checkpoint, on a separate line above the progress line. */
-    @Override public void message(String text) {
+    @Override public void message(String message) {
+        String text = Hub.withNames(message);
         if (rewrite && !currentLine.isEmpty()) {
             out.print(CLEAR_LINE + text + System.lineSeparator() + currentLine);
             out.flush();

@@ -13,7 +13,7 @@ public interface RunListener extends AutoCloseable {
     /** Called before the first step. A resumed run calls it again and continues after the step of its checkpoint. */
     default void started(RunManifest run, long totalSteps) {}
 
-    /** Called after every step with the means over the last steps, to show progress. */
+    /** Called after every step with the metrics of this step, to show progress. */
     default void step(long step, Map<String, Double> values) {}
 
     /**

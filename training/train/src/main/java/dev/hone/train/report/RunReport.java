@@ -3,6 +3,7 @@ package dev.hone.train.report;
 import static dev.hone.train.report.ReportPage.escape;
 
 import module java.base;
+import dev.hone.hub.Hub;
 import dev.hone.tensor.Machine;
 import dev.hone.train.checkpoint.CheckpointJson;
 import tools.jackson.databind.JsonNode;
@@ -23,7 +24,7 @@ public record RunReport(RunHistory history, RunManifest manifest, List<String> w
      * @param subtitle model and data
      */
     public ReportPage page(String title, String headline, String subtitle) {
-        List<String> allWarnings = new ArrayList<>(warnings);
+        List<String> allWarnings = new ArrayList<>(warnings.stream().map(Hub::withNames).toList());
         if (history.unreadableLines() > 0) {
             allWarnings.add(
                     "Unreadable lines in the metrics file were skipped: " + history.unreadableLines());
@@ -32,7 +33,8 @@ public record RunReport(RunHistory history, RunManifest manifest, List<String> w
         results.forEach((name, value) -> numbers.put(name, Numbers.value(value)));
         Map<String, String> settings = new LinkedHashMap<>();
         flatten("", CheckpointJson.MAPPER.valueToTree(manifest.configuration()), settings);
-        return new ReportPage(title, headline).subtitle(subtitle + size()).warnings(allWarnings)
+        settings.replaceAll((key, value) -> Hub.withNames(value));
+        return new ReportPage(title, headline).subtitle(Hub.withNames(subtitle) + size()).warnings(allWarnings)
                 .answers("Before and after", samples.stream().map(sample -> new ReportPage.Answers(sample.prompt(),
                         row("Before", sample.before(), "After", sample.after()))).toList())
                 .charts("Training curves", MetricChart.key(history))

@@ -17,10 +17,11 @@ final class MainSettings {
     private final JobSettings settings;
     private final Set<String> given;
 
-    /** @param given keys of the settings that the user chose */
+    /** @param given keys that the user chose, in addition to those that the settings know of */
     MainSettings(JobSettings settings, Set<String> given) {
         this.settings = settings;
-        this.given = given;
+        this.given = new HashSet<>(given);
+        this.given.addAll(settings.origins().keySet());
     }
 
     /** @param ranks number of devices that share a step */
@@ -41,7 +42,8 @@ final class MainSettings {
                 .forEach(key -> (given.contains(key) ? chosen : usual).put(key, formatValue(common.get(key))));
         List<String> lines = new ArrayList<>();
         if (!chosen.isEmpty()) { lines.add("settings: " + text(chosen)); }
-        if (!usual.isEmpty()) { lines.add("defaults: " + text(usual)); }
+        // Records that were made in code do not tell which of their values are defaults.
+        if (!usual.isEmpty()) { lines.add((given.isEmpty() ? "settings: " : "defaults: ") + text(usual)); }
         learned.filter(mode -> mode == LossMode.ASSISTANT_ONLY && !given.contains("assistant_only_loss"))
                 .ifPresent(
                         mode -> lines.add("in dialogues only the assistant's replies are trained; assistant_only_loss"

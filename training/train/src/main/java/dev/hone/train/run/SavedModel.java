@@ -48,7 +48,8 @@ record SavedModel(JobSettings settings, Function<Parameter, Tensor> weights) {
     }
 
     /**
-     * Writes a model or its adapter. Merging always computes in float32 from the files of the base model.
+     * Writes a model or its adapter. Merging computes in float32 from the files of the base model, which are
+     * quantised as in training.
      *
      * @param extraFiles writes additional files to the folder before it is renamed to its final name
      */
@@ -61,7 +62,8 @@ record SavedModel(JobSettings settings, Function<Parameter, Tensor> weights) {
                 String name = part.name() + RunFolder.ADAPTER;
                 folder.put(name, writer);
                 Path adapter = folder.root().resolve(name);
-                writer = place -> Models.merge(adapter, AdapterFolder.baseFolder(adapter), place, format());
+                writer = place -> Models.merge(adapter, AdapterFolder.baseFolder(adapter), place, format(),
+                        settings.adapter().mergedCodes());
             }
         }
         folder.put(part.name(), writer.andThen(extraFiles).andThen(place -> {

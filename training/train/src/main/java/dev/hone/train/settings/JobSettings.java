@@ -14,13 +14,20 @@ import dev.hone.train.optim.LearningSettings;
  * All settings of a run.
  *
  * @param own records of the method: its objective and additional settings
+ * @param origins the source of each setting that the user has chosen, by key; empty if the records were made in code
  */
 public record JobSettings(ModelSettings model, DataSettings data, TrainingSettings training, LearningSettings learning,
-        AdapterSettings adapter, RunSettings run, List<Record> own) {
+        AdapterSettings adapter, RunSettings run, List<Record> own, Map<String, String> origins) {
     /** @throws dev.hone.config.ConfigException if the adapter settings do not fit the other settings */
     public JobSettings {
         own = List.copyOf(own);
+        origins = Collections.unmodifiableMap(new LinkedHashMap<>(origins));
         AdapterChecks.require(adapter, model, learning, own);
+    }
+
+    public JobSettings(ModelSettings model, DataSettings data, TrainingSettings training, LearningSettings learning,
+            AdapterSettings adapter, RunSettings run, List<Record> own) {
+        this(model, data, training, learning, adapter, run, own, Map.of());
     }
 
     /** All records, for readers, help and schema. The method's records precede the record of the run. */
@@ -41,24 +48,25 @@ public record JobSettings(ModelSettings model, DataSettings data, TrainingSettin
         return new JobSettings(config.get(ModelSettings.class), config.get(DataSettings.class),
                 config.get(TrainingSettings.class), config.get(LearningSettings.class),
                 config.get(AdapterSettings.class), config.get(RunSettings.class),
-                own.stream().<Record>map(config::get).toList());
+                own.stream().<Record>map(config::get).toList(), config.origins());
     }
 
     /** The same run with another data type for the computation. */
     public JobSettings in(ComputeDType dtype) {
         return new JobSettings(new ModelSettings(model.model(), dtype, model.device(), model.threads()), data, training,
-                learning, adapter, run, own);
+                learning, adapter, run, own, origins);
     }
 
     /** The same run on the CUDA device for a rank of this host, unless the settings name a device. */
     public JobSettings on(int rank) {
-        return new JobSettings(model.on(rank, Engine.cudaDevices()), data, training, learning, adapter, run, own);
+        return new JobSettings(model.on(rank, Engine.cudaDevices()), data, training, learning, adapter, run, own,
+                origins);
     }
 
     /** The same run with local paths instead of hub names. Models and data sets are downloaded. */
     public JobSettings resolved(Hub hub) {
         return new JobSettings(hub.resolve(model), hub.resolve(data), training, learning, hub.resolve(adapter), run,
-                own.stream().map(hub::resolve).toList());
+                own.stream().map(hub::resolve).toList(), origins);
     }
 
     /** The method's record of the given type. */

@@ -1,24 +1,31 @@
 package dev.hone.train.settings;
 
 import module java.base;
+import dev.hone.config.ConfigReader;
 import dev.hone.config.Defaults;
 import dev.hone.train.checkpoint.CheckpointJson;
 import dev.hone.train.checkpoint.RunFolder;
+import dev.hone.train.optim.LearningSettings;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The defaults of one method, from {@code defaults.yaml}. If {@code out} contains a run, the defaults of that run
- * apply, so that runs and pipelines of earlier versions can resume after defaults have changed.
+ * The defaults of one method, from {@code defaults.yaml}. LoRA has a higher learning rate. If {@code out} contains a
+ * run, the defaults of that run apply, so that runs and pipelines of earlier versions can resume after defaults have
+ * changed.
  */
 final class MethodDefaults implements Defaults {
     private static final Map<String, Map<String, String>> ALL = all();
+    private static final String RATE = "learning_rate";
+    private static final BigDecimal LORA_FACTOR = BigDecimal.TEN;
+    /** TRL's keys for an adapter. A configuration with one of them keeps TRL's learning rate. */
+    private static final List<String> TRL_ADAPTERS = List.of("use_peft", "load_in_4bit", "load_in_8bit");
 
-    private final Map<String, String> own;
+    private final Map<String, String> ofMethod;
 
-    private MethodDefaults(Map<String, String> own) { this.own = own; }
+    private MethodDefaults(Map<String, String> ofMethod) { this.ofMethod = ofMethod; }
 
     static MethodDefaults of(String method) { return new MethodDefaults(ALL.getOrDefault(method, Map.of())); }
 
@@ -35,6 +42,7 @@ final class MethodDefaults implements Defaults {
     }
 
     @Override public Map<String, String> of(Function<String, Optional<String>> given) {
+        Map<String, String> own = forTrainMode(given);
         Optional<String> out = given.apply("out").filter(folder -> !isTrue(given.apply("overwrite")));
         if (own.isEmpty() || out.isEmpty()) { return own; }
         JsonNode former = manifest(out.get());
@@ -45,6 +53,16 @@ final class MethodDefaults implements Defaults {
                 : former.get("configuration").path(key).asString(""));
         kept.values().removeIf(String::isEmpty); // an optional setting that had no value
         return kept;
+    }
+
+    private Map<String, String> forTrainMode(Function<String, Optional<String>> given) {
+        boolean lora = given.apply("train_mode").filter(mode -> mode.matches("(?i)q?lora")).isPresent();
+        if (!lora || TRL_ADAPTERS.stream().map(given).anyMatch(MethodDefaults::isTrue)) { return ofMethod; }
+        String full = ofMethod.getOrDefault(RATE,
+                Double.toString(ConfigReader.record(LearningSettings.class, Map.of()).learningRate()));
+        Map<String, String> raised = new LinkedHashMap<>(ofMethod);
+        raised.put(RATE, new BigDecimal(full).multiply(LORA_FACTOR).toPlainString());
+        return raised;
     }
 
     private static boolean isTrue(Optional<String> value) { return value.filter("true"::equalsIgnoreCase).isPresent(); }

@@ -4,10 +4,12 @@ import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
+import dev.hone.hub.Hub;
 import dev.hone.reward.Rewards.MissingScores;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.Rewards.RewardLimits;
 import dev.hone.reward.Rewards;
+import dev.hone.reward.judge.ModelReward;
 import dev.hone.reward.registry.RewardRules;
 
 /** The rewards for completions. */
@@ -76,6 +78,18 @@ public record RewardSettings(
     public void require(List<NamedReward> given) {
         new Checks().require(!given.isEmpty() || rewardModel.isPresent() || !reward.isEmpty(), "reward", "nothing",
                 "a reward, such as numeric_match, or reward_model", "The method needs a reward to learn from.")
+                .done();
+        rewardModel.filter(folder -> Files.isRegularFile(folder.resolve("config.json"))).ifPresent(this::requireLabel);
+    }
+
+    /** Checks the label of a classifier before any weights are read. */
+    private void requireLabel(Path folder) {
+        List<String> labels = ModelReward.labels(folder);
+        new Checks().require(labels.size() < 2 || rewardLabel.filter(labels::contains).isPresent(), "reward_label",
+                rewardLabel.orElse("nothing"),
+                "a label of the classifier " + Hub.withNames(folder.toString()) + ": " + String.join(", ", labels),
+                "Give the label to reward, as in --reward_label " + (labels.isEmpty() ? "NAME" : labels.getLast())
+                        + ". --reward 'model(path=…, label=…, output=probability)' has more options.")
                 .done();
     }
 

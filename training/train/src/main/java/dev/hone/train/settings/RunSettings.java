@@ -23,6 +23,9 @@ public record RunSettings(
         @Setting(value = "0", min = 0, doc = "Stop with a checkpoint after this step; below 1, a share of the run; 0 ="
                 + " never. The learning rate schedule is unchanged; continue with --resume and another stop_at.")
         double stopAt,
+        @Setting(doc = "End the training after this time, such as 90s, 30m, 1h30m or 2d, and save the model. The"
+                + " current step is completed. --resume continues for the same time again.")
+        Optional<String> maxTime,
         @Setting(value = "steps", doc = "When to write checkpoints: every save_steps, after each epoch, or only at the"
                 + " end and on Ctrl-C (no). The best checkpoint is always written.")
         Rhythm saveStrategy,
@@ -74,10 +77,34 @@ public record RunSettings(
         Optional<String> project,
         @Setting(doc = "Run name in the trackers. Default: the name of --out.")
         Optional<String> runName) {
+    private static final Pattern TIME = Pattern.compile("(\\d{1,5}(?:\\.\\d+)?) ?(s|min|m|h|d) ?");
+
     public RunSettings {
         reportTo = List.copyOf(reportTo);
         new Checks().require(!(resume && overwrite), "overwrite", "true together with resume",
-                "one of the two", "").done();
+                "one of the two", "")
+                .require(maxTime.isEmpty() || duration(maxTime.get()).isPositive(), "max_time", maxTime,
+                        "a time above 0 with a unit: s, m, h or d", "Write it as in 90s, 30m or 1h30m.")
+                .done();
+    }
+
+    /** The value of {@code max_time}. */
+    public Optional<Duration> timeLimit() { return maxTime.map(RunSettings::duration); }
+
+    /** Zero if the text is not a time. */
+    private static Duration duration(String text) {
+        Matcher part = TIME.matcher(text);
+        double seconds = 0;
+        for (int at = 0; at < text.length(); at = part.end()) {
+            if (!part.region(at, text.length()).lookingAt()) { return Duration.ZERO; }
+            seconds += Double.parseDouble(part.group(1)) * switch (part.group(2)) {
+                case "s" -> 1;
+                case "h" -> 3600;
+                case "d" -> 86_400;
+                default -> 60;
+            };
+        }
+        return Duration.ofNanos(Math.round(1e9 * seconds));
     }
 
     /** Whether to write event files for TensorBoard. */

@@ -12,7 +12,85 @@ class KeyMetricsTest {
 
     private void row(long step, Map<String, Double> values) { history.add(new MetricRow(step, step, values)); }
 
-    private String told(long step) { return KeyMetrics.sentence(history, step, TIME); }
+    private final StepNoise noise = new StepNoise(8);
+
+    private String told(long step) { return KeyMetrics.sentence(history, noise, step, TIME); }
+
+    /** Steps in which these metrics vary a little. */
+    private void quiet(String... metrics) {
+        for (int step = 1; step <= 20; step++) {
+            double value = 0.01 * (step % 2);
+            noise.step(step, Arrays.stream(metrics).collect(Collectors.toMap(name -> name, _ -> value)));
+        }
+    }
+
+    private void run(String metric, int steps, IntToDoubleFunction value) {
+        for (int step = 1; step <= steps; step++) {
+            Map<String, Double> values = Map.of(metric, value.applyAsDouble(step));
+            row(step, values);
+            noise.step(step, values);
+        }
+    }
+
+    @Test
+    void noiseIsRarelyCalledAChangeAndAClearTrendAlwaysIs() {
+        Random random = new Random(5);
+        int claimed = 0;
+        for (int trial = 0; trial < 400; trial++) {
+            int steps = 2 + random.nextInt(60);
+            KeyMetricsTest flat = new KeyMetricsTest();
+            flat.run("reward", steps, _ -> random.nextGaussian(0.25, 1.1));
+            claimed += flat.told(steps).matches(".* (rose|fell) .*") ? 1 : 0;
+            KeyMetricsTest rising = new KeyMetricsTest();
+            rising.run("reward", 40, step -> random.nextGaussian(0.2 * step, 1.1));
+            assertThat(rising.told(40)).startsWith("Mean reward rose");
+        }
+        assertThat(claimed).isLessThan(30); // 5 % are 20
+    }
+
+    @Test
+    void aFewStepsProveNothing() {
+        run("reward", 4, step -> 0.22 + 0.02 * step);
+        assertThat(told(4)).isEqualTo("Mean reward went from 0.24 to 0.30 in 3 min 10 s");
+    }
+
+    @Test
+    void stepsOnTheSameCompletionsAreOneDraw() {
+        StepNoise once = new StepNoise(8);
+        for (int generation = 0; generation < 10; generation++) {
+            double reward = generation % 2;
+            once.step(generation, Map.of("reward", reward));
+            noise.step(2L * generation, Map.of("reward", reward, "time/rollout", 1.0));
+            noise.step(2L * generation + 1, Map.of("reward", reward, "time/rollout", 0.0));
+        }
+        assertThat(noise.ofSteps("reward", 8)).isEqualTo(once.ofSteps("reward", 4));
+    }
+
+    @Test
+    void aHeldOutRewardHasTheNoiseOfItsAnswers() {
+        row(0, Map.of("eval_reward", 0.24, "eval_reward_std", 3.2, "eval_samples", 32.0));
+        row(10, Map.of("reward", 0.0, "eval_reward", 0.30, "eval_reward_std", 3.2, "eval_samples", 32.0));
+        row(20, Map.of("reward", 0.0, "eval_reward", 2.30, "eval_reward_std", 3.2, "eval_samples", 32.0));
+        assertThat(told(10)).endsWith("went from 0.24 to 0.30 in 3 min 10 s, which is within the noise");
+        assertThat(told(20)).isEqualTo("Mean held-out reward rose from 0.24 to 2.30 in 3 min 10 s");
+        assertThat(KeyMetrics.stagnation(history, noise, 10, 3e-6))
+                .contains("the held-out reward has hardly moved. First try learning_rate 3e-5 instead of 3e-6.");
+        assertThat(KeyMetrics.stagnation(history, noise, 20, 3e-6)).isEmpty();
+    }
+
+    @Test
+    void aShareOfFewRowsIsWithinTheNoise() {
+        row(0, Map.of("eval_accuracy", 0.5, "eval_samples", 10.0));
+        row(5, Map.of("accuracy", 0.7, "eval_accuracy", 0.7, "eval_samples", 10.0));
+        assertThat(told(5)).endsWith("70 % of held-out cases, 50 % before, which is within the noise");
+    }
+
+    @Test
+    void aLossThatHardlyMovesGetsAdvice() {
+        run("loss", 10, step -> 1.868 - 0.0006 * step);
+        assertThat(KeyMetrics.stagnation(history, noise, 10, 2e-5).orElseThrow()).contains("learning_rate 2e-4");
+        assertThat(KeyMetrics.stagnation(history, noise, 10, 1e-3).orElseThrow()).contains("max_steps 40");
+    }
 
     @Test
     void whatMattersFollowsFromWhatIsMeasured() {
@@ -40,6 +118,7 @@ class KeyMetricsTest {
 
     @Test
     void withoutHeldOutRowsTheFirstAndTheLastTenthOfTheStepsAreCompared() {
+        quiet("loss");
         row(1, Map.of("loss", 9.0));
         row(10, Map.of("loss", 4.0)); // the mean of steps 2 to 10
         row(50, Map.of("loss", 3.0));
@@ -50,6 +129,7 @@ class KeyMetricsTest {
 
     @Test
     void aRunWithRewardsTellsOfRewardLengthAndDistance() {
+        quiet("reward", "completions/mean_length");
         row(1, Map.of("reward", 0.12, "loss", 0.0, "objective/kl", 0.0, "completions/mean_length", 60.0));
         row(9, Map.of("reward", 0.5, "loss", 0.0, "objective/kl", 1.0, "completions/mean_length", 50.0));
         row(10, Map.of("reward", 0.83, "loss", 0.0, "objective/kl", 1.94, "completions/mean_length", 48.2));
@@ -60,11 +140,12 @@ class KeyMetricsTest {
 
     @Test
     void preferencesAndScoresAreToldAsShares() {
-        row(0, Map.of("eval_rewards/accuracies", 0.0, "eval_rewards/margins", 0.0));
+        quiet("rewards/margins");
+        row(0, Map.of("eval_rewards/accuracies", 0.0, "eval_rewards/margins", 0.0, "eval_samples", 200.0));
         row(5, Map.of("rewards/accuracies", 0.7, "rewards/margins", 0.1, "eval_rewards/accuracies", 0.806,
                 "eval_rewards/margins", 0.0421));
-        assertThat(told(5)).isEqualTo("The model favours the better answer in 81 % of held-out pairs, up from 0 %;"
-                + " the margin of good over bad answers rose from 0 to 0.042 in 3 min 10 s");
+        assertThat(told(5)).isEqualTo("The model favours the better answer in 81 % of held-out pairs, where chance gives"
+                + " 50 %; the margin of good over bad answers rose from 0 to 0.042 in 3 min 10 s");
     }
 
     @Test

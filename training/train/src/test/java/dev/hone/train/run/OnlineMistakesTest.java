@@ -15,6 +15,7 @@ import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.text.DataException;
 import dev.hone.train.checkpoint.CheckpointFolder;
+import dev.hone.train.loop.NoUpdateException;
 import dev.hone.train.loop.RecipeRuns;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -52,10 +53,23 @@ class OnlineMistakesTest {
 
     @Test
     void rewardsThatAreAllEqualMoveNothing() {
-        grpo(input -> Score.of(1));
+        assertThatThrownBy(() -> grpo(input -> Score.of(1))).isInstanceOf(NoUpdateException.class)
+                .hasMessageContainingAll("no weight has changed in 3 steps", "the same reward");
+        assertThat(folder.resolve("run/model")).doesNotExist();
+        assertThatThrownBy(() -> grpo(input -> Score.of(1), "--resume", "true"))
+                .hasMessageContainingAll("no weight has changed in 3 steps", "the same reward");
         finite();
         assertThat(runs.history("run").curve("grad_norm").ys()).containsOnly(0.0);
         assertThat(runs.history("run").curve("frac_reward_zero_std").ys()).containsOnly(1.0);
+    }
+
+    @Test
+    void answersThatAreAllTruncatedAndMaskedFailTheRun() {
+        assertThatThrownBy(() -> runs.run("rloo", () -> false, OnlineRuns.EVEN,
+                runs.words("run", runs.prompts(), "--max_steps", "2", "--max_completion_length", "4",
+                        "--min_new_tokens", "4", "--mask_truncated_completions", "true")))
+                .isInstanceOf(NoUpdateException.class)
+                .hasMessageContainingAll("truncated at max_completion_length", "mask_truncated_completions false");
     }
 
     @ParameterizedTest

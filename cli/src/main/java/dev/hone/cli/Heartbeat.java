@@ -1,0 +1,124 @@
+package dev.hone.cli;
+
+import module java.base;
+
+/**
+ * Tells the user that a command is still working if it has printed nothing for some seconds. On a terminal, the text
+ * stands behind the cursor and the next output removes it. Elsewhere it is a line.
+ */
+public final class Heartbeat implements AutoCloseable {
+    /** With the interval between two looks, a command is silent for less than 5 seconds. */
+    private static final Duration SILENCE = Duration.ofSeconds(4);
+    private static final Duration LOOKS = Duration.ofMillis(500);
+    private static final String SAVE_CURSOR = "\u001b7";
+    private static final String RESTORE_CURSOR = "\u001b8";
+    private static final String CLEAR_REST = "\u001b[K";
+
+    private final Terminal plain;
+    private final boolean inPlace;
+    private final LongSupplier nanoTime;
+    private final Thread thread = Thread.ofPlatform().daemon().name("heartbeat").unstarted(this::beat);
+    private final long begun;
+    private long printed;
+    private boolean inLine;
+    private boolean shown;
+    private boolean reading;
+    private boolean closed;
+
+    /** @param inPlace whether standard error is a terminal that can move its cursor */
+    Heartbeat(Terminal plain, boolean inPlace, LongSupplier nanoTime) {
+        this.plain = plain;
+        this.inPlace = inPlace;
+        this.nanoTime = nanoTime;
+        this.begun = nanoTime.getAsLong();
+        this.printed = begun;
+    }
+
+    /** Starts to watch a command, which must use {@link #terminal}. */
+    public static Heartbeat start(Terminal plain, boolean inPlace) {
+        Heartbeat heartbeat = new Heartbeat(plain, inPlace, System::nanoTime);
+        heartbeat.thread.start();
+        return heartbeat;
+    }
+
+    /** The streams for the command. Waiting for the user's input does not count as silence. */
+    public Terminal terminal() {
+        BufferedReader in = new BufferedReader(new FilterReader(plain.in()) {
+            @Override public int read(char[] chars, int offset, int length) throws IOException {
+                reading(true);
+                try {
+                    return super.read(chars, offset, length);
+                } finally {
+                    reading(false);
+                }
+            }
+        });
+        // Results that go to a file or a pipe are not seen by the user.
+        return new Terminal(in, plain.interactive() ? watched(plain.out()) : plain.out(), watched(plain.err()),
+                plain.interactive(), plain.colours(), plain.width());
+    }
+
+    private PrintStream watched(PrintStream stream) {
+        return new PrintStream(new OutputStream() {
+            @Override public void write(int b) { write(new byte[]{(byte) b}, 0, 1); }
+
+            @Override public void write(byte[] bytes, int offset, int length) { print(stream, bytes, offset, length); }
+
+            @Override public void flush() { stream.flush(); }
+        }, true, StandardCharsets.UTF_8);
+    }
+
+    private synchronized void print(PrintStream stream, byte[] bytes, int offset, int length) {
+        if (length == 0) { return; }
+        clear();
+        stream.write(bytes, offset, length);
+        inLine = bytes[offset + length - 1] != '\n';
+        printed = nanoTime.getAsLong();
+    }
+
+    private synchronized void reading(boolean now) {
+        clear();
+        reading = now;
+        printed = nanoTime.getAsLong();
+    }
+
+    private void beat() {
+        try {
+            while (true) {
+                Thread.sleep(LOOKS);
+                look();
+            }
+        } catch (InterruptedException ended) {
+            // the command has ended
+        }
+    }
+
+    /** Prints the text if the command has been silent for too long. */
+    synchronized void look() {
+        long now = nanoTime.getAsLong();
+        if (closed || reading || now - printed < SILENCE.toNanos() || inLine && !inPlace) { return; }
+        String seconds = Duration.ofNanos(now - begun).toSeconds() + " s";
+        String text = "still working, " + seconds;
+        if (inPlace) {
+            plain.err().print(SAVE_CURSOR + (inLine ? " (" + seconds + ")" : text) + CLEAR_REST + RESTORE_CURSOR);
+            plain.err().flush();
+        } else {
+            plain.note(text);
+        }
+        shown = inPlace;
+        printed = now;
+    }
+
+    private void clear() {
+        if (!shown) { return; }
+        plain.err().print(CLEAR_REST);
+        plain.err().flush();
+        shown = false;
+    }
+
+    @Override public synchronized void close() {
+        closed = true;
+        clear();
+        thread.interrupt();
+    }
+}
