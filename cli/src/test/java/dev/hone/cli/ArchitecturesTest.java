@@ -50,7 +50,7 @@ class ArchitecturesTest {
         train("dpo", model, data);
         train("reward", model, data);
         for (String method : List.of("grpo", "ppo")) {
-            train(method, model, rows, "--reward", "length(target=2)", "--max_completion_length", "6",
+            train(method, model, rows, "--reward", "length(target=200,unit=characters)", "--max_completion_length", "6",
                     "--num_generations", "2");
         }
     }

@@ -10,6 +10,7 @@ import dev.hone.cli.pipeline.PipelineState.Entry;
 import dev.hone.config.ConfigException;
 import dev.hone.config.Problem;
 import dev.hone.tensor.collective.Collective;
+import dev.hone.text.DataException;
 import dev.hone.train.report.Interrupts;
 import dev.hone.train.run.TrainingJob;
 
@@ -19,7 +20,7 @@ public final class Pipeline {
     private final PipelinePlan plan;
     private final PipelineState state;
     private final Terminal terminal;
-    private final List<String> words;
+    private final Command.Call call;
     private final Map<String, String> digests = new LinkedHashMap<>();
     /** The settings that the digests were computed from. */
     private final Map<String, Map<String, String>> texts = new HashMap<>();
@@ -43,11 +44,15 @@ public final class Pipeline {
 
     /** @throws ConfigException with the mistakes of all stages, before the first one runs */
     public Pipeline(Settings settings, Terminal terminal, Command.Call call) {
+        this(settings, new PipelinePlan(settings.file(), call.commands()), terminal, call);
+    }
+
+    Pipeline(Settings settings, PipelinePlan stages, Terminal terminal, Command.Call call) {
         this.settings = settings;
-        this.plan = new PipelinePlan(settings.file(), call.commands());
+        this.plan = stages.fetch(terminal::note);
         this.state = PipelineState.read(plan.out());
         this.terminal = terminal;
-        this.words = call.words();
+        this.call = call;
         for (PipelineStage stage : plan.stages()) {
             Optional<Entry> same = state.find(stage).filter(entry -> stage.uses().stream().allMatch(this::stays)
                     && new FormerStage(stage, entry).isSame(digests));
@@ -55,13 +60,11 @@ public final class Pipeline {
             texts.put(stage.name(), same.map(Entry::settings).orElseGet(stage::settings));
         }
         requireStages();
+        requireData();
     }
 
     /** Prints the progress and a final table. @return the exit code */
-    int run() {
-        return run(new Summary(terminal, plan.out(),
-                new ArrayList<>(List.of(List.of("stage", "", "time", "numbers", "folder")))));
-    }
+    int run() { return run(new PipelineSummary(terminal, plan.out())); }
 
     private boolean stays(String earlier) {
         return Optional.ofNullable(state.stages().get(earlier))
@@ -109,6 +112,23 @@ public final class Pipeline {
         if (!problems.isEmpty()) { throw new ConfigException(problems); }
     }
 
+    private boolean runs(PipelineStage stage) {
+        return part(stage) == Part.RUNS_ANEW || part(stage) != Part.STAYS && !(state.isDone(stage) && same(stage));
+    }
+
+    /** Reads the data of the stages that will run. The first one does this itself before it trains. */
+    private void requireData() {
+        List<String> faults = new ArrayList<>();
+        for (PipelineStage stage : plan.stages().stream().filter(this::runs).skip(1).toList()) {
+            try {
+                stage.command().requireData(plan.provisional(stage));
+            } catch (DataException | ConfigException refused) {
+                faults.add("stage " + stage.name() + ": " + refused.getMessage());
+            }
+        }
+        if (!faults.isEmpty()) { throw new DataException(String.join("\n", faults) + "\nNo stage has run."); }
+    }
+
     public int run(Listener listener) {
         try (Interrupts interrupts = terminal.listen()) {
             for (PipelineStage stage : plan.stages()) {
@@ -129,7 +149,7 @@ public final class Pipeline {
         boolean done = part == Part.RUNS_IF_NEEDED && state.isDone(stage);
         String title = "[" + (plan.stages().indexOf(stage) + 1) + "/" + plan.stages().size() + "] " + stage.name()
                 + (stage.name().equals(stage.command().name()) ? "" : " (" + stage.command().name() + ")");
-        if (part == Part.STAYS || done && same(stage)) {
+        if (!runs(stage)) {
             listener.begins(stage, title, part == Part.STAYS ? ": skipped" : ": already done");
             listener.ended(stage, before, part == Part.STAYS ? "skipped" : "already done");
             return true;
@@ -142,9 +162,11 @@ public final class Pipeline {
         double seconds = resumes ? before.map(Entry::seconds).orElse(0.0) : 0;
         state.put(stage, new Entry("begun", digest, seconds, Map.of(), settings));
         long begun = System.nanoTime();
-        StageCommand.Outcome outcome = stage.command().perform(stage.with(resumes ? "resume" : "overwrite"),
-                new TrainingJob.RunContext(words, progress, interrupts::requested, Collective.ALONE,
-                        stage.config().origins()));
+        String start = resumes ? "resume" : "overwrite";
+        StageCommand.Outcome outcome = plan.devices(stage) > 1
+                ? StageLaunch.perform(stage, start, plan.devices(stage), call.commands(), terminal)
+                : stage.command().perform(stage.with(start), new TrainingJob.RunContext(call.words(), progress,
+                        interrupts::requested, Collective.ALONE, stage.config().origins()));
         Entry entry = new Entry(outcome.finished() ? "done" : "begun", digest,
                 seconds + (System.nanoTime() - begun) / 1e9, outcome.numbers(), settings);
         state.put(stage, entry);
@@ -164,40 +186,5 @@ public final class Pipeline {
         return seconds < 3600
                 ? String.format(Locale.ROOT, "%d:%02d", seconds / 60, seconds % 60)
                 : String.format(Locale.ROOT, "%d:%02d:%02d", seconds / 3600, seconds / 60 % 60, seconds % 60);
-    }
-
-    /** Prints a table of the stages with result, time, main metrics and folder. */
-    private record Summary(Terminal terminal, Path out, List<List<String>> table) implements Listener {
-        private static final List<String> MAIN = List.of("win_rate", "eval_reward", "reward_before", "reward",
-                "objective/kl", "eval_accuracy", "accuracy", "eval_rewards/accuracies", "eval_rewards/margins",
-                "rewards/margins", "eval_loss", "loss");
-        private static final int NUMBERS = 3;
-
-        @Override public PrintStream begins(PipelineStage stage, String title, String how) {
-            terminal.note("\n" + title + how);
-            return terminal.err();
-        }
-
-        @Override public void ended(PipelineStage stage, Optional<Entry> entry, String state) {
-            Map<String, Double> numbers = entry.map(Entry::numbers).orElse(Map.of());
-            table.add(List.of(stage.name(), state, clock(entry.map(Entry::seconds).orElse(0.0)),
-                    MAIN.stream().filter(numbers::containsKey).limit(NUMBERS)
-                            .map(name -> String.format(Locale.ROOT, "%s %.3f", name, numbers.get(name)))
-                            .collect(Collectors.joining(", ")),
-                    (stage.makesModel() ? stage.model() : stage.folder()).toString()));
-        }
-
-        @Override public void finished(Optional<PipelineStage> stopped) {
-            terminal.result("");
-            int[] widths = IntStream.range(0, 5)
-                    .map(column -> table.stream().mapToInt(cells -> cells.get(column).length()).max().orElse(0))
-                    .toArray();
-            table.forEach(cells -> terminal.result(IntStream.range(0, 5)
-                    .mapToObj(column -> cells.get(column) + " ".repeat(widths[column] - cells.get(column).length()))
-                    .collect(Collectors.joining("  ")).stripTrailing()));
-            terminal.result("all metrics: " + out.resolve(PipelineState.FILE));
-            stopped.ifPresent(stage -> terminal.note(
-                    "stopped in the stage " + stage.name() + "; run the same command with --resume to continue"));
-        }
     }
 }

@@ -2,6 +2,7 @@ package dev.hone.cli.pipeline;
 
 import module java.base;
 import dev.hone.cli.Command;
+import dev.hone.cli.Commands;
 import dev.hone.cli.Terminal;
 import dev.hone.config.Checks;
 import dev.hone.config.Setting;
@@ -46,7 +47,15 @@ public final class PipelineCommand extends Command {
 
     @Override public List<String> bare(List<String> words) { return List.of("file"); }
 
+    @Override public List<String> own(List<String> words) { return Overrides.select(words, reader(), true); }
+
+    /** @param words the arguments of this command, with the flags for the stages */
+    PipelinePlan plan(Settings settings, List<String> words, Commands commands) {
+        return new PipelinePlan(settings.file(), commands, new Overrides(Overrides.select(words, reader(), false)));
+    }
+
     @Override public int run(Call call, Terminal terminal) {
-        return new Pipeline(call.get(Settings.class), terminal, call).run();
+        Settings settings = call.get(Settings.class);
+        return new Pipeline(settings, plan(settings, call.words(), call.commands()), terminal, call).run();
     }
 }

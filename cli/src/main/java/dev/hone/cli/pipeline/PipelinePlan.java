@@ -8,43 +8,99 @@ import dev.hone.config.Config;
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Problem;
+import dev.hone.config.Setting;
 import dev.hone.config.YamlFile.Section;
 import dev.hone.config.YamlFile;
 import dev.hone.hub.Hub;
 import dev.hone.model.hub.Models;
 import dev.hone.train.checkpoint.ReadFiles;
 import dev.hone.train.settings.ModelSettings;
+import dev.hone.train.settings.RunSettings;
 
 /** The stages of a file in their order, with validated settings. */
 final class PipelinePlan {
     private static final String STAGE = "stage ";
     private static final String BEFORE = "before";
-    private static final List<String> MODELS = Stream.of(PipelineStage.POLICIES, PipelineStage.REWARD_MODELS)
-            .flatMap(List::stream).toList();
+    private static final String TEMPLATE = "chat_template";
+    /** Keys that can refer to the model of an earlier stage. */
+    private static final List<String> POLICIES = Stream
+            .concat(PipelineStage.POLICIES.stream(), Stream.of("teacher_model")).toList();
+    private static final List<String> SCORERS = Stream
+            .concat(PipelineStage.REWARD_MODELS.stream(), Stream.of("cost_model", "cost_value_model")).toList();
+    private static final List<String> MODELS = Stream.concat(POLICIES.stream(), SCORERS.stream()).toList();
 
     private final Commands commands;
     private final Path out;
-    private final Section shared;
+    private final Section common;
+    private final Overrides overrides;
+    private final Map<String, Integer> devices = new HashMap<>();
     private final List<PipelineStage> stages = new ArrayList<>();
     private final Map<String, Made> made = new LinkedHashMap<>();
     private final List<Problem> problems = new ArrayList<>();
 
-    PipelinePlan(Path file, Commands commands) {
+    PipelinePlan(Path file, Commands commands) { this(file, commands, new Overrides(List.of())); }
+
+    /** Reads no model and no data; see {@link #fetch}. */
+    PipelinePlan(Path file, Commands commands, Overrides overrides) {
         YamlFile.Staged staged = YamlFile.staged(file, "stages");
         this.commands = commands;
-        this.out = Path.of(staged.shared().text("out").orElse("."));
-        this.shared = staged.shared().without("out");
-        if (staged.shared().text("out").isEmpty()) {
+        this.overrides = overrides;
+        Optional<String> folder = overrides.take("out").or(() -> staged.shared().text("out"));
+        this.out = Path.of(folder.orElse("."));
+        this.common = staged.shared().without("out");
+        if (folder.isEmpty()) {
             problems.add(staged.shared().problem("out", "the folder of the pipeline",
                     "Write out: runs/NAME at the top."));
         }
-        Set<String> known = new HashSet<>();
+        Set<String> known = new HashSet<>(Set.of(PipelineStage.DEVICES));
         staged.sections().forEach(section -> stage(section, known));
-        shared.keys().stream().filter(key -> !known.contains(key)).forEach(key -> problems.add(shared.problem(key,
+        common.keys().stream().filter(key -> !known.contains(key)).forEach(key -> problems.add(common.problem(key,
                 "a key of at least one stage",
                 "No stage has a setting of this name; hone help COMMAND lists the settings of a command.")));
+        problems.addAll(overrides.problems(made.keySet()));
         if (!problems.isEmpty()) { throw new ConfigException(problems); }
     }
+
+    /** Downloads the models and data sets of all stages, and replaces their names by paths. */
+    PipelinePlan fetch(Consumer<String> notes) {
+        Hub hub = Models.names(notes);
+        stages.replaceAll(stage -> stage.with(hub.resolve(stage.config())));
+        return this;
+    }
+
+    /** The number of devices that train a stage together. */
+    int devices(PipelineStage stage) { return devices.getOrDefault(stage.name(), 1); }
+
+    /**
+     * The settings of a stage for checks before its inputs exist. The model of each earlier stage is replaced by the
+     * model that it starts from, which has the same shape and tokenizer. A chat template that such a stage saves with
+     * its model is set explicitly.
+     */
+    Config provisional(PipelineStage stage) {
+        Config config = stage.config().map(record -> ConfigReader.renamed(record,
+                (names, given) -> List.of(names == Setting.Names.MODEL ? origin(given) : given)));
+        String template = text(config, TEMPLATE);
+        Optional<PipelineStage> maker = maker(text(stage.config(), "model"));
+        while (template.isEmpty() && maker.isPresent()) {
+            template = text(maker.get().config(), TEMPLATE).replaceFirst("^none$", "");
+            maker = maker(text(maker.get().config(), "model"));
+        }
+        return stage.with(config).with(TEMPLATE, template);
+    }
+
+    private String origin(String model) {
+        return maker(model).map(stage -> origin(text(stage.config(), "model"))).orElse(model);
+    }
+
+    private Optional<PipelineStage> maker(String model) {
+        return stages.stream().filter(stage -> stage.makesModel() && stage.model().toString().equals(model))
+                .filter(stage -> !text(stage.config(), "model").equals(model)).findFirst();
+    }
+
+    private static String text(Config config, String key) { return config.toMap().getOrDefault(key, "").toString(); }
+
+    /** Whether a value stands for the model of another stage. */
+    static boolean isReference(String value) { return value.equals("previous") || value.startsWith(STAGE); }
 
     Path out() { return out; }
 
@@ -75,7 +131,7 @@ final class PipelinePlan {
                     "There already is a stage " + name + ": add name: another."));
         } else {
             Reading reading = new Reading(name, command.get(), section);
-            shared.keys().stream().filter(reading.reader::knows).forEach(known::add);
+            common.keys().stream().filter(reading.reader::knows).forEach(known::add);
             reading.read();
         }
     }
@@ -94,18 +150,22 @@ final class PipelinePlan {
         private final Set<String> uses = new LinkedHashSet<>();
         /** Models that will exist when the stage runs. */
         private final Set<Path> there = new HashSet<>();
+        private final Section shared;
         private Section section;
 
-        Reading(String name, StageCommand command, Section given) {
+        Reading(String name, StageCommand command, Section written) {
             this.name = name;
             this.command = command;
             this.reader = command.reader();
+            this.shared = overrides.shared(common, reader);
+            Section given = overrides.stage(name, written, reader);
             PipelineStage.DECIDED.stream().filter(given.keys()::contains)
                     .forEach(key -> own.add(given.problem(key, "nothing", "The pipeline sets this value.")));
             this.section = given.without("command", "name", "out", "resume", "overwrite");
         }
 
         void read() {
+            devices();
             models();
             Path folder = out.resolve(name);
             section = section.with("out", folder.toString());
@@ -118,8 +178,19 @@ final class PipelinePlan {
                     .filter(settings -> command.makes() == Makes.POLICY)
                     .map(settings -> settings.get(ModelSettings.class).model())));
             own.forEach(problem -> problems.add(new Problem(STAGE + name + ": " + problem.key(), problem.found(),
-                    problem.expected(), problem.where().isEmpty() ? section.place() : problem.where(),
+                    problem.expected(), overrides.place(name, problem.key())
+                            .orElse(problem.where().isEmpty() ? section.place() : problem.where()),
                     problem.advice())));
+        }
+
+        /** Only training commands run on several devices. */
+        private void devices() {
+            Section in = section.keys().contains(PipelineStage.DEVICES) ? section : shared;
+            String count = in.text(PipelineStage.DEVICES).orElse("1");
+            if (!count.matches("[1-9]\\d{0,3}")) {
+                own.add(in.problem(PipelineStage.DEVICES, "a whole number of at least 1", ""));
+            } else if (command.settings().contains(RunSettings.class)) { devices.put(name, Integer.parseInt(count)); }
+            section = section.without(PipelineStage.DEVICES);
         }
 
         private Optional<Config> bound() {
@@ -127,9 +198,7 @@ final class PipelinePlan {
                 Config config = reader.bind(section, shared);
                 command.require(config);
                 own.addAll(ReadFiles.writtenOver(config.toMap()));
-                return Optional.of(own.isEmpty()
-                        ? Models.names(System.err::println).resolve(config)
-                        : config);
+                return Optional.of(config);
             } catch (ConfigException refused) {
                 own.addAll(refused.problems());
                 return Optional.empty();
@@ -139,8 +208,8 @@ final class PipelinePlan {
         /** By default, the model of the last stage with a policy is compared with that stage's initial model. */
         private void models() {
             List<String> keys = section.keys();
-            PipelineStage.POLICIES.stream().filter(keys::contains).forEach(key -> model(key, Makes.POLICY));
-            PipelineStage.REWARD_MODELS.stream().filter(keys::contains).forEach(key -> model(key, Makes.REWARD_MODEL));
+            POLICIES.stream().filter(keys::contains).forEach(key -> model(key, Makes.POLICY));
+            SCORERS.stream().filter(keys::contains).forEach(key -> model(key, Makes.REWARD_MODEL));
             List<String> policies = makers(each -> each.makes() == Makes.POLICY);
             if (reader.knows("model") && !keys.contains("model") && !keys.contains("model_name_or_path")
                     && !policies.isEmpty()) {
@@ -157,8 +226,8 @@ final class PipelinePlan {
 
         private void model(String key, Makes wanted) {
             String text = section.text(key).orElse("");
+            if (!isReference(text)) { return; }
             boolean previous = text.equals("previous");
-            if (!previous && !text.startsWith(STAGE)) { return; }
             List<String> makers = makers(each -> previous ? each.makes() == wanted : each.makes() != Makes.NOTHING);
             String stage = previous && !makers.isEmpty() ? makers.getLast() : text.replaceFirst(STAGE, "").strip();
             if (makers.contains(stage)) {
@@ -184,7 +253,7 @@ final class PipelinePlan {
         /** Paths that do not exist, except models of other stages. */
         private void missing(Section in) {
             Stream.concat(PipelineStage.DATA.stream(), Stream.of("dataset_name", "dataset")).forEach(key -> in
-                    .texts(key).stream()
+                    .texts(key).stream().map(PipelineStage::withoutOptions)
                     .filter(text -> !PipelineStage.GLOB.matcher(text).find() && !Files.exists(Path.of(text))
                             && !Hub.isName(text))
                     .forEach(text -> own.add(in.problem(key, "existing files", "There is no " + text + "."))));

@@ -6,6 +6,7 @@ import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.ConfigWriter;
 import dev.hone.config.YamlFile.Section;
+import dev.hone.hub.Hub;
 import dev.hone.train.checkpoint.FileDigest;
 
 /**
@@ -19,6 +20,8 @@ public record PipelineStage(String name, StageCommand command, Section section, 
     static final List<String> DATA = List.of("data", "eval_data", "gate_data");
     static final List<String> POLICIES = List.of("before", "model", "model_name_or_path", "ref_model");
     static final List<String> REWARD_MODELS = List.of("reward_model", "reward_model_path", "value_model");
+    /** Key for the number of devices of a stage. The pipeline reads it, not the command. */
+    static final String DEVICES = "devices";
     /** Keys that only the pipeline sets. */
     static final List<String> DECIDED = List.of("out", "resume", "overwrite");
     /** Larger files are identified by size and time, because reading them at each start takes too long. */
@@ -33,11 +36,21 @@ public record PipelineStage(String name, StageCommand command, Section section, 
                 .anyMatch(file -> file.startsWith("checkpoint-"));
     }
 
-    /** Adds a setting, if the stage has it. */
-    Config with(String key) {
+    PipelineStage with(Config other) { return new PipelineStage(name, command, section, shared, uses, folder, other); }
+
+    /** A data set without the options in parentheses behind it. */
+    static String withoutOptions(String data) {
+        return Files.exists(Path.of(data)) ? data : data.replaceFirst("\\([^()]*=[^()]*\\)$", "");
+    }
+
+    /** Turns a setting on, if the stage has it. */
+    Config with(String key) { return with(key, true); }
+
+    /** Replaces a setting, if the stage has it. */
+    Config with(String key, Object value) {
         return config.map(record -> {
             Map<String, Object> values = ConfigWriter.toMap(record);
-            return values.replace(key, true) == null ? record : ConfigReader.record(record.getClass(), values);
+            return values.replace(key, value) == null ? record : ConfigReader.record(record.getClass(), values);
         });
     }
 
@@ -61,6 +74,7 @@ public record PipelineStage(String name, StageCommand command, Section section, 
                 .flatMap(key -> Stream.ofNullable(values.get(key)))
                 .flatMap(value -> value instanceof List<?> list ? list.stream() : Stream.of(value))
                 .map(String::valueOf).filter(text -> !text.isEmpty()) // otherwise the working directory
+                .map(text -> Hub.named(text).equals(text) ? withoutOptions(text) : text) // a commit is in the path
                 .map(Path::of)
                 .filter(path -> uses.stream().noneMatch(stage -> path.startsWith(folder.resolveSibling(stage))))
                 .forEach(path -> parts.add(fingerprint(path)));

@@ -1,10 +1,12 @@
 package dev.hone.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import module java.base;
 import dev.hone.cli.main.Cli;
 import dev.hone.testkit.Golden;
+import dev.hone.train.report.RunHistory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +30,35 @@ class MergeCommandTest {
                 out.toString());
         assertThat(again.code()).isEqualTo(2);
         assertThat(again.err()).contains("empty folder");
+    }
+
+    @Test
+    void aMergedQloraModelHasTheLossOfItsRun() throws IOException {
+        Path rows = Files.writeString(folder.resolve("rows.jsonl"), "{\"text\": \"The ferry leaves at nine.\"}\n");
+        Path run = folder.resolve("run");
+        Cli trained = Cli.model("sft", "--data", rows.toString(), "--eval_data", rows.toString(), "--out",
+                run.toString(), "--train_mode", "qlora", "--merge_adapter", "true", "--max_steps", "3",
+                "--learning_rate", "1e-2", "--quant_block_size", "32", "--chat_template", "none", "--samples", "0");
+        assertThat(trained.code()).as(trained.err()).isZero();
+        double loss = RunHistory.read(run.resolve("metrics.jsonl")).last("eval_loss").orElseThrow();
+        assertThat(loss(run.resolve("model"), rows)).isCloseTo(loss, within(1e-5));
+
+        String adapter = run.resolve("model-adapter").toString();
+        Cli.run("merge", "--model", adapter, "--out", folder.resolve("exact").toString());
+        assertThat(loss(folder.resolve("exact"), rows)).isCloseTo(loss, within(1e-5));
+        Cli other = Cli.run("merge", "--model", adapter, "--out", folder.resolve("other").toString(), "--as_trained",
+                "false");
+        assertThat(other.err()).contains("differs from the trained one");
+        assertThat(loss(folder.resolve("other"), rows)).isNotCloseTo(loss, within(1e-4));
+    }
+
+    /** The held-out loss before the first step of another run. */
+    private double loss(Path model, Path rows) {
+        Path run = folder.resolve("measured");
+        Cli.run("sft", "--model", model.toString(), "--dtype", "fp32", "--data", rows.toString(), "--eval_data",
+                rows.toString(), "--out", run.toString(), "--overwrite", "true", "--max_steps", "1", "--chat_template",
+                "none", "--samples", "0");
+        return RunHistory.read(run.resolve("metrics.jsonl")).curve("eval_loss").ys()[0];
     }
 
     @Test

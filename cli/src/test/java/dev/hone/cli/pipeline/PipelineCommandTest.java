@@ -7,6 +7,7 @@ import dev.hone.cli.Runs;
 import dev.hone.cli.main.Cli;
 import dev.hone.cli.main.Main;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -90,6 +91,52 @@ class PipelineCommandTest {
                 "nowhere.jsonl", "stage gate: reward_model", "an earlier stage with a model: sft, reward", "lenth",
                 "multiple of num_generations", "fly", "There already is a stage sft", "The pipeline sets this value");
         assertThat(folder.resolve("out")).doesNotExist();
+    }
+
+    @Test
+    void readsTheDataOfAllStagesBeforeTheFirstOneTrains() throws IOException {
+        write("broken.jsonl", "{\"prompt\": \"Say %d\"");
+        Cli cli = run(file(stage("sft", "rows.jsonl"), stage("reward", "prompts.jsonl"),
+                stage("gate", "rows.jsonl", "reward_model: previous"),
+                stage("ppo", "broken.jsonl", "reward_model: previous"),
+                stage("evaluate", "broken.jsonl", "reward_model: previous")));
+        assertThat(cli.code()).isEqualTo(2);
+        assertThat(cli.err()).contains("stage reward: ", "stage gate: ", "stage ppo: ", "stage evaluate: ",
+                "No stage has run");
+        assertThat(folder.resolve("out")).doesNotExist();
+    }
+
+    @Test
+    void flagsOverrideTheFile() throws IOException {
+        Path file = file(stage("sft", "rows.jsonl(size=4)", "max_steps: 5"),
+                stage("dpo", "pairs.jsonl", "name: second-one", "model: stage sft"));
+        Path out = folder.resolve("other");
+        ended(run(file, "--max_steps", "1", "--second-one.beta", "0.3", "--out", out.toString(), "--model",
+                Cli.MODEL.toString()));
+        assertThat(out.resolve("sft/checkpoint-1")).exists();
+        assertThat(out.resolve("second-one/manifest.json")).content().contains("\"beta\" : 0.3",
+                out.resolve("sft/model").toString());
+        assertThat(out.resolve("pipeline.html")).content().contains("second-one");
+        assertThat(run(file, "--dataset_name", folder.resolve("rows.jsonl").toString(), "--third.beta", "1", "--sead",
+                "1", "--sft.max_steps", "many").err()).contains("4 mistakes", "the stages read different data",
+                        "third.beta", "sead", "flag --sft.max_steps");
+    }
+
+    @Test
+    void maxTimeEndsAStageWithAModel() throws IOException {
+        Path file = file(stage("sft", "rows.jsonl", "max_steps: 100000", "max_time: 0.001s"));
+        assertThat(run(file).err()).contains("max_time has passed after step");
+        assertThat(folder.resolve("out/sft/model/model.safetensors")).exists();
+        assertThat(run(file, "--max_time", "30").err()).contains("max_time", "30m");
+    }
+
+    @Test
+    @Tag("slow")
+    void aStageRunsOnSeveralDevices() throws IOException {
+        Cli cli = run(file(stage("sft", "rows.jsonl", "max_steps: 1", "devices: 2", "device: cpu")));
+        ended(cli);
+        assertThat(cli.out()).containsPattern("sft +ran .* loss ");
+        assertThat(folder.resolve("out/sft/metrics.jsonl")).content().contains("ranks/slowest");
     }
 
     @Test

@@ -24,6 +24,9 @@ public interface Recipe<M extends Model> {
     /** Returns which tokens of demonstrations contribute to the loss; empty for other data. */
     default Optional<LossMode> learned() { return Optional.empty(); }
 
+    /** Returns the number of held-out rows, which determines the noise of an evaluation. */
+    default int heldOut() { return 0; }
+
     /** Returns the models that {@code model_placement} can contain. */
     default Set<ModelRole> models() { return EnumSet.of(ModelRole.POLICY); }
 

@@ -89,14 +89,13 @@ public record TrainingRows(JobSettings settings, List<Example> training, SampleO
         return Optional.of(() -> evaluated(step, rows.batch(0).among(plan.microbatches().ranks())));
     }
 
-    private ModelEvaluation.Result evaluated(TrainStep step, Batch rows) {
+    private static ModelEvaluation.Result evaluated(TrainStep step, Batch rows) {
         long begun = System.nanoTime();
         TrainStep.Result result = step.evaluate(rows);
         Map<String, Double> metrics = new LinkedHashMap<>();
         metrics.put("eval_loss", result.loss());
         step.derived(result.loss()).forEach((name, value) -> metrics.put("eval_" + name, value));
         result.metrics().reported().forEach((name, value) -> metrics.put("eval_" + name, value));
-        metrics.put("eval_samples", (double) heldOut.size());
         metrics.put("eval_runtime", (System.nanoTime() - begun) / 1e9);
         return new ModelEvaluation.Result(result.loss(), metrics);
     }

@@ -38,6 +38,8 @@ public abstract class OfflineRecipe<M extends Model> implements Recipe<M> {
                 data.report().warnings());
     }
 
+    @Override public int heldOut() { return data.evaluation().map(EncodedDataset::size).orElse(0); }
+
     /**
      * The training and held-out rows. With packing, each training row contains several examples.
      *

@@ -6,7 +6,6 @@ import dev.hone.rollout.GenerationConfig;
 import dev.hone.rollout.ModelText;
 import dev.hone.rollout.PromptTokens;
 import dev.hone.rollout.RolloutEngine;
-import dev.hone.rollout.StoppingCriteria;
 import dev.hone.rollout.sampling.AllowedTokens;
 import dev.hone.rollout.sampling.LogitsProcessor;
 import dev.hone.rollout.sampling.Sampling;
@@ -106,7 +105,7 @@ public final class SampleTexts {
     private List<String> answers(Decoder model, LogitsProcessor constraint) {
         if (prompts.isEmpty()) { return List.of(); }
         GenerationConfig generation = new GenerationConfig(newTokens, 1, Sampling.GREEDY,
-                new StoppingCriteria(modelText.endTokens(), stopStrings))
+                modelText.stop(stopStrings))
                 .with(AllowedTokens.WHOLE.withConstraint(constraint));
         return new RolloutEngine(model, this::decoded).generate(PromptTokens.of(prompts), generation).stream()
                 .map(rollout -> rollout.text().orElseThrow().strip()).toList();

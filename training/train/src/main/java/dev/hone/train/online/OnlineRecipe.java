@@ -7,11 +7,9 @@ import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.hub.Models;
 import dev.hone.objective.advantage.Selection;
-import dev.hone.reward.Score;
 import dev.hone.rollout.StoppingCriteria;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
-import dev.hone.tensor.RunningMeanStd;
 import dev.hone.text.DataException;
 import dev.hone.text.encode.EncodeOptions;
 import dev.hone.text.encode.Example;
@@ -109,6 +107,8 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
         return new Reading(text.tokenizer(), text.template(), text.describe(), text.warnings());
     }
 
+    @Override public final int heldOut() { return text.evaluation().size(); }
+
     Decoder policy(DType dtype, Device device) { return opening.policy(dtype, device, text.tokenizer()); }
 
     /**
@@ -200,10 +200,6 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
         double loss = -found.metrics().getOrDefault("reward", Double.NaN);
         metrics.put("eval_loss", loss);
         found.metrics().forEach((name, value) -> metrics.put("eval_" + name, value));
-        RunningMeanStd rewards = RunningMeanStd.NONE.plus(found.groups().stream()
-                .flatMap(group -> group.scores().stream()).filter(Score::usable).mapToDouble(Score::total).toArray());
-        if (rewards.count() > 0) { metrics.put("eval_reward_std", rewards.standardDeviation()); }
-        metrics.put("eval_samples", (double) rewards.count());
         return new ModelEvaluation.Result(loss, metrics);
     }
 

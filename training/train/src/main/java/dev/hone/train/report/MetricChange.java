@@ -39,11 +39,9 @@ record MetricChange(double first, double last, double noise, boolean held, Durat
 
     private static double heldOutNoise(RunHistory history, StepNoise steps, String metric, long step, double first,
             double last) {
-        double rows = history.last("eval_samples").orElse(Double.NaN);
-        Curve spread = history.curve("eval_" + metric + "_std");
-        if (spread.size() > 1) {
-            return StepNoise.NORMAL * Math.hypot(spread.ys()[0], spread.nearest(step)) / Math.sqrt(rows - 1);
-        }
+        double rows = steps.heldOut();
+        double spread = history.curve(metric + "_std").mean(0, step); // of the single answers in training
+        if (spread > 0) { return StepNoise.NORMAL * spread * Math.sqrt(2 / (rows - 1)); }
         return switch (metric) {
             case "loss", "mean_absolute_error" -> 0; // the same rows, and nothing is sampled
             case "accuracy", PAIRS -> {
@@ -51,7 +49,7 @@ record MetricChange(double first, double last, double noise, boolean held, Durat
                 double both = (first + last) / 2;
                 yield StepNoise.NORMAL * Math.sqrt((tied ? CHANCE * CHANCE : 2 * both * (1 - both)) / rows);
             }
-            default -> (first == 0 ? 1 : Math.sqrt(2)) * steps.ofRows(metric, rows);
+            default -> (first == 0 ? 1 : Math.sqrt(2)) * steps.ofHeldOut(metric);
         };
     }
 

@@ -17,8 +17,14 @@ public final class StepNoise implements RunListener {
     private final Map<String, DoubleSummaryStatistics> squares = new HashMap<>();
     private long steps;
     private long draws;
+    private double heldOut = Double.NaN;
 
     public StepNoise(int rowsPerStep) { this.rowsPerStep = rowsPerStep; }
+
+    /** Sets the number of held-out rows; 0 if it is unknown. */
+    public void heldOut(int rows) { heldOut = rows > 0 ? rows : Double.NaN; }
+
+    double heldOut() { return heldOut; }
 
     @Override public void step(long step, Map<String, Double> values) {
         steps++;
@@ -39,8 +45,8 @@ public final class StepNoise implements RunListener {
         return ofDraws(metric, Math.max(1, count * draws / Math.max(1, steps)));
     }
 
-    /** As {@link #ofSteps}, for the mean over a number of rows. */
-    double ofRows(String metric, double count) { return ofDraws(metric, count / rowsPerStep); }
+    /** As {@link #ofSteps}, for the mean over the held-out rows. */
+    double ofHeldOut(String metric) { return ofDraws(metric, heldOut / rowsPerStep); }
 
     private double ofDraws(String metric, double count) {
         DoubleSummaryStatistics seen = squares.get(metric);

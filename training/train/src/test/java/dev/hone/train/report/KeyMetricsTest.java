@@ -68,9 +68,10 @@ class KeyMetricsTest {
 
     @Test
     void aHeldOutRewardHasTheNoiseOfItsAnswers() {
-        row(0, Map.of("eval_reward", 0.24, "eval_reward_std", 3.2, "eval_samples", 32.0));
-        row(10, Map.of("reward", 0.0, "eval_reward", 0.30, "eval_reward_std", 3.2, "eval_samples", 32.0));
-        row(20, Map.of("reward", 0.0, "eval_reward", 2.30, "eval_reward_std", 3.2, "eval_samples", 32.0));
+        noise.heldOut(32);
+        row(0, Map.of("eval_reward", 0.24));
+        row(10, Map.of("reward", 0.0, "eval_reward", 0.30, "reward_std", 3.2));
+        row(20, Map.of("reward", 0.0, "eval_reward", 2.30, "reward_std", 3.2));
         assertThat(told(10)).endsWith("went from 0.24 to 0.30 in 3 min 10 s, which is within the noise");
         assertThat(told(20)).isEqualTo("Mean held-out reward rose from 0.24 to 2.30 in 3 min 10 s");
         assertThat(KeyMetrics.stagnation(history, noise, 10, 3e-6))
@@ -80,8 +81,9 @@ class KeyMetricsTest {
 
     @Test
     void aShareOfFewRowsIsWithinTheNoise() {
-        row(0, Map.of("eval_accuracy", 0.5, "eval_samples", 10.0));
-        row(5, Map.of("accuracy", 0.7, "eval_accuracy", 0.7, "eval_samples", 10.0));
+        noise.heldOut(10);
+        row(0, Map.of("eval_accuracy", 0.5));
+        row(5, Map.of("accuracy", 0.7, "eval_accuracy", 0.7));
         assertThat(told(5)).endsWith("70 % of held-out cases, 50 % before, which is within the noise");
     }
 
@@ -141,7 +143,8 @@ class KeyMetricsTest {
     @Test
     void preferencesAndScoresAreToldAsShares() {
         quiet("rewards/margins");
-        row(0, Map.of("eval_rewards/accuracies", 0.0, "eval_rewards/margins", 0.0, "eval_samples", 200.0));
+        noise.heldOut(200);
+        row(0, Map.of("eval_rewards/accuracies", 0.0, "eval_rewards/margins", 0.0));
         row(5, Map.of("rewards/accuracies", 0.7, "rewards/margins", 0.1, "eval_rewards/accuracies", 0.806,
                 "eval_rewards/margins", 0.0421));
         assertThat(told(5)).isEqualTo("The model favours the better answer in 81 % of held-out pairs, where chance gives"

@@ -12,6 +12,7 @@ import dev.hone.model.head.RewardModel;
 import dev.hone.model.hub.Models;
 import dev.hone.model.hub.ModelFolder;
 import dev.hone.model.hub.Models;
+import dev.hone.model.layer.Quantisation;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
@@ -177,7 +178,9 @@ class AdapterRunTest {
         assertThat(direct.resolve("adapter_config.json")).doesNotExist();
         assertThat(logits(folder.resolve("merged"))).usingComparatorWithPrecision(1e-4f)
                 .containsExactly(logits(adapter));
-        assertThat(logits(direct)).isEqualTo(logits(folder.resolve("merged")));
+        Models.merge(adapter, AdapterFolder.baseFolder(adapter), folder.resolve("as-trained"),
+                ModelFolder.Format.of(DType.FLOAT32), Quantisation.NF4);
+        assertThat(logits(direct)).isEqualTo(logits(folder.resolve("as-trained")));
         assertThat(folder.resolve("merged/tokenizer.json")).exists();
     }
 

@@ -1,0 +1,125 @@
+package dev.hone.cli.pipeline;
+
+import module java.base;
+import dev.hone.config.ConfigReader;
+import dev.hone.config.Problem;
+import dev.hone.config.YamlFile.Section;
+
+/**
+ * Flags that replace the settings in a pipeline's file: {@code --key value} in all stages that know the key,
+ * {@code --STAGE.key value} in one stage.
+ */
+final class Overrides {
+    private static final ConfigReader NO_KEYS = ConfigReader.of(List.of());
+
+    private final Section flags;
+    private final Set<String> used = new HashSet<>();
+    /** The values of data sets that each flag has replaced. */
+    private final Map<String, Set<List<String>>> replaced = new TreeMap<>();
+
+    Overrides(List<String> words) { this.flags = NO_KEYS.given(words, List.of()); }
+
+    /**
+     * Separates the arguments of a command from the flags for the stages.
+     *
+     * @param own whether to return the former or the latter
+     */
+    static List<String> select(List<String> words, ConfigReader command, boolean own) {
+        List<String> selected = new ArrayList<>();
+        boolean known = true;
+        for (String word : words) {
+            if (word.startsWith("--")) {
+                known = command.keys().contains(word.substring(2).replaceFirst("(?s)=.*", "").replace('-', '_'));
+            }
+            if (known == own) { selected.add(word); }
+        }
+        return selected;
+    }
+
+    /** The value of a flag that the pipeline reads itself. */
+    Optional<String> take(String key) {
+        used.add(key);
+        return flags.text(key);
+    }
+
+    /** The key of a flag in a stage: the flag's name, or the part after {@code STAGE.}. */
+    private static Optional<String> key(String flag, String stage) {
+        int dot = flag.lastIndexOf('.');
+        return dot < 0 || flag.substring(0, dot).equals(stage.replace('-', '_'))
+                ? Optional.of(flag.substring(dot + 1))
+                : Optional.empty();
+    }
+
+    /** Applies the flags for all stages to the shared keys of one stage. */
+    Section shared(Section shared, ConfigReader reader) {
+        Section changed = shared;
+        for (String flag : flags.keys()) {
+            if (!flag.equals("out") && knows(reader, flag)) { changed = set(changed, flag, flag, reader); }
+        }
+        return changed;
+    }
+
+    /** Applies the flags to a stage. A flag for all stages does not replace a reference to another stage. */
+    Section stage(String name, Section stage, ConfigReader reader) {
+        Section changed = stage;
+        for (String flag : flags.keys()) {
+            if (!knows(reader, flag)) { continue; }
+            for (String key : spellings(stage, flag, reader)) {
+                if (stage.text(key).filter(PipelinePlan::isReference).isPresent()) { continue; }
+                if (PipelineStage.DATA.contains(canonical(key, reader))) {
+                    replaced.computeIfAbsent(flag, _ -> new HashSet<>()).add(stage.texts(key));
+                }
+                changed = set(changed, flag, flag, reader);
+            }
+        }
+        for (String flag : flags.keys()) {
+            Optional<String> key = key(flag, name).filter(_ -> flag.contains("."));
+            if (key.isPresent()) { changed = set(changed, key.get(), flag, reader); }
+        }
+        return changed;
+    }
+
+    private static boolean knows(ConfigReader reader, String key) {
+        return reader.knows(key) || key.equals(PipelineStage.DEVICES);
+    }
+
+    private Section set(Section section, String key, String flag, ConfigReader reader) {
+        used.add(flag);
+        return section.without(spellings(section, key, reader).toArray(String[]::new))
+                .with(key, flags.text(flag).orElse(""));
+    }
+
+    /** The keys of a section that are this key or one of its aliases. */
+    private static List<String> spellings(Section section, String key, ConfigReader reader) {
+        String wanted = canonical(key, reader);
+        return section.keys().stream().filter(each -> canonical(each, reader).equals(wanted)).toList();
+    }
+
+    private static String canonical(String key, ConfigReader reader) {
+        return reader.knows(key)
+                ? reader.given(List.of("--" + key + "=x"), List.of()).keys().stream().findFirst().orElse(key)
+                : key;
+    }
+
+    /** The flag that has set a key of a stage, for error messages. */
+    Optional<String> place(String stage, String key) {
+        return flags.keys().stream().filter(flag -> key(flag, stage).equals(Optional.of(key))).findFirst()
+                .map(flag -> "flag --" + flag);
+    }
+
+    /** The mistakes in the flags, after all stages were read. */
+    List<Problem> problems(Collection<String> stages) {
+        List<Problem> problems = new ArrayList<>();
+        String names = String.join(", ", stages);
+        flags.keys().stream().filter(flag -> !used.contains(flag)).forEach(flag -> problems.add(flags.problem(flag,
+                "--key for a setting of at least one stage, or --STAGE.key for one of " + names,
+                "hone help COMMAND lists the settings of a command.")));
+        replaced.forEach((flag, values) -> {
+            if (values.size() > 1) { // the evaluation would read the training data
+                problems.add(flags.problem(flag, "--STAGE." + flag + ", because the stages read different data",
+                        "The stages are " + names + "."));
+            }
+        });
+        return problems;
+    }
+}

@@ -1,0 +1,47 @@
+package dev.hone.cli.pipeline;
+
+import module java.base;
+import dev.hone.cli.Command;
+import dev.hone.cli.Commands;
+import dev.hone.cli.Results;
+import dev.hone.cli.StageCommand.Outcome;
+import dev.hone.cli.Terminal;
+import dev.hone.train.checkpoint.RunFolder;
+import dev.hone.train.report.RunHistory;
+
+/** Runs a stage on several devices, as {@code hone launch} does. */
+final class StageLaunch {
+    /** Exit codes above this one tell of a signal. */
+    private static final int SIGNALLED = 128;
+
+    private StageLaunch() {}
+
+    /** The ranks of a stage have failed. They have printed the cause themselves. */
+    private static final class FailedException extends RuntimeException {
+        FailedException(String message) { super(message); }
+    }
+
+    /** @param start the setting that tells the run how to treat its folder */
+    static Outcome perform(PipelineStage stage, String start, int devices, Commands commands, Terminal terminal) {
+        Map<String, Object> settings = new LinkedHashMap<>(stage.config().toMap());
+        settings.keySet().retainAll(stage.config().origins().keySet());
+        settings.put(start, true);
+        Path file = stage.folder().resolveSibling(stage.name() + ".launch.yaml");
+        Results.replace(file, settings); // JSON is YAML
+
+        Command launch = commands.require("launch");
+        List<String> own = List.of("--devices", Integer.toString(devices));
+        List<String> words = Stream.of(List.of(launch.name()), own, List.of(stage.command().name(), file.toString()))
+                .flatMap(List::stream).toList();
+        int code = launch.run(new Command.Call(launch.reader().parse(own), words, commands), terminal);
+        if (code != 0 && code <= SIGNALLED) {
+            throw new FailedException("the stage " + stage.name() + " has ended with exit code " + code + " (see above)");
+        }
+        if (code != 0 || !Files.isDirectory(stage.model())) { return new Outcome(false, Map.of()); }
+        RunHistory history = RunHistory.read(new RunFolder(stage.folder()).metrics());
+        Map<String, Double> numbers = history.results(history.lastStep());
+        // The saved weights may be those of an earlier evaluation, which only the ranks know.
+        if (history.curve("eval_loss").size() > 2) { numbers.keySet().removeIf(name -> name.startsWith("eval_")); }
+        return new Outcome(true, numbers);
+    }
+}
