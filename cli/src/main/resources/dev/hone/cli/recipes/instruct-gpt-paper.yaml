@@ -6,10 +6,10 @@ model: huggyllama/llama-7b
 devices: 8                        # A100 with 80 GB
 sharding: zero3
 chat_template: chatml             # the base model has none
-max_length: 1024
+max_length: 512                   # shorter than in the paper, so that a generation fits one host
 skip_long_rows: true
 skip_bad_rows: true
-max_completion_length: 512
+max_completion_length: 256
 temperature: 1
 adam_beta2: 0.95
 stages:
