@@ -6,8 +6,11 @@ import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.ForwardOptions;
 import dev.hone.model.backbone.TokenHead;
 import dev.hone.objective.Metrics;
+import dev.hone.objective.Need;
+import dev.hone.objective.Objective;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
+import dev.hone.tensor.TokenStatistic;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.kernel.FusedCrossEntropy;
 import dev.hone.text.encode.Column;
@@ -23,16 +26,27 @@ import dev.hone.train.loop.Signal;
  *
  * @param moving reference model that is updated during training and read in each step
  * @param temperature of the log-probs
+ * @param statistics the optional statistics of the outputs that are read
  */
 public record CompletionReader(Decoder policy, ForwardOptions options, Optional<Decoder> moving,
-        double temperature) {
+        double temperature, Set<TokenStatistic> statistics) {
+    public CompletionReader(Decoder policy, ForwardOptions options, Optional<Decoder> moving, double temperature) {
+        this(policy, options, moving, temperature, TokenStatistic.ALL);
+    }
+
     public CompletionReader(Decoder policy, ForwardOptions options, Optional<Decoder> moving) {
         this(policy, options, moving, 1);
     }
 
     /** Reads completions with a frozen model. */
     public CompletionReader(Decoder reference, double temperature) {
-        this(reference, ForwardOptions.PLAIN, Optional.empty(), temperature);
+        this(reference, ForwardOptions.PLAIN, Optional.empty(), temperature, Set.of());
+    }
+
+    /** A reader of only the statistics that training logs or that the objective needs. */
+    public CompletionReader serving(Objective<?> objective) {
+        return new CompletionReader(policy, options, moving, temperature,
+                objective.needs().contains(Need.COLLISIONS) ? TokenStatistic.ALL : TokenStatistic.LOGGED);
     }
 
     /** Log-probs of the trained tokens of all sequences. */
@@ -40,7 +54,7 @@ public record CompletionReader(Decoder policy, ForwardOptions options, Optional<
         long read = new ReadTokens(examples).total();
         TokenBatch rows = Batch.input(examples, policy);
         FusedCrossEntropy.Readings readings = policy.head().readings(tape, policy.hidden(tape, rows, options), rows,
-                new TokenHead.Reading(temperature, false));
+                new TokenHead.Reading(temperature, false).only(statistics));
         Outputs outputs = Outputs.NONE.recorded(Signal.LOG_PROBS, readings.logProbs(), read)
                 .observed(Signal.ENTROPY, readings.entropy(), read).observed(Signal.CORRECT, readings.correct(), read)
                 .observed(Signal.COLLISIONS, readings.collisions(), read)

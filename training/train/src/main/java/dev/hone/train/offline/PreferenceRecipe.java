@@ -78,7 +78,8 @@ public final class PreferenceRecipe extends OfflineRecipe<Decoder> {
                 ? encoded.map(part -> DensityRatios.add(policy, part, plan.microbatches()))
                 : encoded;
         RowColumns reference = needs(Need.REFERENCE) && !moves ? columns(policy, plan, run) : RowColumns.NONE;
-        CompletionReader reader = new CompletionReader(policy, plan.options(), moving.map(FollowingCopy::decoder));
+        CompletionReader reader = new CompletionReader(policy, plan.options(), moving.map(FollowingCopy::decoder))
+                .serving(objective);
         TrainStep step = switch (objective) {
             case PreferenceObjective pairs -> new SequenceStep<>(new PairInputBuilder(reader), pairs);
             case UnpairedObjective judged -> new SequenceStep<>(new UnpairedInputBuilder(reader), judged);

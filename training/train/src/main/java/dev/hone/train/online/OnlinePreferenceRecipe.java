@@ -84,7 +84,8 @@ public final class OnlinePreferenceRecipe extends OnlineRecipe<Decoder> {
                         ? rows
                         : new CompletionReader(reference.get(), rollouts.drawnAt()).withReference(rows,
                                 plan.microbatches()));
-        TrainStep step = step(new CompletionReader(policy, plan.options(), Optional.empty(), rollouts.drawnAt()));
+        TrainStep step = step(new CompletionReader(policy, plan.options(), Optional.empty(), rollouts.drawnAt())
+                .serving(objective));
         return new Training(batches(order(), collector, List.of(), maker, plan, run), step, evaluation(collector),
                 samples(policy)).with(near ? Optional.of(new ChosenAlarm()) : Optional.empty());
     }

@@ -220,7 +220,8 @@ public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
         if (!demonstrationRows.isEmpty()) { step = mixed(step, policy, plan); }
         boolean same = settings.own(FrozenReference.class).refModel().isEmpty() && opening.startsAsReference();
         return new Training(batches, step, evaluation(plain), samples(policy)).with(following).with(mask)
-                .with(new LogProbCheck(model.dtype(), same)).with(new KlLimit(model.parameters(), limits()));
+                .with(new LogProbCheck(model.dtype(), same, model.backbone().device()))
+                .with(new KlLimit(model.parameters(), limits()));
     }
 
     /** Copies of the policy for the generations in the background. */

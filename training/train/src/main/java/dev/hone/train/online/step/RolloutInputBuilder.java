@@ -15,6 +15,7 @@ import dev.hone.tensor.Device;
 import dev.hone.tensor.RunningMeanStd;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
+import dev.hone.tensor.TokenStatistic;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.tensor.kernel.FusedCrossEntropy;
@@ -98,7 +99,8 @@ public record RolloutInputBuilder(ActorCritic model, ForwardOptions options, Rea
      */
     private List<Tensor> policyOutputs(Tape tape, Tensor hidden, TokenBatch rows, List<Example> microbatch) {
         FusedCrossEntropy.Readings readings = model.policy().head().readings(tape, hidden, rows,
-                new TokenHead.Reading(reading.temperature(), reading.entropy(), support(microbatch)));
+                new TokenHead.Reading(reading.temperature(), reading.entropy(), support(microbatch))
+                        .only(Set.of(TokenStatistic.ENTROPY)));
         return Stream.of(Stream.of(readings.logProbs(), readings.entropy()), readings.wholeLogProbs().stream(),
                 reading.teacher().stream()
                         .map(each -> each.distances(tape, model.policy(), hidden, rows, microbatch)))
