@@ -11,7 +11,6 @@ import dev.hone.serve.Json;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.Methods;
 import dev.hone.train.settings.RolloutSettings;
-import dev.hone.train.settings.TrainMode;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -126,7 +125,8 @@ record RunPlan(String method, Map<String, Object> settings, Optional<JsonNode> g
     private static double rate(String method, Map<String, Object> all) {
         JobSettings settings = Methods.settings(method, all);
         double usual = settings.learning().learningRate();
-        return all.containsKey("learning_rate") || settings.adapter().trainMode() == TrainMode.FULL
+        // The default of LoRA is already higher.
+        return all.containsKey("learning_rate") || !settings.adapter().trainMode().virtual()
                 ? usual
                 : ADAPTER_RATE * usual;
     }

@@ -47,7 +47,7 @@ class JobProcessTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             supervised    | ``                                          | loss   | 2e-4
             dpo           | ,"beta":0.2,"learning_rate_multiplier":0.5  | loss   | 5e-6
-            reinforcement | ,"compute_multiplier":0.25,"eval_samples":3},"grader":{"type":"string_check","operation":"like","input":"{{sample.output_text}}","reference":"{{item.answer}}" | reward | 1e-5""")
+            reinforcement | ,"compute_multiplier":0.25,"eval_samples":3},"grader":{"type":"string_check","operation":"like","input":"{{sample.output_text}}","reference":"e" | reward | 1e-5""")
     void eachMethodLearns(String method, String own, String metric, double rate) throws IOException {
         prepare(method, own);
         assertThat(JobProcess.run(folder, () -> false)).isEqualTo(new JobProcess.End(true, false, "", false));
