@@ -29,7 +29,7 @@ record ServedTeacher(TeacherServer settings, int best, Tokenizer tokenizer, Http
 
     /** @throws dev.hone.config.ConfigException if the key is not in the environment */
     static ServedTeacher open(TeacherServer settings, int best, Tokenizer tokenizer) {
-        URI address = URI.create(settings.teacherUrl().replaceAll("/+$", "") + "/completions");
+        URI address = HttpService.route(settings.teacherUrl(), "/completions");
         return new ServedTeacher(settings, best, tokenizer, new HttpService(address,
                 HttpService.token("teacher_token_env", settings.teacherTokenEnv()), settings.limits()),
                 new ConcurrentHashMap<>());
