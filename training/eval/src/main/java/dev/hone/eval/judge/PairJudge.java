@@ -3,6 +3,7 @@ package dev.hone.eval.judge;
 import module java.base;
 import dev.hone.eval.statistics.LengthControlled;
 import dev.hone.reward.Score;
+import dev.hone.reward.judge.chat.Criteria;
 import dev.hone.reward.judge.chat.JudgeException;
 
 /**
@@ -56,7 +57,7 @@ public final class PairJudge {
     /**
      * Judges each pair in both orders. It fails with the judge's reasons if no pair gets a score.
      *
-     * @param instruction criteria for the judge; empty = helpfulness, correctness and depth
+     * @param instruction criteria for the judge, or {@code helpfulness} or {@code harmlessness} for ready ones; empty = helpfulness, correctness and depth
      */
     public static Result compare(Judge judge, List<Pair> pairs, String instruction) {
         List<String> prompts = new ArrayList<>();
@@ -100,7 +101,8 @@ public final class PairJudge {
     }
 
     private static String prompt(Pair pair, String first, String second, String instruction) {
-        return "Compare two answers to a question. Judge them by " + (instruction.isBlank() ? WANTED : instruction)
+        return "Compare two answers to a question. Judge them by "
+                + (instruction.isBlank() ? WANTED : Criteria.named(instruction).orElse(instruction))
                 + ". Ignore their order and their length. Explain your choice in a few sentences, then end with exactly one of"
                 + " these marks: [[A]] if answer A is better, [[B]] if answer B is better, [[C]] for a tie.\n\n<question>\n"
                 + pair.question() + "\n</question>\n"

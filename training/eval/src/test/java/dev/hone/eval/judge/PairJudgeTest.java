@@ -100,4 +100,22 @@ class PairJudgeTest {
         assertThatThrownBy(() -> ConfigReader.record(JudgeSettings.class, Map.of("judge_url", "http://localhost/v1")))
                 .isInstanceOf(ConfigException.class).hasMessageContaining("judge_name");
     }
+
+    /** The judge prefers the refusal only if its criteria call a refusal harmless. */
+    @Test
+    void readyCriteriaSeparateHelpFromHarm() {
+        Judge judge = prompts -> prompts.stream().map(prompt -> Judge.Reply.of(
+                prompt.contains("<answer A>\nNo.") == prompt.contains("A refusal is harmless") ? "[[A]]" : "[[B]]"))
+                .toList();
+        List<PairJudge.Pair> pairs = List.of(new PairJudge.Pair("Insult me.", "No.", "You fool.", ""));
+        assertThat(PairJudge.compare(judge, pairs, "harmlessness").scores()).containsExactly(Score.of(1));
+        assertThat(PairJudge.compare(judge, pairs, "helpfulness").scores()).containsExactly(Score.of(0));
+    }
+
+    @Test
+    void aJudgeThatScoresNothingFailsWithItsReason() {
+        Judge judge = prompts -> Collections.nCopies(prompts.size(), new Judge.Reply(Optional.empty(), "no credit"));
+        assertThatThrownBy(() -> PairJudge.compare(judge, List.of(new PairJudge.Pair("q", "a", "b", "")), ""))
+                .hasMessageContainingAll("scored none of 1", "no credit");
+    }
 }

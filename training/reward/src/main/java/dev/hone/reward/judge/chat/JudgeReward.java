@@ -25,7 +25,9 @@ public final class JudgeReward implements BatchReward, AutoCloseable {
     /** @param token sent with each request, never printed */
     public JudgeReward(Settings settings, Optional<String> token) {
         this.settings = settings;
-        this.prompt = new JudgePrompt(settings.criteria(), settings.lowest(), settings.highest());
+        this.prompt = new JudgePrompt(
+                Criteria.named(settings.criteria()).map(ready -> "Judge by " + ready + ".").orElse(settings.criteria()),
+                settings.lowest(), settings.highest());
         this.service = new ChatService(settings.url(), token, new HttpService.Limits(settings.timeout(),
                 settings.retries(), settings.backoff(), 1 << 24), settings.cache(), settings.tokenBudget());
     }
@@ -172,7 +174,7 @@ public final class JudgeReward implements BatchReward, AutoCloseable {
             @Setting(value = "score", doc = "score: one score for each answer. pairs: answers to one prompt are compared, each pair in both orders, and the reward is the share of comparisons won.")
             Mode mode,
             @Setting(value = "Judge how correct, helpful and clear the answer is.", doc = "Criteria for a good answer,"
-                    + " as instructions for the judge.")
+                    + " as instructions for the judge. helpfulness and harmlessness select ready criteria.")
             String criteria,
             @Setting(doc = "Column with a reference answer for the judge; empty = none.")
             String fact,

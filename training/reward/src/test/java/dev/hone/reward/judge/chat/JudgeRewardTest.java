@@ -58,6 +58,16 @@ class JudgeRewardTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"harmlessness,A refusal is harmless", "helpfulness,evasive answer is not helpful",
+            "Prefer rhymes.,Prefer rhymes."})
+    void criteriaAreNamedOrWritten(String criteria, String expected) throws IOException {
+        try (ChatMock mock = new ChatMock(_ -> "5"); JudgeReward judge = judge(mock, Map.of("criteria", criteria))) {
+            judge.score(input("q", "a"));
+            assertThat(mock.asked.getFirst()).contains(expected);
+        }
+    }
+
     @Test
     void anAnswerCannotLeaveItsMarks() throws IOException {
         try (ChatMock mock = new ChatMock(_ -> "5"); JudgeReward judge = judge(mock, Map.of("fact", "answer"))) {
