@@ -8,6 +8,7 @@ import module java.base;
 import dev.hone.reward.Score;
 import dev.hone.rollout.constraint.ToolCall;
 import dev.hone.text.Message;
+import dev.hone.text.RowTexts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -156,6 +157,16 @@ class EnvironmentsTest {
                     assertThat(game.reward()).contains(Score.of(3));
                 }
             }
+        }
+    }
+
+    @Test
+    void resetGetsTheTypesAndTheSeedOfTheRow() throws Exception {
+        Map<String, String> row = new RowTexts(Map.of("size", "5", "code", "5", "rules", "{\"hard\":true}", "seed", "11"),
+                Set.of("size", "rules"));
+        try (SmallOpenEnvServer server = new SmallOpenEnvServer();
+                Environment _ = Environments.named(server.address()).create(task(row), 7)) {
+            assertThat(server.reset).contains("\"size\":5", "\"code\":\"5\"", "\"rules\":{\"hard\":true}", "\"seed\":11");
         }
     }
 }
