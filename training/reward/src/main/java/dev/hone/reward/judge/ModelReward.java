@@ -26,6 +26,7 @@ import dev.hone.reward.Score;
 import dev.hone.tensor.ComputeDType;
 import dev.hone.tensor.Device;
 import dev.hone.text.DataException;
+import dev.hone.text.Message;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Label;
 import dev.hone.text.data.Passage;
@@ -43,8 +44,8 @@ import dev.hone.text.tokenizer.Tokenizer;
  * <p>The model's configuration determines how its output becomes one number: the score itself; the expected bin Σ_k
  * k·softmax(z)_k for a model with bins; or for a model that judges steps, a combination of the probabilities that each
  * step is correct (see {@link Steps}). For a classifier, the log-odds of label k are z_k − log Σ_{j≠k} exp z_j, and
- * with a single label its score; the probability is their sigmoid. {@code RewardQuality} in the trainer measures the
- * quality of the model.
+ * with a single label or independent labels ({@code problem_type: multi_label_classification}) its score; the
+ * probability is their sigmoid. {@code RewardQuality} in the trainer measures the quality of the model.
  */
 public final class ModelReward implements BatchReward, AutoCloseable {
     private final RewardModel model;
@@ -53,6 +54,8 @@ public final class ModelReward implements BatchReward, AutoCloseable {
     private final Settings settings;
     private final Settings.Output output;
     private final int label;
+    /** Whether a text can have several labels at once, so that their probabilities do not add up to 1. */
+    private final boolean independent;
 
     private ModelReward(RewardModel model, ExampleEncoder encoder, Settings settings) {
         this.model = model;
@@ -61,6 +64,8 @@ public final class ModelReward implements BatchReward, AutoCloseable {
         this.settings = settings;
         this.output = settings.output(model);
         this.label = output.ofLabel ? label(model, settings) : 0;
+        this.independent = HubConfig.read(settings.path()).text("problem_type")
+                .filter("multi_label_classification"::equals).isPresent();
         if (!settings.normalise() || output != Settings.Output.SCORE) {
             model.normaliser(ScoreNormaliser.empty(model.labels()));
         }
@@ -170,11 +175,16 @@ public final class ModelReward implements BatchReward, AutoCloseable {
                 : Score.of(scores[index] == Arrays.stream(scores).max().orElseThrow());
     }
 
-    private static Sample sample(RewardInput input) {
+    /** In a dialogue, the model reads the answer and its calls, but not the reasoning. */
+    private Sample sample(RewardInput input) {
+        if (!settings.withPrompt()) {
+            return Sample.labelled(new Passage.Plain(""), new Passage.Plain(input.answerWithCalls()), Label.SCORE, 0);
+        }
+        Message answer = Message.assistant(input.answer()).withToolCalls(input.parts().toMessage(0).toolCalls());
         return input.messages().isEmpty()
                 ? Sample.labelled(new Passage.Plain(input.prompt()), new Passage.Plain(input.completion()), Label.SCORE,
                         0)
-                : Sample.labelled(new Passage.Dialogue(input.messages()), Passage.assistant(input.completion()),
+                : Sample.labelled(new Passage.Dialogue(input.messages()), new Passage.Dialogue(List.of(answer)),
                         Label.SCORE, 0);
     }
 
@@ -202,7 +212,7 @@ public final class ModelReward implements BatchReward, AutoCloseable {
         for (int j = 0; j < scores.length; j++) { most = j == label ? most : Math.max(most, scores[j]); }
         double sum = 0;
         for (int j = 0; j < scores.length; j++) { sum += j == label ? 0 : Math.exp(scores[j] - most); }
-        return scores.length == 1 ? scores[label] : scores[label] - most - Math.log(sum);
+        return scores.length == 1 || independent ? scores[label] : scores[label] - most - Math.log(sum);
     }
 
     /** Frees the weights. */
@@ -237,6 +247,9 @@ public final class ModelReward implements BatchReward, AutoCloseable {
             @Setting(doc = "Column with the expected label of each row, by name or number. The reward is then 1 if this"
                     + " label has the highest score, otherwise 0.")
             String labelFact,
+            @Setting(value = "true", doc = "Whether the model reads the prompt. With false it reads only the answer, as"
+                    + " plain text, which suits classifiers of toxicity.")
+            boolean withPrompt,
             @Setting(value = "min", doc = "How the probabilities of correct steps are combined: min, last, mean"
                     + " or product.")
             Steps steps,

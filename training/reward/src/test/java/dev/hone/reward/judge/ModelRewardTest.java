@@ -41,6 +41,7 @@ import dev.hone.text.tokenizer.HubTokenizer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.json.JsonMapper;
 
 class ModelRewardTest {
     @TempDir
@@ -148,6 +149,30 @@ class ModelRewardTest {
         assertThat(score("", chat("One?", "Two.")).getFirst().total()).isCloseTo((own - 2) / 4, within(1e-6));
         assertThat(score(", normalise=false", chat("One?", "Two.")).getFirst().total()).isCloseTo(own, within(1e-6));
         assertThat(score(", output=log_odds", chat("One?", "Two.")).getFirst().total()).isCloseTo(own, within(1e-6));
+    }
+
+    @Test
+    void reasoningIsNotScored() {
+        assertThat(score(", chat_template=chatml", chat("One?", "<think>Three?</think>Two.")))
+                .isEqualTo(score(", chat_template=chatml", chat("One?", "Two.")));
+    }
+
+    /** As in Detoxify, each label has the sigmoid of its own logit. */
+    @Test
+    void independentLabelsOfTheAnswerAlone() throws IOException {
+        try (RewardModel three = RewardModel.start(Golden.path("runs", "init"), HeadOptions.reward(3).withLabels(3),
+                DType.FLOAT32, Device.CPU)) {
+            ModelFolder.save(three, model, ModelFolder.Format.of(DType.FLOAT32));
+        }
+        Path config = model.resolve("config.json");
+        Files.writeString(config, JsonMapper.shared().readTree(config).asObject()
+                .put("problem_type", "multi_label_classification").toString());
+        for (int k = 0; k < 3; k++) {
+            String label = ", with_prompt=false, label=LABEL_" + k;
+            double logit = score(label, chat("One?", "Two.")).getFirst().total();
+            assertThat(score(label + ", output=probability", chat("Another prompt", "Two.")).getFirst().total())
+                    .isCloseTo(1 / (1 + Math.exp(-logit)), within(1e-6));
+        }
     }
 
     @Test
