@@ -47,8 +47,9 @@ class OldProgramsTest {
         RunSummary summary = Lessons.job(Lessons.settings("grpo", Map.of("model", MODEL, "data", List.of(DATA), "out",
                 out.toString(), "chat_template", "chatml", "max_steps", 1, "max_completion_length", 4, "samples", 0)),
                 TrainingJob.Surroundings.program(),
-                List.of(dev.hone.reward.NamedReward.of("one", input -> dev.hone.reward.Score.of(1)))).run();
-        assertThat(summary.metrics()).containsEntry("reward", 1.0);
+                List.of(dev.hone.reward.NamedReward.of("odd",
+                        input -> dev.hone.reward.Score.of(input.sample() % 2)))).run();
+        assertThat(summary.metrics()).containsEntry("reward", 0.5);
     }
 
     @Test

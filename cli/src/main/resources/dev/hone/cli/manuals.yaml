@@ -35,7 +35,7 @@ help:
     Reinforcement learning: [ppo, ppo-lag, nlpo, grpo, sdpo, target-po, flowrl, a2po, gmpo, rloo, reinforce, reinforce++,
                              a2c, trpo, raft, rft, online-dpo, xpo, nash-md, ilql]
     Reward models: [reward, reward-tokens, reward-ranked, reward-regression, reward-bins, cost, prm, gate, label, annotate]
-    Runs: [board, launch, pipeline, sweep, plan]
+    Runs: [board, launch, pipeline, recipe, sweep, plan]
     Models: [generate, chat, evaluate, score, merge, export, push, new]
 
 quickstart:
@@ -252,13 +252,27 @@ pipeline:
   usage: FILE [--resume] [--key value …]
   purpose: |
     Runs the stages of a YAML file, for example fine-tuning, a reward model, a test of this reward model (gate),
-    reinforcement learning and an evaluation. The settings of all stages are checked before the first one starts.
-    A finished stage runs again only if its settings or inputs have changed. Ctrl-C ends the current stage with a
-    checkpoint. docs/pipeline.md describes the file.
+    reinforcement learning and an evaluation. The settings and data of all stages are checked before the first one
+    starts. --key value overrides the file in all stages, --STAGE.key value in one. A finished stage runs again only
+    if its settings or inputs have changed. Ctrl-C ends the current stage with a checkpoint. docs/pipeline.md
+    describes the file.
   examples:
     - hone pipeline examples/pipeline.yaml
     - hone pipeline examples/pipeline.yaml --resume
     - hone pipeline examples/pipeline.yaml --from ppo
+
+recipe:
+  summary: run a classic RLHF recipe on a published model, or list the recipes
+  usage: '[NAME] [--size paper] [--key value …]'
+  purpose: |
+    Writes a commented pipeline file into the current folder and runs it. Models and data sets come from the hub.
+    Each recipe ends with an evaluation before and after training, and a report. The flags of hone pipeline apply:
+    --key value overrides the file in all stages, --STAGE.key value in one. An existing file is never overwritten.
+    See docs/recipes.md.
+  examples:
+    - hone recipe
+    - hone recipe sentiment
+    - hone recipe hh-rlhf --size paper --write_only
 
 sweep:
   summary: try several settings of a training run and keep the best model

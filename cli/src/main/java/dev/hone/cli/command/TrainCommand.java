@@ -48,6 +48,8 @@ public final class TrainCommand extends StageCommand {
     @Override
     public void require(Config config) { Recipes.require(JobSettings.of(config, Methods.settings(entry))); }
 
+    @Override public void requireData(Config config) { Recipes.requireData(settings(config)); }
+
     @Override public Outcome perform(Config config, TrainingJob.RunContext context) {
         RunSummary summary = train(config, context);
         return new Outcome(summary.end() != RunLoop.End.INTERRUPTED, summary.metrics());

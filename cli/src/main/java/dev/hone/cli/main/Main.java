@@ -4,6 +4,8 @@ import module java.base;
 import dev.hone.cli.Command;
 import dev.hone.cli.Commands;
 import dev.hone.cli.Failure;
+import dev.hone.cli.Heartbeat;
+import dev.hone.cli.RankProcess;
 import dev.hone.cli.StageCommand;
 import dev.hone.cli.Terminal;
 import dev.hone.cli.command.BenchmarkCommand;
@@ -31,12 +33,14 @@ import dev.hone.cli.launch.LaunchCommand;
 import dev.hone.cli.page.AnnotateCommand;
 import dev.hone.cli.page.BoardCommand;
 import dev.hone.cli.pipeline.PipelineCommand;
+import dev.hone.cli.pipeline.RecipeCommand;
 import dev.hone.cli.pipeline.SweepCommand;
 import dev.hone.cli.quickstart.QuickstartCommand;
 import dev.hone.config.Config;
 import dev.hone.model.hub.Models;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.train.checkpoint.ReadFiles;
+import dev.hone.train.report.ProgressLine;
 import dev.hone.train.report.RunManifest;
 
 /**
@@ -51,7 +55,7 @@ public final class Main {
             Stream.of(new InferredCommand(), new LaunchCommand(Main.class.getName()), new GateCommand(),
                     new EvaluateCommand(), new BenchmarkCommand(),
                     new CompareCommand(),
-                    new PipelineCommand(), new SweepCommand(), new DataCommand(),
+                    new PipelineCommand(), new RecipeCommand(), new SweepCommand(), new DataCommand(),
                     new GenerateCommand(), new EpisodesCommand(), new ChatCommand(), new ServeCommand(),
                     new BoardCommand(Main.class.getName()),
                     new AnnotateCommand(Main.class.getName()), new ScoreCommand(),
@@ -66,12 +70,23 @@ public final class Main {
 
     private static final String LOG_FORMAT = "java.util.logging.SimpleFormatter.format";
 
+    /** Commands that may be silent: they wait for requests or other processes, or a shell reads their output. */
+    private static final Set<String> QUIET = Set.of("serve", "board", "annotate", "launch", "completion", "help",
+            "version");
+
     private Main() {}
 
     public static void main(String[] args) {
         // warnings of the libraries look like Hone's other messages
         if (System.getProperty(LOG_FORMAT) == null) { System.setProperty(LOG_FORMAT, "hone: %5$s%6$s%n"); }
-        System.exit(run(List.of(args), Terminal.standard()));
+        System.exit(runWatched(List.of(args), Terminal.standard()));
+    }
+
+    private static int runWatched(List<String> args, Terminal terminal) {
+        if (args.isEmpty() || QUIET.contains(args.getFirst()) || !RankProcess.prints()) { return run(args, terminal); }
+        try (Heartbeat heartbeat = Heartbeat.start(terminal, ProgressLine.updatesInPlace())) {
+            return run(args, heartbeat.terminal());
+        }
     }
 
     /** Runs a command line with the given streams, for example in tests. */

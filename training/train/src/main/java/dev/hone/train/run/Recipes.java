@@ -9,6 +9,7 @@ import dev.hone.objective.TokenInputs;
 import dev.hone.objective.registry.MethodKind;
 import dev.hone.reward.NamedReward;
 import dev.hone.train.checkpoint.CheckpointException;
+import dev.hone.train.data.PromptText;
 import dev.hone.train.loop.Recipe;
 import dev.hone.train.distillation.DistillationRecipe;
 import dev.hone.train.offline.OfflineRlRecipe;
@@ -35,6 +36,20 @@ public final class Recipes {
      */
     public static void require(JobSettings settings) {
         if (kind(settings).isOnline()) { OnlineRecipe.require(settings, Given.NOTHING); }
+    }
+
+    /**
+     * Reads the data of a run as the run would, without opening a model.
+     *
+     * @throws dev.hone.text.DataException if the run would refuse it
+     */
+    public static void requireData(JobSettings settings) {
+        boolean plays = Given.NOTHING.plays(settings); // its recipe would start the environment
+        if (plays) {
+            PromptText.load(settings.model().text(), settings.data());
+        } else {
+            recipe(settings, Given.NOTHING);
+        }
     }
 
     /**

@@ -50,6 +50,7 @@ import dev.hone.train.report.RunListener;
 import dev.hone.train.report.RunListeners;
 import dev.hone.train.report.RunManifest;
 import dev.hone.train.report.RunReport;
+import dev.hone.train.report.StepNoise;
 import dev.hone.train.report.Trackers;
 import dev.hone.train.settings.ForecastSettings.Sharding;
 import dev.hone.train.settings.JobSettings;
@@ -64,6 +65,7 @@ public final class TrainingJob<M extends Model> {
     private final Supplier<? extends Recipe<M>> recipes;
     private final RunContext context;
     private final ProgressLine progress;
+    private final StepNoise noise;
     private final RunListeners listener;
     private final RunFolder folder;
 
@@ -143,8 +145,9 @@ public final class TrainingJob<M extends Model> {
         this.settings = settings;
         this.recipes = recipe;
         this.progress = ProgressLine.standard(context.out());
+        this.noise = new StepNoise(settings.training().rowsPerStep());
         this.listener = new RunListeners(context.ranks().isFirst()
-                ? Stream.concat(Stream.of(progress), context.listeners().stream()).toList()
+                ? Stream.concat(Stream.of(progress, noise), context.listeners().stream()).toList()
                 : List.of());
         this.context = QuestionEvaluators.find(settings, listener::message).map(context::with).orElse(context);
         if (context.ranks().isFirst()) { Trackers.open(settings.run(), listener::message).forEach(listener::add); }
@@ -171,6 +174,7 @@ public final class TrainingJob<M extends Model> {
                 settings.model().place());
         GpuFit.require(settings, context.ranks());
         Recipe<M> recipe = recipes.get();
+        noise.heldOut(recipe.heldOut());
         ModelRole.requireOnly(placement.models(), recipe.models());
         DataFolder.notes(settings.data().inputs()).forEach(listener::message);
         listener.message(recipe.reading().schema());
@@ -192,9 +196,6 @@ public final class TrainingJob<M extends Model> {
                     () -> recipe.open(settings.model().computed(), settings.model().place()))) {
                 RunStart.requireContext(policy.backbone(), settings.training(), context.ranks());
                 RunStart.requireSplit(policy.backbone(), settings);
-                if (settings.run().overwrite() && context.ranks().isFirst()) {
-                    folder.clear(); // only after data and model were read successfully
-                }
                 return train(recipe, policy, models, store, resumption);
             }
         }
@@ -231,9 +232,8 @@ public final class TrainingJob<M extends Model> {
                     inBackward.<Consumer<List<Parameter>>>map(steps -> steps).orElse(gradients),
                     training.dropout(recipe.dropout()));
 
-            JobRun run = resources.add(new JobRun(settings, ranks, listener, models, learner, resumption, () -> {
-                if (ranks.isFirst()) { manifest.write(folder.manifest()); }
-            }));
+            JobRun run = resources.add(new JobRun(settings, ranks, listener, models, learner, resumption,
+                    () -> claimFolder(manifest)));
             Training prepared = recipe.prepare(run, policy);
             long total = run.identity().totalSteps();
             List<String> before = ranks.isFirst() ? prepared.samples().completions().get() : List.of();
@@ -258,6 +258,13 @@ public final class TrainingJob<M extends Model> {
                     ? finish(recipe, policy, optimizer, steps, prepared, before, manifest)
                     : followed(steps);
         }
+    }
+
+    /** Changes the folder for the first time: the data and all models have been read, and the run fits the memory. */
+    private void claimFolder(RunManifest manifest) {
+        if (!context.ranks().isFirst()) { return; }
+        if (settings.run().overwrite()) { folder.clear(); }
+        manifest.write(folder.manifest());
     }
 
     /** Checks that the disk has room for the run, and opens its files of metrics and completions. */
@@ -384,11 +391,16 @@ public final class TrainingJob<M extends Model> {
         RunHistory history = RunHistory.read(folder.metrics());
         Map<String, Double> last = history.results(steps.kept());
         last.putAll(measured.numbers());
-        String changed = KeyMetrics.sentence(history, steps.kept(), steps.time());
+        String changed = KeyMetrics.sentence(history, noise, steps.kept(), steps.time());
         listener.message(changed);
         List<String> warnings = new ArrayList<>(recipe.reading().warnings());
         warnings.addAll(steps.warnings());
         warnings.addAll(measured.warnings());
+        Optional<String> stagnation = ended(steps.end())
+                ? KeyMetrics.stagnation(history, noise, steps.kept(), settings.learning().learningRate())
+                : Optional.empty();
+        stagnation.ifPresent(warnings::add);
+        stagnation.ifPresent(warning -> listener.message("warning: " + warning));
         new RunReport(history, manifest, warnings, samples, folder.rollouts(), steps.phases(), last)
                 .page(recipe.title(), changed,
                         settings.model().model() + " on " + String.join(", ", settings.data().data()))
@@ -414,8 +426,9 @@ public final class TrainingJob<M extends Model> {
     }
 
     private RunManifest manifest(String schema) {
+        Map<String, String> origins = context.origins().isEmpty() ? settings.origins() : context.origins();
         return new RunManifest(context.command(), settings.training().seed(), Instant.now(), Optional.empty(),
-                settings.toMap(), context.origins(), RunStart.versions(), schema, RunStart.digests(settings.data()),
+                settings.toMap(), origins, RunStart.versions(), schema, RunStart.digests(settings.data()),
                 Machine.here());
     }
 }

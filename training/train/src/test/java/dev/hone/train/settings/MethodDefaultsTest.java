@@ -48,6 +48,20 @@ class MethodDefaultsTest {
                         .toList());
     }
 
+    @Test
+    void loraLearnsTenTimesAsFastUnlessTheSettingsAreTrls() throws IOException {
+        assertThat(read("sft", Map.of("train_mode", "lora"))).containsEntry("learning_rate", 2e-4);
+        assertThat(read("dpo", Map.of("train_mode", "qlora"))).containsEntry("learning_rate", 1e-5);
+        assertThat(read("ppo", Map.of("train_mode", "lora"))).containsEntry("learning_rate", 3e-5);
+        assertThat(read("sft", Map.of("train_mode", "lora", "learning_rate", 1e-5)))
+                .containsEntry("learning_rate", 1e-5);
+        assertThat(read("sft", Map.of("train_mode", "prompt_tuning"))).containsEntry("learning_rate", 2e-5);
+        assertThat(read("sft", Map.of("use_peft", true))).containsEntry("learning_rate", 2e-5);
+        Files.writeString(out.resolve("manifest.json"), "{\"configuration\": {\"learning_rate\": 2e-5}}");
+        assertThat(read("sft", Map.of("train_mode", "lora", "out", out.toString())))
+                .containsEntry("learning_rate", 2e-5);
+    }
+
     /** The run was made when the default was another; what its user chose has to be given again. */
     @Test
     void aRunThatGoesOnKeepsItsOwn() throws IOException {
