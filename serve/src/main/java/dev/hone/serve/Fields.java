@@ -1,6 +1,7 @@
 package dev.hone.serve;
 
 import module java.base;
+import dev.hone.config.Nearest;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
@@ -58,6 +59,28 @@ public final class Fields {
                 .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
+    /**
+     * Refuses all other fields, because a client expects each field to have an effect.
+     *
+     * @param neutral further fields that are allowed if they have this value, which switches them off
+     */
+    public void requireOnly(Collection<String> known, Map<String, ?> neutral) {
+        for (String field : names()) {
+            if (known.contains(field)) { continue; }
+            JsonNode value = object.get(field);
+            Optional<JsonNode> off = Optional.ofNullable(neutral.get(field)).map(Json.MAPPER::valueToTree);
+            if (off.isEmpty()) {
+                throw ApiException.badField(path(field), "this server does not support the field " + path(field) + ": "
+                        + Nearest.of(field, known).map(near -> "did you mean " + near + "?").orElse("leave it out"))
+                        .code("unsupported_parameter");
+            }
+            boolean numbers = value.isNumber() && off.get().isNumber();
+            if (numbers ? value.doubleValue() != off.get().doubleValue() : !value.equals(off.get())) {
+                throw wrong(field, off.get() + ": this server supports no other value");
+            }
+        }
+    }
+
     public boolean has(String field) { return node(field).isPresent(); }
 
     public Optional<JsonNode> node(String field) {
@@ -81,10 +104,10 @@ public final class Fields {
 
     public Optional<Long> whole(String field, long least, long most) {
         return value(field,
-                node -> node.isNumber() && node.doubleValue() == Math.rint(node.doubleValue())
-                        && node.doubleValue() >= least && node.doubleValue() <= most,
+                node -> node.isNumber() && node.canConvertToLong() && node.longValue() >= least
+                        && node.longValue() <= most,
                 "a whole number " + range(least, most))
-                .map(node -> node.isIntegralNumber() ? node.longValue() : (long) node.doubleValue());
+                .map(JsonNode::longValue);
     }
 
     private static String range(double least, double most) {

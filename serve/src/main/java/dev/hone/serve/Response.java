@@ -6,11 +6,17 @@ import module java.base;
  * A response.
  *
  * @param length in bytes; empty if it is unknown before the content is written
+ * @param cleanup runs after the response, also if it could not be sent
  */
-public record Response(int status, String type, Map<String, String> headers, OptionalLong length, Content content) {
+public record Response(int status, String type, Map<String, String> headers, OptionalLong length, Content content,
+        Runnable cleanup) {
     private static final String JSON = "application/json";
 
     public Response { headers = Map.copyOf(headers); }
+
+    public Response(int status, String type, Map<String, String> headers, OptionalLong length, Content content) {
+        this(status, type, headers, length, content, () -> {});
+    }
 
     /** Writes the response body. */
     @FunctionalInterface
@@ -44,11 +50,6 @@ public record Response(int status, String type, Map<String, String> headers, Opt
                 OptionalLong.empty(), out -> events.write(new EventStream(out)));
     }
 
-    /** Sends JSON of unknown length. It may begin with white space, which keeps the connection alive. */
-    public static Response slowJson(Content content) {
-        return new Response(200, JSON, Map.of(), OptionalLong.empty(), content);
-    }
-
     /** Writes the events of a response. */
     @FunctionalInterface
     public interface Events {
@@ -63,6 +64,10 @@ public record Response(int status, String type, Map<String, String> headers, Opt
     public Response with(String header, String value) {
         Map<String, String> more = new HashMap<>(headers);
         more.put(header, value);
-        return new Response(status, type, more, length, content);
+        return new Response(status, type, more, length, content, cleanup);
     }
+
+    public Response withContent(Content other) { return new Response(status, type, headers, length, other, cleanup); }
+
+    public Response withCleanup(Runnable other) { return new Response(status, type, headers, length, content, other); }
 }

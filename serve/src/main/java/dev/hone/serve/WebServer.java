@@ -121,7 +121,11 @@ public final class WebServer implements AutoCloseable {
             } catch (Exception | StackOverflowError | OutOfMemoryError failure) {
                 reply = Response.of(failed(exchange, failure));
             }
-            write(exchange, reply);
+            try {
+                write(exchange, reply);
+            } finally {
+                reply.cleanup().run();
+            }
         } finally {
             running.decrementAndGet();
         }

@@ -88,14 +88,14 @@ final class MessageReader {
         if (!content.isArray()) {
             throw new RowMistake(at + " is of the type " + JsonLines.kind(content) + ", expected a text");
         }
-        StringBuilder text = new StringBuilder();
+        StringJoiner text = new StringJoiner("\n");
         for (int i = 0; i < content.size(); i++) {
             JsonNode part = content.get(i);
             if (!part.path("text").isString()) {
                 throw new RowMistake(at + "[" + i + "] is of the type " + describe(part.path("type"))
                         + ", expected text: this server trains on text only");
             }
-            text.append(part.get("text").stringValue());
+            text.add(part.get("text").stringValue());
         }
         return text.toString();
     }

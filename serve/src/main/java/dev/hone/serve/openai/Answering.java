@@ -16,10 +16,6 @@ import dev.hone.text.DataException;
 
 /** Sends replies as one object or as a stream of events. Keeps the connection alive while a client waits. */
 final class Answering {
-    /** Interval of keep-alive messages, which also detect disconnected clients. */
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
-    /** Maximum time before the response headers are sent. Until then, an error can still set the status. */
-    private static final Duration QUIET = Duration.ofSeconds(10);
     private static final int RETRY_SECONDS = 2;
 
     private final Metrics metrics;
@@ -51,65 +47,50 @@ final class Answering {
         };
     }
 
-    /**
-     * Sends the answer as one JSON object.
-     *
-     * @param events receives the events of all replies with the index of their request
-     */
-    Response whole(List<Replies> requests, BiConsumer<Integer, Replies.Event> events, Supplier<Object> json)
-            throws InterruptedException {
-        Progress progress = new Progress(requests, events);
-        Instant quiet = Instant.now().plus(QUIET);
-        try {
-            while (!progress.isDone() && Instant.now().isBefore(quiet)) {
-                progress.next(Duration.between(Instant.now(), quiet));
-            }
-            if (progress.isDone()) { return Response.json(json.get()); }
-        } catch (RuntimeException failure) {
-            progress.close();
-            throw failure(failure);
-        } catch (InterruptedException stopped) {
-            progress.close();
-            throw stopped;
-        }
-        return Response.slowJson(out -> {
-            try (progress) {
-                while (!progress.isDone()) {
-                    if (!progress.next(PATIENCE)) {
-                        out.write(' '); // JSON may start with blanks
-                        out.flush();
-                    }
-                }
-                out.write(Json.MAPPER.writeValueAsBytes(json.get()));
-            } catch (InterruptedException stopped) {
-                throw new InterruptedIOException();
-            }
-        });
+    /** Receives the events of all replies with the index of their request. */
+    @FunctionalInterface
+    interface Listener {
+        void accept(int request, Replies.Event event) throws IOException;
     }
 
-    /** Sends events as they arrive. */
-    void stream(EventStream stream, List<Replies> requests, BiConsumer<Integer, Replies.Event> events)
-            throws IOException {
-        try (Progress progress = new Progress(requests, events)) {
-            while (!progress.isDone()) { if (!progress.next(PATIENCE)) { stream.keepAlive(); } }
+    /** Sends the answer as one JSON object. */
+    Response whole(List<Replies> requests, Listener events, Supplier<Object> json) throws InterruptedException {
+        return new Progress(requests, events).respond(json);
+    }
+
+    /** A response of events, after which unfinished replies are cancelled. */
+    static Response events(List<Replies> requests, Response.Events events) {
+        return Response.events(events).withCleanup(() -> requests.forEach(Replies::close));
+    }
+
+    /**
+     * Passes events on as they arrive.
+     *
+     * @return the error that ended the replies; empty if all of them are complete
+     */
+    Optional<ApiException> stream(EventStream stream, List<Replies> requests, Listener events) throws IOException {
+        Progress progress = new Progress(requests, events);
+        try {
+            while (!progress.advance(EventStream.HEARTBEAT)) { stream.keepAlive(); }
+            return Optional.empty();
         } catch (UncheckedIOException gone) {
             throw gone.getCause();
         } catch (RuntimeException failure) {
-            stream.fail(failure(failure));
+            return Optional.of(failure(failure));
         } catch (InterruptedException stopped) {
-            stream.fail(ApiException.of(503, "the server is being stopped"));
+            return Optional.of(ApiException.of(503, "the server is being stopped"));
         }
     }
 
     /** Collects the events of all replies to a request, in order. */
-    private final class Progress implements AutoCloseable {
+    private final class Progress implements SlowAnswer {
         private final List<Replies> requests;
-        private final BiConsumer<Integer, Replies.Event> events;
+        private final Listener events;
         private final Instant start = Instant.now();
         private int current;
         private boolean begun;
 
-        Progress(List<Replies> requests, BiConsumer<Integer, Replies.Event> events) {
+        Progress(List<Replies> requests, Listener events) {
             this.requests = requests;
             this.events = events;
             skipDone();
@@ -119,8 +100,8 @@ final class Answering {
 
         boolean isDone() { return current == requests.size(); }
 
-        /** Waits for the next event; false if the time is over. */
-        boolean next(Duration patience) throws InterruptedException {
+        @Override public boolean advance(Duration patience) throws InterruptedException {
+            if (isDone()) { return true; }
             Optional<Replies.Event> event = requests.get(current).next(patience);
             if (event.isPresent()) {
                 if (!begun) {
@@ -129,14 +110,18 @@ final class Answering {
                             Duration.between(start, Instant.now()));
                 }
                 if (event.get() instanceof Replies.Finished finished) { count(finished.reply()); }
-                events.accept(current, event.get());
+                try {
+                    events.accept(current, event.get());
+                } catch (IOException gone) {
+                    throw new UncheckedIOException(gone);
+                }
                 skipDone();
                 if (isDone()) {
                     metrics.observe("hone_answer_seconds", "Time to the end of an answer.",
                             Duration.between(start, Instant.now()));
                 }
             }
-            return event.isPresent();
+            return isDone();
         }
 
         private void count(Reply reply) {
@@ -144,8 +129,7 @@ final class Answering {
             metrics.count("hone_prompt_tokens_total", "Tokens of prompts.", reply.rollout().promptIds().length);
         }
 
-        /** Cancels unfinished replies. */
-        @Override public void close() { requests.forEach(Replies::close); }
+        @Override public void cancel() { requests.forEach(Replies::close); }
     }
 
     /**

@@ -3,21 +3,22 @@ package dev.hone.serve.openai;
 import module java.base;
 import dev.hone.rollout.ReportedLogProbs;
 import dev.hone.rollout.chat.ChatRequest;
-import dev.hone.rollout.chat.ChatRequest.ToolChoice;
 import dev.hone.serve.ApiException;
 import dev.hone.serve.Fields;
 import dev.hone.serve.Json;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
-/** Parses the body of a chat request. Unsupported fields that would change the answer cause an error. */
+/** Parses the body of a chat request. A field that is neither read nor harmless causes an error. */
 final class ChatBody {
-    private static final int MOST_MESSAGES = 10_000;
-    private static final int MOST_TOOLS = 128;
-    private static final int MOST_TOP = 20;
-    private static final Set<String> REFUSED = Set.of("functions", "function_call", "web_search_options", "audio");
+    static final int MOST_MESSAGES = 10_000;
+    static final int MOST_TOP = 20;
+    private static final Set<String> FIELDS = Stream.concat(ToolFields.FIELDS.stream(),
+            Stream.of("messages", "max_tokens", "max_completion_tokens", "n", "logprobs", "top_logprobs", "verbosity",
+                    "reasoning_effort", "chat_template_kwargs", "continue_final_message", "add_generation_prompt",
+                    "return_token_ids"))
+            .collect(Collectors.toUnmodifiableSet());
     /** Template variables that a request may set, mainly to control reasoning. */
     private static final Set<String> VARIABLES = Set.of("enable_thinking", "thinking", "reasoning_effort",
             "thinking_budget",
@@ -26,11 +27,10 @@ final class ChatBody {
     private ChatBody() {}
 
     static ChatRequest read(Fields body, Optional<String> adapter) {
-        for (String field : REFUSED) {
-            if (body.has(field)) { throw body.wrong(field, "no value: this server does not support this field"); }
-        }
-        if (body.texts("modalities").stream().anyMatch(modality -> !modality.equals("text"))) {
-            throw body.wrong("modalities", "text alone");
+        GenerationFields.requireKnown(body, FIELDS);
+        boolean continues = body.flag("continue_final_message").orElse(false);
+        if (body.flag("add_generation_prompt").orElse(!continues) == continues) {
+            throw body.wrong("add_generation_prompt", !continues + ", the opposite of continue_final_message");
         }
         List<Fields> messages = body.objects("messages");
         if (messages.isEmpty()) {
@@ -41,89 +41,52 @@ final class ChatBody {
         if (top > 0 && !body.flag("logprobs").orElse(false)) {
             throw body.wrong("top_logprobs", "logprobs: true in the same request");
         }
-        List<Map<String, Object>> tools = tools(body);
-        return new ChatRequest(messages.stream().map(ChatBody::message).toList(), tools, choice(body, tools),
-                ResponseFormat.schema(body),
-                body.flag("continue_final_message").orElse(false), variables(body),
+        ToolFields tools = ToolFields.read(body, true);
+        return new ChatRequest(messages.stream().map(ChatBody::message).toList(), tools.tools(), tools.choice(),
+                Optional.empty(), continues, variables(body, body.text("reasoning_effort")),
                 GenerationFields.options(body,
                         body.has("max_completion_tokens") ? "max_completion_tokens" : "max_tokens",
                         Optional.empty(), new ReportedLogProbs(false, top), adapter));
     }
 
-    private static Message message(Fields message) {
-        String name = message.requiredText("role");
-        Role role = Role.of(name)
-                .orElseThrow(() -> message.wrong("role", "system, developer, user, assistant or tool"));
+    static Message message(Fields message) {
+        for (String field : List.of("audio", "function_call")) {
+            if (message.has(field)) { throw message.wrong(field, "no value: this server does not support it"); }
+        }
         Map<String, Object> extras = new LinkedHashMap<>();
         for (String field : List.of("name", "tool_call_id", "reasoning_content", "reasoning")) {
             message.text(field).ifPresent(text -> extras.put(field, text));
         }
         List<Fields> calls = message.objects("tool_calls");
-        if (!calls.isEmpty()) { extras.put("tool_calls", calls.stream().map(ChatBody::call).toList()); }
-        return new Message(role, content(message), extras);
+        return new Message(role(message), text(message, "content"), extras).withToolCalls(calls.stream()
+                .map(call -> call(call.text("id").orElse(Message.Call.id(0)), call.requiredObject("function"))).toList());
     }
 
-    private static String content(Fields message) {
-        if (message.node("content").filter(JsonNode::isArray).isEmpty()) { return message.text("content").orElse(""); }
-        return message.objects("content").stream().map(part -> {
-            String type = part.text("type").orElse("text");
-            if (!Set.of("text", "refusal").contains(type)) {
-                throw part.wrong("type", "text: this server supports no other content types");
-            }
-            return part.requiredText(type);
-        }).collect(Collectors.joining());
+    static Role role(Fields message) {
+        return Role.of(message.requiredText("role"))
+                .orElseThrow(() -> message.wrong("role", "system, developer, user, assistant or tool"));
+    }
+
+    /** Reads a text, or joins a list of text parts with line breaks. */
+    static String text(Fields object, String field) {
+        if (object.node(field).filter(JsonNode::isArray).isEmpty()) { return object.text(field).orElse(""); }
+        return object.objects(field).stream().map(part -> switch (part.text("type").orElse("text")) {
+            case "text", "input_text", "output_text", "reasoning_text", "summary_text" -> part.requiredText("text");
+            case "refusal" -> part.requiredText("refusal");
+            default -> throw part.wrong("type", "text: this server supports no other content types");
+        }).collect(Collectors.joining("\n"));
     }
 
     /** Converts a tool call. Clients send the arguments as text, but templates require an object. */
-    private static Map<String, Object> call(Fields call) {
-        Fields function = call.requiredObject("function");
-        JsonNode arguments = function.node("arguments").orElseGet(() -> Json.MAPPER.createObjectNode());
-        if (arguments.isString()) {
-            try {
-                arguments = arguments.stringValue().isBlank()
-                        ? Json.MAPPER.createObjectNode()
-                        : Json.MAPPER.readTree(arguments.stringValue());
-            } catch (JacksonException mistake) {
-                throw function.wrong("arguments", "JSON: " + mistake.getOriginalMessage());
-            }
-        }
-        return Json.object("id", call.text("id").orElse("call00000"), "type", "function", "function",
-                Json.object("name", function.requiredText("name"), "arguments",
-                        Json.MAPPER.convertValue(arguments, Object.class)));
+    static Message.Call call(String id, Fields function) {
+        boolean none = function.node("arguments").filter(given -> !given.asString("{}").isBlank()).isEmpty();
+        JsonNode arguments = none ? Json.MAPPER.createObjectNode() : ResponseFormat.json(function, "arguments");
+        if (!arguments.isObject()) { throw function.wrong("arguments", "a JSON object"); }
+        return new Message.Call(id, function.requiredText("name"), ToolFields.map(arguments));
     }
 
-    @SuppressWarnings("unchecked") // a JSON object is a map with text keys
-    private static List<Map<String, Object>> tools(Fields body) {
-        List<Fields> tools = body.objects("tools");
-        if (tools.size() > MOST_TOOLS) { throw body.wrong("tools", "at most " + MOST_TOOLS + " tools"); }
-        return tools.stream().map(tool -> {
-            if (!tool.text("type").orElse("function").equals("function")) { throw tool.wrong("type", "function"); }
-            String name = tool.requiredObject("function").requiredText("name");
-            if (!name.matches("[\\w.:/-]{1,128}")) {
-                throw tool.requiredObject("function").wrong("name", "letters, digits, _ and -");
-            }
-            return (Map<String, Object>) Json.MAPPER.convertValue(tool.json(), Map.class);
-        }).toList();
-    }
-
-    private static ToolChoice choice(Fields body, List<Map<String, Object>> tools) {
-        Optional<JsonNode> given = body.node("tool_choice");
-        if (given.isEmpty()) { return tools.isEmpty() ? ToolChoice.NONE : ToolChoice.AUTO; }
-        ToolChoice choice = given.get().isObject()
-                ? ToolChoice.of(body.requiredObject("tool_choice").requiredObject("function").requiredText("name"))
-                : switch (given.get().asString("")) {
-                    case "none" -> ToolChoice.NONE;
-                    case "auto" -> tools.isEmpty() ? ToolChoice.NONE : ToolChoice.AUTO;
-                    case "required" -> ToolChoice.REQUIRED;
-                    default -> throw body.wrong("tool_choice", "none, auto, required or a function's name");
-                };
-        if (choice.kind() == ToolChoice.Kind.REQUIRED && tools.isEmpty()) {
-            throw body.wrong("tool_choice", "tools in the same request");
-        }
-        return choice;
-    }
-
-    private static Map<String, Object> variables(Fields body) {
+    /** The variables of the chat template. */
+    static Map<String, Object> variables(Fields body, Optional<String> effort) {
         Map<String, Object> variables = new LinkedHashMap<>();
         body.object("chat_template_kwargs").ifPresent(given -> given.names().forEach(name -> {
             JsonNode value = given.node(name).orElseThrow();
@@ -134,7 +97,8 @@ final class ChatBody {
             }
             variables.put(name, Json.MAPPER.convertValue(value, Object.class));
         }));
-        body.text("reasoning_effort").ifPresent(effort -> variables.putIfAbsent("reasoning_effort", effort));
+        effort.ifPresent(given -> variables.putIfAbsent("reasoning_effort", given));
+        if (effort.equals(Optional.of("none"))) { variables.putIfAbsent("enable_thinking", false); }
         return variables;
     }
 }

@@ -6,6 +6,7 @@ import dev.hone.rollout.chat.ChatRequest;
 import dev.hone.rollout.chat.Replies;
 import dev.hone.rollout.chat.Reply;
 import dev.hone.rollout.constraint.ToolCall;
+import dev.hone.serve.ApiException;
 import dev.hone.serve.EventStream;
 import dev.hone.serve.Fields;
 import dev.hone.serve.Json;
@@ -21,9 +22,7 @@ public final class ChatRoute {
     private final Answering answering;
 
     /** @param metrics receives the numbers of tokens and the times */
-    public ChatRoute(Metrics metrics) { this(new Answering(metrics)); }
-
-    ChatRoute(Answering answering) { this.answering = answering; }
+    public ChatRoute(Metrics metrics) { this.answering = new Answering(metrics); }
 
     /**
      * A model that answers one request.
@@ -42,7 +41,7 @@ public final class ChatRoute {
     }
 
     /** The common fields of all objects in an answer. */
-    private record Head(String id, long created, String model, boolean logProbs, boolean ids) {
+    private record Head(String id, long created, String model, boolean logProbs, boolean ids, int mostCalls) {
         Map<String, Object> object(String type, List<?> choices) {
             return Json.object("id", id, "object", type, "created", created, "model", model, "choices", choices);
         }
@@ -52,14 +51,15 @@ public final class ChatRoute {
     public Response answer(Fields body, Answerer model) throws InterruptedException {
         ChatRequest chat = ChatBody.read(body, model.adapter);
         boolean streams = body.flag("stream").orElse(false);
-        boolean usage = body.object("stream_options").flatMap(options -> options.flag("include_usage")).orElse(false);
+        boolean usage = GenerationFields.streamsUsage(body);
         Head head = new Head("chatcmpl-" + UUID.randomUUID().toString().replace("-", ""),
                 Instant.now().getEpochSecond(), model.name,
-                body.flag("logprobs").orElse(false), body.flag("return_token_ids").orElse(false));
+                body.flag("logprobs").orElse(false), body.flag("return_token_ids").orElse(false),
+                ToolFields.mostCalls(body));
         Replies replies = Answering.begun(() -> model.ask.apply(chat));
         if (streams) {
-            return Response
-                    .events(stream -> stream(stream, model, head, chat.options().samples(), usage, replies));
+            return Answering.events(List.of(replies),
+                    stream -> stream(stream, model, head, chat.options().samples(), usage, replies));
         }
         Map<Integer, Reply> finished = new TreeMap<>();
         return answering.whole(List.of(replies), (any, event) -> {
@@ -78,7 +78,7 @@ public final class ChatRoute {
                     NullNode.instance);
             if (!reply.reasoning().isEmpty()) { message.putAll(reasoning(reply.reasoning())); }
             if (!reply.calls().isEmpty()) {
-                message.put("tool_calls", reply.calls().stream().map(ChatRoute::call).toList());
+                message.put("tool_calls", reply.calls().stream().limit(head.mostCalls).map(ChatRoute::call).toList());
             }
             Map<String, Object> choice = Json.object("index", index, "message", message, "finish_reason", reason(reply),
                     "logprobs",
@@ -100,26 +100,35 @@ public final class ChatRoute {
 
     private static String reason(Reply reply) { return reply.end().name().toLowerCase(Locale.ROOT); }
 
-    private static Map<String, Object> call(ToolCall call) {
-        String id = ThreadLocalRandom.current().ints(CALL_LENGTH, 0, CALL_LETTERS.length())
+    /** A new random id for a tool call. */
+    static String callId() {
+        return ThreadLocalRandom.current().ints(CALL_LENGTH, 0, CALL_LETTERS.length())
                 .mapToObj(i -> CALL_LETTERS.substring(i, i + 1)).collect(Collectors.joining());
-        return Json.object("id", id, "type", "function", "function",
+    }
+
+    private static Map<String, Object> call(ToolCall call) {
+        return Json.object("id", callId(), "type", "function", "function",
                 Json.object("name", call.name(), "arguments", Json.text(call.arguments())));
     }
 
     /** Returns the tokens without the end token. */
-    private static List<Token> content(Reply reply) {
+    static List<Token> content(Reply reply) {
         boolean ended = reply.rollout().stop() == dev.hone.rollout.StopReason.END_TOKEN;
         return ended ? reply.tokens().subList(0, reply.tokens().size() - 1) : reply.tokens();
     }
 
     private static Map<String, Object> logProbs(Answerer model, List<Token> tokens) {
-        return Json.object("content", tokens.stream().map(token -> {
+        return Json.object("content", entries(model, tokens), "refusal", NullNode.instance);
+    }
+
+    /** The log-probabilities of tokens and of their alternatives. */
+    static List<Map<String, Object>> entries(Answerer model, List<Token> tokens) {
+        return tokens.stream().map(token -> {
             Map<String, Object> entry = token(model, token.id(), Answering.logProb(token));
             entry.put("top_logprobs", IntStream.range(0, token.topIds().length)
                     .mapToObj(i -> token(model, token.topIds()[i], token.topLogProbs()[i])).toList());
             return entry;
-        }).toList());
+        }).toList();
     }
 
     private static Map<String, Object> token(Answerer model, int id, float logProb) {
@@ -136,18 +145,17 @@ public final class ChatRoute {
         }
         Map<Integer, List<Token>> held = new HashMap<>();
         AtomicInteger written = new AtomicInteger();
-        AtomicBoolean whole = new AtomicBoolean();
-        answering.stream(stream, List.of(replies), (any, event) -> {
-            if (event instanceof Replies.Finished end) { model.finished.accept(end); }
-            try {
-                send(stream, model, head, held.computeIfAbsent(event.sample(), index -> new ArrayList<>()), event);
-            } catch (IOException gone) {
-                throw new UncheckedIOException(gone);
+        Optional<ApiException> failure = answering.stream(stream, List.of(replies), (any, event) -> {
+            if (event instanceof Replies.Finished end) {
+                model.finished.accept(end);
+                written.addAndGet(end.reply().tokens().size());
             }
-            if (event instanceof Replies.Finished finished) { written.addAndGet(finished.reply().tokens().size()); }
-            whole.set(replies.isDone());
+            send(stream, model, head, held.computeIfAbsent(event.sample(), index -> new ArrayList<>()), event);
         });
-        if (!whole.get()) { return; }
+        if (failure.isPresent()) {
+            stream.fail(failure.get());
+            return;
+        }
         if (usage) {
             Map<String, Object> last = head.object("chat.completion.chunk", List.of());
             last.put("usage", Answering.usage(replies.promptTokens(), written.get()));
@@ -156,46 +164,51 @@ public final class ChatRoute {
         stream.done();
     }
 
-    /** @param held tokens whose text is not complete yet */
+    /** @param held tokens that no chunk has reported yet, because their text is not complete */
     private static void send(EventStream stream, Answerer model, Head head, List<Token> held, Replies.Event event)
             throws IOException {
+        int index = event.sample();
         switch (event) {
             case Replies.PromptRead _ -> {
             }
             case Replies.Written written -> {
                 held.add(written.token());
-                if (!written.reasoning().isEmpty()) {
-                    stream.send(chunk(head, event.sample(), reasoning(written.reasoning()), NullNode.instance));
+                Map<String, Object> delta = delta(written.reasoning(), written.text());
+                if (!delta.isEmpty()) {
+                    stream.send(withTokens(model, head, choice(index, delta, NullNode.instance), held, held));
+                    held.clear();
                 }
-                if (!written.text().isEmpty()) { text(stream, model, head, event.sample(), written.text(), held); }
             }
             case Replies.Finished finished -> {
                 Reply reply = finished.reply();
-                if (!finished.reasoning().isEmpty()) {
-                    stream.send(chunk(head, event.sample(), reasoning(finished.reasoning()), NullNode.instance));
-                }
-                if (reply.rollout().stop() == dev.hone.rollout.StopReason.END_TOKEN && !held.isEmpty()) {
-                    held.removeLast();
-                }
-                if (!finished.text().isEmpty()) { text(stream, model, head, event.sample(), finished.text(), held); }
-                for (int i = 0; i < reply.calls().size(); i++) {
+                Map<String, Object> delta = delta(finished.reasoning(), finished.text());
+                if (!delta.isEmpty()) { stream.send(chunk(head, index, delta, NullNode.instance)); }
+                for (int i = 0; i < Math.min(head.mostCalls, reply.calls().size()); i++) {
                     Map<String, Object> call = call(reply.calls().get(i));
                     call.put("index", i);
-                    stream.send(
-                            chunk(head, event.sample(), Json.object("tool_calls", List.of(call)), NullNode.instance));
+                    stream.send(chunk(head, index, Json.object("tool_calls", List.of(call)), NullNode.instance));
                 }
-                stream.send(chunk(head, event.sample(), Map.of(), reason(reply)));
+                int ends = Math.min(held.size(), reply.tokens().size() - content(reply).size());
+                Map<String, Object> last = withTokens(model, head, choice(index, Map.of(), reason(reply)),
+                        held.subList(0, held.size() - ends), held);
+                if (head.ids) { last.put("prompt_token_ids", reply.rollout().promptIds()); }
+                stream.send(last);
             }
         }
     }
 
-    private static void text(EventStream stream, Answerer model, Head head, int index, String text, List<Token> held)
-            throws IOException {
-        Map<String, Object> choice = choice(index, Json.object("content", text), NullNode.instance);
-        if (head.logProbs) { choice.put("logprobs", logProbs(model, List.copyOf(held))); }
-        if (head.ids) { choice.put("token_ids", held.stream().map(Token::id).toList()); }
-        held.clear();
-        stream.send(head.object("chat.completion.chunk", List.of(choice)));
+    private static Map<String, Object> delta(String reasoning, String text) {
+        Map<String, Object> delta = reasoning.isEmpty() ? new LinkedHashMap<>() : reasoning(reasoning);
+        if (!text.isEmpty()) { delta.put("content", text); }
+        return delta;
+    }
+
+    /** @param content the tokens without an end token, which has an id but no log-probability in the answer */
+    private static Map<String, Object> withTokens(Answerer model, Head head, Map<String, Object> choice,
+            List<Token> content, List<Token> all) {
+        if (head.logProbs && !content.isEmpty()) { choice.put("logprobs", logProbs(model, content)); }
+        if (head.ids) { choice.put("token_ids", all.stream().map(Token::id).toList()); }
+        return head.object("chat.completion.chunk", List.of(choice));
     }
 
     private static Map<String, Object> chunk(Head head, int index, Map<String, Object> delta, Object reason) {

@@ -3,17 +3,47 @@ package dev.hone.serve.openai;
 import module java.base;
 import dev.hone.rollout.ReportedLogProbs;
 import dev.hone.rollout.chat.ReplyOptions;
+import dev.hone.rollout.sampling.Penalties;
 import dev.hone.serve.ApiException;
 import dev.hone.serve.Fields;
 
-/** Parses the fields that chat and completion requests share. */
+/** Parses the fields that all requests for generation share. */
 final class GenerationFields {
     static final int MOST_SAMPLES = 128;
     private static final int MOST_STOPS = 64;
     private static final int LONGEST_STOP = 1000;
     private static final int MOST_TOKENS = 1 << 24;
+    private static final Set<String> READ = Set.of("model", "stream", "stream_options", "temperature", "top_k", "top_p",
+            "min_p", "repetition_penalty", "frequency_penalty", "presence_penalty", "logit_bias", "seed", "stop",
+            "stop_token_ids", "ignore_eos", "min_tokens");
+    /** Fields that cannot change an answer: labels for billing and logs, and hints for caches and queues. */
+    static final Set<String> HARMLESS = Set.of("user", "metadata", "store", "service_tier", "safety_identifier",
+            "prompt_cache_key", "prompt_cache_retention", "prompt_cache_options", "prediction", "cache_prompt",
+            "cache_salt", "priority", "request_id");
+    /** Fields of vLLM and llama.cpp that clients send with the value that switches them off. */
+    private static final Map<String, Object> NEUTRAL = Map.ofEntries(Map.entry("use_beam_search", false),
+            Map.entry("length_penalty", 1), Map.entry("skip_special_tokens", true), Map.entry("echo", false),
+            Map.entry("include_stop_str_in_output", false), Map.entry("add_generation_prompt", true),
+            Map.entry("best_of", 1), Map.entry("typical_p", 1), Map.entry("mirostat", 0), Map.entry("suffix", ""),
+            Map.entry("bad_words", List.of()), Map.entry("functions", List.of()), Map.entry("background", false),
+            Map.entry("truncation", "disabled"), Map.entry("modalities", List.of("text")));
 
     private GenerationFields() {}
+
+    /**
+     * Refuses each field that is neither read nor harmless.
+     *
+     * @param own the fields that the route reads in addition to {@link #options}
+     */
+    static void requireKnown(Fields body, Set<String> own) {
+        body.requireOnly(Stream.of(own, READ, HARMLESS, ResponseFormat.FIELDS).flatMap(Set::stream).toList(), NEUTRAL);
+        body.object("stream_options").ifPresent(options -> options
+                .requireOnly(Set.of("include_usage", "include_obfuscation"), Map.of("continuous_usage_stats", false)));
+    }
+
+    static boolean streamsUsage(Fields body) {
+        return body.object("stream_options").flatMap(options -> options.flag("include_usage")).orElse(false);
+    }
 
     /**
      * Parses the generation options.
@@ -23,7 +53,6 @@ final class GenerationFields {
      */
     static ReplyOptions options(Fields body, String longest, Optional<Integer> usual, ReportedLogProbs reported,
             Optional<String> adapter) {
-        refuse(body);
         Optional<Integer> most = body.whole(longest, 0, MOST_TOKENS).map(Long::intValue).or(() -> usual);
         return new ReplyOptions(most.map(tokens -> Math.max(1, tokens)), body.number("temperature", 0, 100),
                 body.whole("top_k", -1, MOST_TOKENS).map(k -> Math.max(0, k.intValue())),
@@ -31,19 +60,22 @@ final class GenerationFields {
                 body.number("repetition_penalty", 0.01, 100), body.whole("seed", Long.MIN_VALUE, Long.MAX_VALUE),
                 stops(body), stopTokens(body), body.flag("ignore_eos").orElse(false),
                 body.whole("min_tokens", 0, MOST_TOKENS).orElse(0L).intValue(),
-                body.whole("n", 1, MOST_SAMPLES).orElse(1L).intValue(), reported, adapter);
+                body.whole("n", 1, MOST_SAMPLES).orElse(1L).intValue(), reported, adapter, penalties(body),
+                ResponseFormat.of(body));
     }
 
-    /** Rejects unsupported fields that would change the answer. */
-    private static void refuse(Fields body) {
-        for (String penalty : List.of("frequency_penalty", "presence_penalty")) {
-            if (body.number(penalty, -100, 100).orElse(0.0) != 0) {
-                throw body.wrong(penalty, "0: this server has repetition_penalty instead");
+    private static Penalties penalties(Fields body) {
+        Map<Integer, Double> bias = new HashMap<>();
+        body.object("logit_bias").ifPresent(given -> {
+            for (String token : given.names()) {
+                if (!token.matches("\\d{1,9}")) {
+                    throw body.wrong("logit_bias", "token ids as keys; POST /tokenize returns the ids of a text");
+                }
+                bias.put(Integer.parseInt(token), given.number(token, -100, 100).orElseThrow());
             }
-        }
-        if (body.object("logit_bias").filter(bias -> !bias.names().isEmpty()).isPresent()) {
-            throw body.wrong("logit_bias", "no value: this server does not support biases for single tokens");
-        }
+        });
+        return new Penalties(body.number("frequency_penalty", -2, 2).orElse(0.0),
+                body.number("presence_penalty", -2, 2).orElse(0.0), bias);
     }
 
     static List<String> stops(Fields body) {

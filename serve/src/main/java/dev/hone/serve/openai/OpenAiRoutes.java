@@ -2,7 +2,6 @@ package dev.hone.serve.openai;
 
 import module java.base;
 import dev.hone.rollout.EngineLoad;
-import dev.hone.serve.ApiException;
 import dev.hone.serve.Fields;
 import dev.hone.serve.Json;
 import dev.hone.serve.Metrics;
@@ -13,25 +12,18 @@ import dev.hone.serve.Route;
 public final class OpenAiRoutes {
     private OpenAiRoutes() {}
 
+    /** All routes of {@code hone serve} without those of fine-tuning. */
     public static List<Route> of(ServedModels models, Metrics metrics) {
-        Answering answering = new Answering(metrics);
-        ChatRoute chat = new ChatRoute(answering);
-        CompletionRoute completion = new CompletionRoute(models, answering);
-        TokenRoutes tokens = new TokenRoutes(models);
         metrics.gauge("hone_requests_running", "Requests that are being processed.",
                 () -> sum(models, EngineLoad::running));
         metrics.gauge("hone_requests_waiting", "Requests that wait for a model.",
                 () -> sum(models, EngineLoad::waiting));
         metrics.gauge("hone_tokens_per_second", "Tokens generated per second, over the last few seconds.",
                 () -> sum(models, EngineLoad::tokensPerSecond));
-        return List.of(Route.post("/v1/chat/completions", "Replies to a conversation, whole or streamed.", request -> {
-            Fields body = request.json();
-            return chat.answer(body, ChatRoute.Answerer.of(models.requested(body)));
-        }),
+        TokenRoutes tokens = new TokenRoutes(models);
+        List<Route> others = List.of(
                 Route.post("/v1/completions", "Continues plain texts. With `echo` and `logprobs`, scores given texts.",
-                        completion::answer),
-                Route.get("/v1/models", "Lists the models.", _ -> Response.json(Json.object("object", "list", "data",
-                        models.names().stream().map(name -> model(name, models)).toList()))),
+                        new CompletionRoute(models, new Answering(metrics))::answer),
                 Route.get("/v1/models/{name...}", "Describes a model.", request -> {
                     if (!models.names().contains(request.part("name"))) { models.require(request.part("name")); }
                     return Response.json(model(request.part("name"), models));
@@ -40,24 +32,38 @@ public final class OpenAiRoutes {
                     models.delete(request.part("name"));
                     return Response.json(Json.object("id", request.part("name"), "object", "model", "deleted", true));
                 }),
-                responses("/v1"),
                 Route.post("/tokenize", "Converts a text or a conversation to tokens.", tokens::tokenize),
                 Route.post("/detokenize", "Converts tokens to text.", tokens::detokenize),
                 Route.get("/tokenizer_info", "Returns the special tokens and the chat template.", tokens::info),
-                Route.get("/health", "Reports that the server is running.",
-                        _ -> Response.json(Map.of("status", "ok"))),
+                Route.get("/health", "Reports that the server is running.", _ -> Response.json(Map.of("status", "ok"))),
                 Route.get("/metrics", "Returns metrics for Prometheus.",
                         _ -> Response.text("text/plain; version=0.0.4", metrics.text())));
+        return Stream.of(responses(models, metrics), chat(models, metrics), others, new ScoreRoutes(models).routes())
+                .flatMap(List::stream).toList();
     }
 
-    /** Explains to clients of the responses API how to use chat completions. */
-    public static Route responses(String base) {
-        return Route.post(base + "/responses", "Refuses the call and names the alternative.", _ -> {
-            throw ApiException
-                    .notFound("this server has no /v1/responses: use chat completions. With OpenAI's Agents SDK, call"
-                            + " set_default_openai_api(\"chat_completions\")")
-                    .code("unknown_url");
+    /** The routes that the chat page needs. */
+    public static List<Route> chat(ServedModels models, Metrics metrics) {
+        ChatRoute chat = new ChatRoute(metrics);
+        Route answer = Route.post("/v1/chat/completions", "Replies to a conversation, whole or streamed.", request -> {
+            Fields body = request.json();
+            return chat.answer(body, ChatRoute.Answerer.of(models.requested(body)));
         });
+        return List.of(answer, Route.get("/v1/models", "Lists the models.", _ -> Response.json(Json.object("object",
+                "list", "data", models.names().stream().map(name -> model(name, models)).toList()))));
+    }
+
+    private static List<Route> responses(ServedModels models, Metrics metrics) {
+        ResponsesRoute responses = new ResponsesRoute(metrics);
+        ResponseStore store = new ResponseStore();
+        Route answer = Route.post("/v1/responses", "Replies in the form of the Responses API.", request -> {
+            Fields body = request.json();
+            // the Agents SDK sends one of OpenAI's names if an agent names no model
+            boolean unnamed = body.text("model").filter(name -> name.startsWith("gpt-"))
+                    .filter(name -> !models.names().contains(name)).isPresent();
+            return responses.answer(body, ChatRoute.Answerer.of(unnamed ? models.first() : models.requested(body)), store);
+        });
+        return Stream.concat(Stream.of(answer), ResponsesRoute.stored("/v1", _ -> store).stream()).toList();
     }
 
     private static double sum(ServedModels models, ToDoubleFunction<EngineLoad> value) {
@@ -69,6 +75,7 @@ public final class OpenAiRoutes {
     private static Map<String, Object> model(String name, ServedModels models) {
         long created = models.open().stream().filter(served -> served.name().equals(name)).findFirst()
                 .map(ServedModels.Served::created).orElse(0L);
-        return Json.object("id", name, "object", "model", "created", created, "owned_by", "hone");
+        return Json.object("id", name, "object", "model", "created", created, "owned_by", "hone", "task",
+                models.scores(name) ? "score" : "generate");
     }
 }

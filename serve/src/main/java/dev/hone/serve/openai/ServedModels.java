@@ -1,6 +1,7 @@
 package dev.hone.serve.openai;
 
 import module java.base;
+import dev.hone.config.Checks;
 import dev.hone.model.AdapterFolder;
 import dev.hone.rollout.chat.LocalModel;
 import dev.hone.serve.ApiException;
@@ -8,13 +9,21 @@ import dev.hone.serve.Fields;
 
 /**
  * The models that clients can select by name. Adapters with the same base share its weights. Models from other sources,
- * such as finished fine-tuning jobs, are opened at the first request.
+ * such as finished fine-tuning jobs, are opened at the first request, and closed again if too many of them are open.
  */
 public final class ServedModels implements AutoCloseable {
+    /** Number of offered models with their own weights that stay open while nobody uses them. */
+    private static final int KEPT = 3;
+
     private final Function<Path, LocalModel> opener;
     private final Offer offered;
     private final Map<String, Served> models = new ConcurrentSkipListMap<>();
     private final Set<LocalModel> opened = ConcurrentHashMap.newKeySet();
+    private final Map<String, ScoringModel> scoring = new ConcurrentHashMap<>();
+    /** The names from the start of the server, in their order. */
+    private final List<String> own = new CopyOnWriteArrayList<>();
+    /** The time of the last request to each offered model. */
+    private final Map<LocalModel, Instant> used = new ConcurrentHashMap<>();
 
     /**
      * A model with one of its names.
@@ -47,6 +56,22 @@ public final class ServedModels implements AutoCloseable {
 
     /** Opens a model. An adapter is added to its base if that is already open. */
     public synchronized Served add(String name, Path folder) {
+        reserve(name);
+        return open(name, folder);
+    }
+
+    /** Adds a model that scores texts. It is closed with this object. */
+    public synchronized void add(String name, ScoringModel model) {
+        scoring.put(name, model);
+        reserve(name);
+    }
+
+    private void reserve(String name) {
+        new Checks().require(!own.contains(name), "served_model_name", name, "a name that no other model has").done();
+        own.add(name);
+    }
+
+    private Served open(String name, Path folder) {
         long created = Instant.now().getEpochSecond();
         Optional<LocalModel> base = opened.stream().filter(model -> !AdapterFolder.isAdapter(model.folder())
                 && AdapterFolder.standsOn(folder, model.folder())).findFirst();
@@ -68,14 +93,42 @@ public final class ServedModels implements AutoCloseable {
      * @throws ApiException with status 400 or 404 if there is no such model
      */
     Served requested(Fields body) {
-        SortedSet<String> names = names();
-        return require(body.has("model") || names.size() != 1 ? body.requiredText("model") : names.first());
+        return body.has("model") || names().size() - scoring.size() > 1 ? require(body.requiredText("model")) : first();
+    }
+
+    /** The first model that writes text. */
+    Served first() {
+        return require(names().stream().filter(name -> !scores(name)).findFirst().or(() -> own.stream().findFirst())
+                .orElse("for text"));
+    }
+
+    /** Whether a model scores texts instead of writing them. */
+    boolean scores(String name) { return scoring.containsKey(name); }
+
+    /** A model that scores texts, with its name. A request without a name gets the only one. */
+    Map.Entry<String, ScoringModel> scoring(Optional<String> name) {
+        List<String> all = own.stream().filter(this::scores).toList();
+        String chosen = name.orElse(all.size() == 1 ? all.getFirst() : "");
+        ScoringModel model = scoring.get(chosen);
+        if (model != null) { return Map.entry(chosen, model); }
+        throw ApiException.of(name.isEmpty() || names().contains(chosen) ? 400 : 404, all.isEmpty()
+                ? "this server has no reward model or classifier: start it with one as --model or in --models"
+                : "model is " + name.orElse("missing") + ", expected a reward model or classifier: "
+                        + String.join(", ", all))
+                .at("model").code("model_not_found");
     }
 
     /** @throws ApiException with status 404 for an unknown name */
     public Served require(String name) {
         Served known = models.get(name);
-        if (known != null) { return known; }
+        if (known != null) {
+            used.replace(known.model, Instant.now());
+            return known;
+        }
+        if (scores(name)) {
+            throw ApiException.badField("model",
+                    name + " scores texts and cannot write them: use /v1/score, /classify or /v1/rerank");
+        }
         Path folder = offered.models().get(name);
         if (folder == null) {
             throw ApiException.notFound("there is no model " + name + ", expected one of "
@@ -83,8 +136,28 @@ public final class ServedModels implements AutoCloseable {
         }
         synchronized (this) {
             Served now = models.get(name);
-            return now == null ? add(name, folder) : now;
+            if (now != null) { return now; }
+            makeRoom();
+            Served served = Answering.begun(() -> open(name, folder));
+            if (served.adapter.isEmpty()) { used.put(served.model, Instant.now()); }
+            return served;
         }
+    }
+
+    /** Closes the idle offered models that were not used for the longest time. */
+    private void makeRoom() {
+        Instant recently = Instant.now().minusSeconds(1); // such a model may be about to get its request
+        Map.copyOf(used).entrySet().stream().filter(each -> each.getValue().isBefore(recently))
+                .sorted(Map.Entry.comparingByValue()).map(Map.Entry::getKey)
+                .filter(model -> model.load().running() + model.load().waiting() == 0)
+                .limit(Math.max(0, used.size() + 1 - KEPT)).toList().forEach(this::close);
+    }
+
+    private void close(LocalModel model) {
+        models.values().removeIf(served -> served.model == model);
+        opened.remove(model);
+        used.remove(model);
+        model.close();
     }
 
     /**
@@ -99,18 +172,21 @@ public final class ServedModels implements AutoCloseable {
         }
         Served former = models.remove(name);
         if (former != null && models.values().stream().noneMatch(other -> other.model() == former.model())) {
-            opened.remove(former.model());
-            former.model().close();
+            close(former.model());
         }
     }
 
-    public SortedSet<String> names() {
-        SortedSet<String> names = new TreeSet<>(models.keySet());
-        names.addAll(offered.models().keySet());
+    /** The names of all models. The server's own models come first, in their order. */
+    public SequencedSet<String> names() {
+        SequencedSet<String> names = new LinkedHashSet<>(own);
+        names.addAll(new TreeSet<>(offered.models().keySet()));
         return names;
     }
 
     public Collection<Served> open() { return models.values(); }
 
-    @Override public void close() { opened.forEach(LocalModel::close); }
+    @Override public void close() {
+        opened.forEach(LocalModel::close);
+        scoring.values().forEach(ScoringModel::close);
+    }
 }

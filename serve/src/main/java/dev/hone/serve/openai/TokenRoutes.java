@@ -18,18 +18,26 @@ final class TokenRoutes {
     TokenRoutes(ServedModels models) { this.models = models; }
 
     /** Returns the named model, or by default the first one. */
-    private LocalModel model(Optional<String> name) {
-        return models.require(name.orElseGet(() -> models.names().first())).model();
+    private ServedModels.Served served(Optional<String> name) { return name.map(models::require).orElseGet(models::first); }
+
+    /** Encodes a text with the tokenizer's special tokens, unless the request switches them off. */
+    static int[] encode(Fields body, LocalModel model, String text) {
+        return body.flag("add_special_tokens").orElse(true)
+                ? model.tokenizer().encodeWithSpecialTokens(text)
+                : model.tokenizer().encode(text);
     }
 
     Response tokenize(Request request) throws IOException {
         Fields body = request.json();
-        LocalModel model = model(body.text("model"));
-        int[] ids = body.has("messages")
-                ? Answering.begun(() -> model.tokens(ChatBody.read(body, Optional.empty())))
-                : body.flag("add_special_tokens").orElse(true)
-                        ? model.tokenizer().encodeWithSpecialTokens(body.requiredText("prompt"))
-                        : model.tokenizer().encode(body.requiredText("prompt"));
+        ServedModels.Served served = served(body.text("model"));
+        LocalModel model = served.model();
+        int[] ids;
+        if (body.has("messages")) { // the template alone writes the special tokens
+            Fields chat = Fields.of(body.json().deepCopy().asObject().without("add_special_tokens"), "");
+            ids = Answering.begun(() -> model.tokens(ChatBody.read(chat, served.adapter())));
+        } else {
+            ids = encode(body, model, body.requiredText("prompt"));
+        }
         return Response.json(Json.object("tokens", ids, "count", ids.length, "max_model_len", model.positions()));
     }
 
@@ -41,11 +49,12 @@ final class TokenRoutes {
         }
         int[] tokens = ids.stream().mapToInt(JsonNode::intValue).toArray();
         return Response.json(
-                Json.object("prompt", Answering.begun(() -> model(body.text("model")).tokenizer().decode(tokens))));
+                Json.object("prompt", Answering.begun(() -> served(body.text("model")).model().tokenizer().decode(tokens))));
     }
 
     Response info(Request request) {
-        LocalModel model = model(request.query("model"));
+        ServedModels.Served served = served(request.query("model"));
+        LocalModel model = served.model();
         Vocabulary vocabulary = model.tokenizer().vocabulary();
         Map<String, Object> info = Json.object("tokenizer_class", "hone", "vocab_size", vocabulary.size(),
                 "model_max_length",
@@ -55,7 +64,7 @@ final class TokenRoutes {
                 vocabulary.pad(), "unk_token", vocabulary.unk());
         roles.forEach((role, id) -> info.put(role,
                 Json.orNull(id.isPresent() ? vocabulary.token(id.getAsInt()) : Optional.empty())));
-        info.put("chat_template", Json.orNull(model.template().map(template -> template.source())));
+        info.put("chat_template", Json.orNull(model.template(served.adapter()).map(template -> template.source())));
         return Response.json(info);
     }
 }

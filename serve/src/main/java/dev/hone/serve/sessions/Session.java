@@ -13,6 +13,7 @@ import dev.hone.rollout.chat.Replies;
 import dev.hone.serve.ApiException;
 import dev.hone.serve.Json;
 import dev.hone.serve.openai.ChatRoute;
+import dev.hone.serve.openai.ResponseStore;
 import dev.hone.text.Message;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,7 @@ final class Session {
     private final SessionModel.Rules rules;
     private final EpisodeLimits limits;
     private final Recording recording = new Recording();
+    private final ResponseStore responses = new ResponseStore();
     private final SessionModel model;
     private final Map<Replies, String> running = new IdentityHashMap<>();
     private final CompletableFuture<Boolean> over = new CompletableFuture<>();
@@ -59,6 +61,9 @@ final class Session {
     String id() { return id; }
 
     Task task() { return task; }
+
+    /** The responses of this episode. Other episodes cannot refer to them. */
+    ResponseStore responses() { return responses; }
 
     boolean isKey(String given) {
         return MessageDigest.isEqual(key.getBytes(StandardCharsets.UTF_8), given.getBytes(StandardCharsets.UTF_8));
@@ -227,7 +232,10 @@ final class Session {
     }
 
     /** Frees the calls. */
-    void forget() { recording.clear(); }
+    void forget() {
+        recording.clear();
+        responses.clear();
+    }
 
     /** The episode for the training. */
     synchronized Episode episode() {

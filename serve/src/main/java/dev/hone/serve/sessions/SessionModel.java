@@ -17,6 +17,7 @@ import dev.hone.rollout.chat.ChatRequest;
 import dev.hone.rollout.chat.Replies;
 import dev.hone.rollout.sampling.AllowedTokens;
 import dev.hone.rollout.sampling.LogitsProcessor;
+import dev.hone.rollout.sampling.Penalties;
 import dev.hone.rollout.sampling.TokenText;
 import dev.hone.text.Message;
 import dev.hone.text.TemplateException;
@@ -76,12 +77,11 @@ final class SessionModel implements AutoCloseable {
         return rules.protocol.ask(prompt(own), own.options(), this::submit);
     }
 
-    /** Adds the stop strings of the training. */
+    /** Adds the stop strings of the training. Removes penalties, because the training decides about sampling. */
     private ChatRequest stopping(ChatRequest request) {
         String[] strings = Stream.of(rules.generation.stop().strings(), request.options().stop()).flatMap(List::stream)
                 .distinct().toArray(String[]::new);
-        return new ChatRequest(request.messages(), request.tools(), request.choice(), request.schema(),
-                request.continues(), request.variables(), request.options().withStop(strings));
+        return request.with(request.options().withStop(strings).withPenalties(Penalties.NONE));
     }
 
     /** Repeats recorded answers. */

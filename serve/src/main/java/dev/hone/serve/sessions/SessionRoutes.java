@@ -10,7 +10,7 @@ import dev.hone.serve.Request;
 import dev.hone.serve.Response;
 import dev.hone.serve.Route;
 import dev.hone.serve.openai.ChatRoute;
-import dev.hone.serve.openai.OpenAiRoutes;
+import dev.hone.serve.openai.ResponsesRoute;
 
 /** The routes of recorded agents: a model for each episode, and the control of episodes with the key of the training. */
 final class SessionRoutes {
@@ -21,14 +21,16 @@ final class SessionRoutes {
 
     private final Sessions sessions;
     private final ChatRoute chat;
+    private final ResponsesRoute responses;
 
     SessionRoutes(Sessions sessions, Metrics metrics) {
         this.sessions = sessions;
         this.chat = new ChatRoute(metrics);
+        this.responses = new ResponsesRoute(metrics);
     }
 
     List<Route> routes() {
-        return List.of(Route.post("/sessions", "Takes a task and returns the base URL and key of its episode.",
+        List<Route> own = List.of(Route.post("/sessions", "Takes a task and returns the base URL and key of its episode.",
                         this::take),
                 Route.get(SESSION, "Returns the calls and tokens of an episode.",
                         request -> Response.json(session(request).json())),
@@ -38,13 +40,22 @@ final class SessionRoutes {
                     return Response.json(Map.of("id", request.part("id"), "status", "ended"));
                 }),
                 Route.post(SESSION + "/v1/chat/completions", "Replies with the policy and records the call.",
-                        this::answer),
+                        request -> answer(request, chat::answer)),
+                Route.post(SESSION + "/v1/responses", "The same in the form of the Responses API.", request -> answer(
+                        request, (body, model) -> responses.answer(body, model, session(request).responses()))),
                 Route.get(SESSION + "/v1/models", "Lists the policy as the only model.",
                         request -> Response.json(Json.object("object", "list", "data",
                         List.of(Json.object("id", MODEL, "object", "model", "created", 0, "owned_by", "hone"))))),
-                OpenAiRoutes.responses(SESSION + "/v1"),
                 Route.get("/health", "Reports that the server is running.",
                         _ -> Response.json(Map.of("status", "ok"))));
+        return Stream.concat(own.stream(),
+                ResponsesRoute.stored(SESSION + "/v1", request -> session(request).responses()).stream()).toList();
+    }
+
+    /** One of OpenAI's forms of a conversation. */
+    @FunctionalInterface
+    private interface Api {
+        Response answer(Fields body, ChatRoute.Answerer model) throws InterruptedException;
     }
 
     private Session session(Request request) { return sessions.require(request.part("id")); }
@@ -73,15 +84,15 @@ final class SessionRoutes {
         return Response.json(Json.object("id", request.part("id"), "status", "ended", "reward", reward));
     }
 
-    private Response answer(Request request) throws IOException, InterruptedException {
+    private Response answer(Request request, Api api) throws IOException, InterruptedException {
         Fields body = request.json();
         boolean trained = !request.header("X-Hone-Train").map(String::strip).filter("false"::equalsIgnoreCase)
                 .isPresent();
         boolean repeated = request.header("x-stainless-retry-count").map(String::strip)
                 .filter(count -> !count.equals("0")).isPresent();
         Session.Exchange exchange = session(request).new Exchange(body.json().toString(), trained, repeated);
-        Response reply = chat.answer(body, exchange.answerer(body.text("model").orElse(MODEL)));
-        return new Response(reply.status(), reply.type(), reply.headers(), reply.length(), out -> {
+        Response reply = api.answer(body, exchange.answerer(body.text("model").orElse(MODEL)));
+        return reply.withContent(out -> {
             try {
                 reply.content().write(out);
             } catch (IOException gone) {

@@ -1,0 +1,126 @@
+package dev.hone.serve.openai;
+
+import module java.base;
+import dev.hone.model.AdapterFolder;
+import dev.hone.model.HubConfig;
+import dev.hone.model.family.Families;
+import dev.hone.model.head.RewardModel;
+import dev.hone.model.head.RewardScorer;
+import dev.hone.model.head.ScoreConfig;
+import dev.hone.model.head.ScoreMeaning;
+import dev.hone.rollout.ModelText;
+import dev.hone.text.DataException;
+import dev.hone.text.data.DataKind;
+import dev.hone.text.data.Label;
+import dev.hone.text.data.Passage;
+import dev.hone.text.data.Sample;
+import dev.hone.text.encode.EncodeOptions;
+import dev.hone.text.encode.Example;
+import dev.hone.text.encode.ExampleEncoder;
+
+/**
+ * A reward model, cost model or classifier of a server. It encodes texts as {@code hone score} does. One thread computes
+ * the batches of all requests in turn.
+ */
+public final class ScoringModel implements AutoCloseable {
+    /** Tokens in a forward pass. */
+    private static final int BATCH_TOKENS = 4096;
+
+    private final RewardModel model;
+    private final RewardScorer scorer;
+    private final ExampleEncoder encoder;
+    private final ExecutorService thread = Executors
+            .newSingleThreadExecutor(Thread.ofPlatform().name("hone-scores").daemon().factory());
+
+    /** @param model is closed with this object */
+    public ScoringModel(RewardModel model, ModelText text) {
+        this.model = model;
+        this.scorer = new RewardScorer(model, BATCH_TOKENS);
+        int window = Math.max(2, Families.window(text.folder(), model.backbone().longest()));
+        this.encoder = ExampleEncoder.of(text.tokenizer(), text.template(),
+                EncodeOptions.of(window).withStepSeparator(model.meaning().stepSeparator()));
+    }
+
+    /** Whether a folder has a model or an adapter with a score head. */
+    public static boolean isIn(Path folder) {
+        return AdapterFolder.isAdapter(folder) ? AdapterFolder.scores(folder) : ScoreConfig.scores(HubConfig.read(folder));
+    }
+
+    List<String> labels() { return model.labelNames(); }
+
+    ScoreMeaning meaning() { return model.meaning(); }
+
+    boolean judgesSteps() { return meaning().kind() == ScoreMeaning.Kind.STEPS; }
+
+    /** The probability of each label. */
+    double[] probabilities(double[] scores) {
+        boolean independent = scores.length == 1 || model.backbone().config().text("problem_type")
+                .equals(Optional.of("multi_label_classification"));
+        if (independent) { return Arrays.stream(scores).map(score -> 1 / (1 + Math.exp(-score))).toArray(); }
+        double most = Arrays.stream(scores).max().orElseThrow();
+        double sum = Arrays.stream(scores).map(score -> Math.exp(score - most)).sum();
+        return Arrays.stream(scores).map(score -> Math.exp(score - most) / sum).toArray();
+    }
+
+    /** @throws DataException if the template refuses the text, or the answer is too long */
+    Example encode(Passage prompt, Passage answer) {
+        if (!judgesSteps()) { return encoder.encode(Sample.labelled(prompt, answer, Label.SCORE, 0), DataKind.GRADED); }
+        String text = answer instanceof Passage.Plain plain ? plain.text() : answer.messages().getLast().content();
+        List<Passage> steps = Arrays.stream(text.split(Pattern.quote(meaning().stepSeparator())))
+                .filter(step -> !step.isBlank()).<Passage>map(Passage.Plain::new).toList();
+        if (steps.isEmpty()) { throw new DataException("found no step in it, expected some text"); }
+        return encoder.encode(new Sample(prompt, steps, Map.of(Label.CORRECT, Collections.nCopies(steps.size(), 1.0))),
+                DataKind.STEPS);
+    }
+
+    /** Scores rows in batches. The next batch begins only while the caller waits, so other requests get their turn. */
+    final class Scoring implements SlowAnswer {
+        private final List<Example> rows;
+        private final List<double[]> scores = new ArrayList<>();
+        private Future<List<double[]>> batch;
+
+        Scoring(List<Example> rows) {
+            this.rows = rows;
+            this.batch = submit();
+        }
+
+        private Future<List<double[]>> submit() {
+            int end = scores.size();
+            for (int tokens = 0; end < rows.size() && tokens < BATCH_TOKENS; end++) {
+                tokens += rows.get(end).sequence(0).length();
+            }
+            List<Example> next = rows.subList(scores.size(), end);
+            try {
+                return thread.submit(() -> judgesSteps()
+                        ? scorer.steps(next)
+                        : scorer.score(next.stream().map(row -> row.sequence(0)).toList()));
+            } catch (RejectedExecutionException closed) {
+                throw new CancellationException("the model is closed");
+            }
+        }
+
+        /** For each row, the scores of its labels, or the probability that each of its steps is correct. */
+        List<double[]> scores() { return scores; }
+
+        @Override public boolean advance(Duration patience) throws InterruptedException {
+            try {
+                scores.addAll(batch.get(patience.toNanos(), TimeUnit.NANOSECONDS));
+            } catch (TimeoutException running) {
+                return false;
+            } catch (ExecutionException failure) {
+                throw new IllegalStateException(String.valueOf(failure.getCause()), failure);
+            }
+            if (scores.size() == rows.size()) { return true; }
+            batch = submit();
+            return false;
+        }
+
+        @Override public void cancel() { batch.cancel(false); }
+    }
+
+    /** Waits for the submitted batches and frees the weights. */
+    @Override public void close() {
+        thread.close();
+        model.close();
+    }
+}
