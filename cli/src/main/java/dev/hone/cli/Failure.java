@@ -1,6 +1,8 @@
 package dev.hone.cli;
 
 import module java.base;
+import dev.hone.hub.Hub;
+import dev.hone.hub.HubException;
 
 /**
  * Reports why a command failed: the message for a mistake of the user; a short stack trace and a request for a bug
@@ -30,7 +32,10 @@ public final class Failure {
     public int report(PrintStream err, Map<String, String> environment) {
         boolean traces = "1".equals(environment.get("HONE_DEBUG"));
         if (isMistake()) {
-            err.println("hone: " + cause.getMessage());
+            String message = String.valueOf(cause.getMessage());
+            // Errors of files and downloads need the real path, so that the user can repair the cache.
+            boolean aboutFiles = cause instanceof HubException || cause instanceof UncheckedIOException;
+            err.println("hone: " + (aboutFiles ? message : Hub.withNames(message)));
         } else if (isOutOfMemory()) {
             err.println("hone: out of memory (" + shortMessage() + "). " + moreMemory());
         } else {
