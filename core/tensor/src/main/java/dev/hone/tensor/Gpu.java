@@ -130,12 +130,13 @@ public record Gpu(boolean natives, boolean loaded, List<String> missing, Optiona
     }
 
     /**
-     * Whether Hone checks the numbers that a device returns. {@code -Dhone.gpu.compare=false} turns this off for GPUs,
-     * for tests with a simulated GPU that computes nothing.
+     * Whether Hone checks the numbers that a GPU returns. {@code -Dhone.gpu.compare=false} turns this off, for tests with
+     * a simulated GPU that computes nothing.
      */
-    public static boolean compares(Device device) {
-        return device.kind() != Device.Kind.CUDA || !"false".equals(System.getProperty(COMPARE));
-    }
+    public static boolean compares() { return !"false".equals(System.getProperty(COMPARE)); }
+
+    /** As {@link #compares()}; true for devices other than GPUs. */
+    public static boolean compares(Device device) { return device.kind() != Device.Kind.CUDA || compares(); }
 
     /** Formats a CUDA version: 13010 becomes 13.1. */
     public static String cuda(int version) { return version / 1000 + "." + version % 1000 / 10; }
