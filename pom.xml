@@ -440,6 +440,11 @@
       <modules><module>testing/installed</module></modules>
     </profile>
     <profile>
+      <!-- Runs the commands on a simulated GPU (docs/gpu.md, "The null device"). -->
+      <id>null-gpu</id>
+      <modules><module>testing/null-gpu</module></modules>
+    </profile>
+    <profile>
       <!-- What Maven Central asks for (CONTRIBUTING.md, "Release"). -->
       <id>release</id>
       <build>
