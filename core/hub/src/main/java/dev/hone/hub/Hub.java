@@ -67,8 +67,11 @@ public final class Hub {
                 : Path.of(here(Log::message).places(Setting.Names.MODEL, same).getFirst()));
     }
 
+    /** Returns the cache folder for the files of the hub. */
+    public static Path cache() { return HubSettings.here(false).cache(); }
+
     /** Returns the cache folder for files that Hone derives from models, next to the cache of the hub's files. */
-    public static Path made() { return HubSettings.here(false).cache().resolveSibling("hone"); }
+    public static Path made() { return cache().resolveSibling("hone"); }
 
     /** Returns the files of a data set, given as a path or as a name on the hub. */
     public static List<String> data(String name) {
