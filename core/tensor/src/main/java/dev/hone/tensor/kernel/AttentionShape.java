@@ -22,15 +22,24 @@ public record AttentionShape(int heads, int keyHeads, int size, List<Integer> wi
      * @param cap c of the soft cap c·tanh(score / c) (arXiv 2408.00118); 0 = no cap
      * @param slopes [H] amount that each head subtracts per token of distance (ALiBi, arXiv 2108.12409); empty = no
      *     ALiBi
+     * @param sinks whether each head has one more score in its softmax, which belongs to no value. A row then ends with
+     *     these H scores, after its values
      */
-    public record Scores(double factor, double cap, List<Double> slopes) {
-        public Scores { slopes = List.copyOf(slopes); }
+    public record Scores(double factor, double cap, List<Double> slopes, boolean sinks) {
+        public Scores {
+            slopes = List.copyOf(slopes);
+        }
+
+        public Scores(double factor, double cap, List<Double> slopes) { this(factor, cap, slopes, false); }
 
         /** Returns scores with the factor 1/√K, without cap and slopes. */
         public static Scores of(int size) { return new Scores(1 / Math.sqrt(size), 0, List.of()); }
 
         /** Returns whether scores are only a multiple of the products. */
-        boolean linear() { return cap == 0 && slopes.isEmpty(); }
+        boolean linear() { return cap == 0 && slopes.isEmpty() && !sinks; }
+
+        /** Returns whether libtorch's attention with a mask can compute these scores. */
+        boolean fuses() { return cap == 0 && !sinks; }
 
         Tensor capped(Tensor scores) { return cap == 0 ? scores : scores.mul(1 / cap).tanh().mul(cap); }
     }
@@ -77,7 +86,7 @@ public record AttentionShape(int heads, int keyHeads, int size, List<Integer> wi
                 ? List.of()
                 : scores.slopes().subList(firstKeyHead * group(), (firstKeyHead + keyHeadCount) * group());
         return new AttentionShape(keyHeadCount * group(), keyHeadCount, size, windows, interleaved,
-                new Scores(scores.factor(), scores.cap(), slopes));
+                new Scores(scores.factor(), scores.cap(), slopes, scores.sinks()));
     }
 
     /** Returns the number of columns in a row of queries, keys and values. */
