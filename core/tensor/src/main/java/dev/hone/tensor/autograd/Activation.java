@@ -16,7 +16,9 @@ public enum Activation {
     RELU,
     TANH,
     /** x·σ(x), also called swish (arXiv 1702.03118). */
-    SILU;
+    SILU,
+    /** max(x, 0)², "relu2" in Hugging Face configurations (arXiv 2109.08668). */
+    SQUARED_RELU;
 
     /** Applies the function; the result has the shape and type of x. */
     public Tensor apply(Tape tape, Tensor x) {
@@ -42,6 +44,7 @@ public enum Activation {
             case RELU -> x.clampMin(0);
             case TANH -> x.tanh();
             case SILU -> x.silu();
+            case SQUARED_RELU -> x.clampMin(0).square();
         };
     }
 
@@ -50,6 +53,7 @@ public enum Activation {
             case GELU -> Tensor.wrap(torch.gelu_backward(gradient.raw(), x.raw(), "none"));
             case GELU_TANH -> Tensor.wrap(torch.gelu_backward(gradient.raw(), x.raw(), "tanh"));
             case RELU -> gradient.mul(x.gt(0).to(gradient.dtype()));
+            case SQUARED_RELU -> gradient.mul(x.clampMin(0)).mul(2);
             case TANH -> gradient.sub(gradient.mul(x.tanh().square()));
             case SILU -> Tensor.wrap(torch.silu_backward(gradient.raw(), x.raw()));
         };

@@ -266,4 +266,61 @@ public abstract class DecodeCache implements AutoCloseable {
     }
 
     @Override public abstract void close();
+
+    /**
+     * The caches of a model whose layers keep different kinds of state. Callers change the sequences through this
+     * cache; the layers read and write its parts.
+     */
+    public static final class Composite extends DecodeCache {
+        private final List<Part> parts;
+
+        /** @param parked the number of tensors in a {@link Parked} sequence of this cache */
+        public record Part(DecodeCache cache, int parked) {}
+
+        /** Takes ownership of empty caches with the given sizes. */
+        public Composite(int slots, int capacity, int before, List<Part> parts) {
+            super(slots, capacity, before);
+            this.parts = List.copyOf(parts);
+        }
+
+        /** Returns a part, with the sequences of this cache. */
+        public DecodeCache part(int index) {
+            DecodeCache whole = this;
+            DecodeCache part = parts.get(index).cache;
+            part.capacity = whole.capacity;
+            part.lengths = whole.lengths;
+            part.prompts = whole.prompts;
+            part.live = whole.live;
+            return part;
+        }
+
+        private Stream<DecodeCache> caches() { return IntStream.range(0, parts.size()).mapToObj(this::part); }
+
+        @Override protected void makeRoom(int longest) { caches().forEach(part -> part.makeRoom(longest)); }
+
+        @Override protected void copy(int from, int to, int count, int length) {
+            caches().forEach(part -> part.copy(from, to, count, length));
+        }
+
+        @Override protected void changeSlots(int slots) { caches().forEach(part -> part.changeSlots(slots)); }
+
+        @Override protected List<Tensor> copyOut(int slot, int length) {
+            return caches().flatMap(part -> part.copyOut(slot, length).stream()).toList();
+        }
+
+        @Override protected void copyIn(int slot, List<Tensor> kept, int length) {
+            int first = 0;
+            for (int index = 0; index < parts.size(); index++) {
+                int end = first + parts.get(index).parked;
+                part(index).copyIn(slot, kept.subList(first, end), length);
+                first = end;
+            }
+        }
+
+        @Override public boolean shortens() { return caches().allMatch(DecodeCache::shortens); }
+
+        @Override public boolean separate() { return caches().allMatch(DecodeCache::separate); }
+
+        @Override public void close() { caches().forEach(DecodeCache::close); }
+    }
 }

@@ -12,8 +12,9 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.kernel.Vectors.Reader;
 import dev.hone.tensor.kernel.Vectors.Writer;
-import dev.hone.tensor.quantised.CodeBook;
 import dev.hone.tensor.quantised.BlockMatrix;
+import dev.hone.tensor.quantised.CodeBook;
+import dev.hone.tensor.quantised.GroupedMatrix;
 import dev.hone.tensor.quantised.Int8Matrix;
 import dev.hone.tensor.quantised.Nf4Matrix;
 import dev.hone.tensor.quantised.QuantisedMatrix;
@@ -93,7 +94,8 @@ final class VectorQuantised {
     static void dequantise(QuantisedMatrix matrix, long first, Tensor target) {
         switch (matrix) {
             case Int8Matrix int8 -> dequantise(int8.columns(), () -> decoder(int8), first, target);
-            case BlockMatrix blocks -> dequantise(blocks.columns(), () -> decoder(blocks), first, target);
+            case BlockMatrix blocks -> dequantise(blocks.columns(), () -> decoder(blocks, blocks.reader()), first, target);
+            case GroupedMatrix codes -> dequantise(codes.columns(), () -> decoder(codes, codes.reader()), first, target);
             case Nf4Matrix nf4 -> dequantise(nf4, first * nf4.columns(), target);
         }
     }
@@ -205,7 +207,8 @@ final class VectorQuantised {
             Decoder decoder = switch (weight) {
                 case Nf4Matrix nf4 -> decoder(nf4);
                 case Int8Matrix int8 -> decoder(int8);
-                case BlockMatrix blocks -> decoder(blocks);
+                case BlockMatrix blocks -> decoder(blocks, blocks.reader());
+                case GroupedMatrix codes -> decoder(codes, codes.reader());
             };
             for (int row = task * step; row < Math.min(outputs, (task + 1) * step); row++) {
                 float[] decoded = decoder.row(row);
@@ -247,9 +250,8 @@ final class VectorQuantised {
         };
     }
 
-    private static Decoder decoder(BlockMatrix matrix) {
-        float[] values = new float[Math.toIntExact(matrix.columns())];
-        BlockMatrix.RowReader reader = matrix.reader();
+    private static Decoder decoder(QuantisedMatrix matrix, BlockMatrix.RowReader reader) {
+        float[] values = new float[Math.toIntExact(Math.ceilDiv(matrix.columns(), LANES) * LANES)];
         return row -> {
             reader.read(row, values);
             return values;

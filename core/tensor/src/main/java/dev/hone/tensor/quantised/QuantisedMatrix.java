@@ -8,7 +8,8 @@ import dev.hone.tensor.Tensor;
  * A frozen quantised matrix, owned by the object that closes it. It is dequantised only while it is used. The rounding
  * errors of quantisation are permanent.
  */
-public sealed interface QuantisedMatrix extends AutoCloseable permits Nf4Matrix, Int8Matrix, BlockMatrix {
+public sealed interface QuantisedMatrix extends AutoCloseable permits Nf4Matrix, Int8Matrix, BlockMatrix,
+        GroupedMatrix {
     /** Rows: O for a weight [O, I]. */
     long rows();
 

@@ -51,7 +51,9 @@ public final class SafetensorsFile implements AutoCloseable {
     private static final long LONGEST_INDEX = 32_000_000;
     /** Types of the format that Hone does not support. Error messages distinguish them from invalid types. */
     private static final Set<String> UNSUPPORTED = Set.of("U16", "U32", "U64", "C64", "F4", "F6_E2M3", "F6_E3M2",
-            "F8_E5M2", "F8_E4M3", "F8_E8M0", "F8_E4M3FNUZ", "F8_E5M2FNUZ");
+            "F8_E5M2", "F8_E4M3FNUZ", "F8_E5M2FNUZ");
+    /** The 8-bit floating-point types of quantised folders. They are read as bytes; the folder says what they mean. */
+    private static final Set<String> CODES = Set.of("F8_E4M3", "F8_E8M0");
     /** Advice for pickle files, which Hone does not accept as the weights of a model folder. */
     private static final String CONVERT = "Pickle files can run code when they are opened, so Hone does not read them: "
             + "open the model with Python and save it with safe serialization: "
@@ -425,7 +427,7 @@ public final class SafetensorsFile implements AutoCloseable {
                     case "dtype" -> {
                         expect(JsonToken.VALUE_STRING, " as dtype" + of, "a string");
                         String type = parser.getString();
-                        dtype = DType.ofSafetensors(type)
+                        dtype = DType.ofSafetensors(CODES.contains(type) ? "U8" : type)
                                 .orElseThrow(() -> refused(type, file + ", tensor " + quoted(name)));
                     }
                     case "shape" -> shape = integers("shape" + of, MOST_DIMENSIONS);
