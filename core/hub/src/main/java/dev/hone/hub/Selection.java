@@ -10,7 +10,7 @@ record Selection(HubName name, List<String> files) {
     private static final String CONFIG = "(adapter_)?config\\.json";
     private static final String TOKENIZER = CONFIG + "|(generation_config|tokenizer|tokenizer_config|special_tokens_map"
             + "|added_tokens|vocab|chat_template)\\.json|(merges|vocab|rwkv_vocab_v20230424)\\.txt|tokenizer\\.model"
-            + "|(additional_chat_templates/)?[\\w.-]+\\.jinja";
+            + "|(processor|(video_)?preprocessor)_config\\.json|(additional_chat_templates/)?[\\w.-]+\\.jinja";
     /** Lists the files of sharded weights, whose names can be chosen freely. */
     static final String INDEX = "model.safetensors.index.json";
     private static final String ONE_FILE = "model.safetensors";

@@ -2,6 +2,7 @@ package dev.hone.model;
 
 import module java.base;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.json.JsonReadFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -11,14 +12,34 @@ import tools.jackson.databind.node.ObjectNode;
  * preserved when the model is saved.
  */
 public final class HubConfig {
-    private static final JsonMapper JSON = new JsonMapper();
+    /** Python writes an infinite number as {@code Infinity}. */
+    private static final JsonMapper JSON = JsonMapper.builder().enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
+            .build();
+    private static final String ROPE = "rope_parameters.";
+    /** The keys of rotary positions that Hone reads, and those that change nothing for text. */
+    private static final Set<String> ROPE_KEYS = Set.of("rope_type", "type", "rope_theta", "partial_rotary_factor",
+            "factor", "low_freq_factor", "high_freq_factor", "original_max_position_embeddings", "attention_factor",
+            "beta_fast", "beta_slow", "truncate", "mscale", "mscale_all_dim", "max_position_embeddings", "finetuned",
+            "mrope_interleaved");
 
     private final ObjectNode root;
     private final String where;
 
-    private HubConfig(ObjectNode root, String where) {
-        this.root = root;
+    /** The configuration of the multimodal model whose text side this is. */
+    private final Optional<ObjectNode> wrapper;
+    private final Optional<Path> folder;
+    /** The keys that callers have asked for. */
+    private final Set<String> asked = ConcurrentHashMap.newKeySet();
+
+    private HubConfig(ObjectNode json, String where, Optional<Path> folder) {
+        Optional<ObjectNode> text = DefaultConfigs.text(json);
+        this.root = text.orElse(json);
+        if (root.has("padded_vocab_size") && !root.has("vocab_size")) { // ChatGLM
+            root.set("vocab_size", root.get("padded_vocab_size"));
+        }
         this.where = where;
+        this.wrapper = text.map(any -> json);
+        this.folder = folder;
     }
 
     /** Reads {@code config.json} of a model folder. For an adapter without one, reads the base model's. */
@@ -38,27 +59,55 @@ public final class HubConfig {
     /** Reads another configuration file, such as {@code generation_config.json}. */
     public static HubConfig readFile(Path file) {
         try {
-            return of(JSON.readTree(file.toFile()), file.toString());
+            return of(JSON.readTree(file.toFile()), file.toString(),
+                     Optional.ofNullable(file.toAbsolutePath().getParent()));
         } catch (JacksonException e) {
             throw new ModelException(file + " is not JSON: " + e.getOriginalMessage(), e);
         }
     }
 
-    public static HubConfig parse(String json) { return of(JSON.readTree(json), "the given configuration"); }
+    public static HubConfig parse(String json) {
+        return of(JSON.readTree(json), "the given configuration", Optional.empty());
+    }
 
-    private static HubConfig of(JsonNode json, String where) {
-        if (json instanceof ObjectNode object) {
-            return new HubConfig(object.get("text_config") instanceof ObjectNode text && text.has("model_type")
-                    ? DefaultConfigs.text(object, text)
-                    : object, where);
-        }
+    private static HubConfig of(JsonNode json, String where, Optional<Path> folder) {
+        if (json instanceof ObjectNode object) { return new HubConfig(object, where, folder); }
         throw new ModelException(where + " holds no JSON object");
     }
 
     public String modelType() { return text("model_type").orElseThrow(() -> missing("model_type", "a family name")); }
 
-    /** A copy of the whole configuration, for saving. */
+    /** A copy of the configuration, for saving. Of a multimodal model, this is the text side's. */
     public ObjectNode json() { return root.deepCopy(); }
+
+    /** The folder from which this configuration was read. */
+    public Optional<Path> folder() { return folder; }
+
+    /** Whether this is the text side of a multimodal model, which transformers wraps in another class. */
+    public boolean isWrapped() { return wrapper.isPresent(); }
+
+    /**
+     * The configuration to save with the whole multimodal model.
+     *
+     * @param changed {@link #json} with other values; returned as it is if this model has no wrapper
+     */
+    public ObjectNode wrapped(ObjectNode changed) {
+        if (wrapper.isEmpty()) { return changed; }
+        ObjectNode whole = wrapper.get().deepCopy();
+        ObjectNode text = whole.get("text_config") instanceof ObjectNode own ? own : whole;
+        for (Map.Entry<String, JsonNode> entry : changed.properties()) {
+            String key = entry.getKey();
+            if (entry.getValue().equals(root.get(key))) { continue; }
+            text.set(key, entry.getValue());
+            if (whole.has(key) || DefaultConfigs.SHARED.contains(key)) { whole.set(key, entry.getValue()); }
+        }
+        List<String> removed = root.propertyNames().stream().filter(key -> !changed.has(key)).toList();
+        text.remove(removed);
+        return whole.remove(removed);
+    }
+
+    /** Whether a caller has read this key, or has looked for it. */
+    public boolean wasAsked(String key) { return asked.contains(key); }
 
     /** The first of several alternative keys that has a value; the first key if all are missing. */
     public String named(String... names) {
@@ -80,6 +129,16 @@ public final class HubConfig {
             }
             return node.intValue();
         });
+    }
+
+    /** An integer of at least 0. */
+    public int wholeNumber(String key, int otherwise) {
+        return value(key).map(node -> {
+            if (!node.isIntegralNumber() || !node.canConvertToInt() || node.intValue() < 0) {
+                throw wrong(key, node, "a whole number, 0 or more");
+            }
+            return node.intValue();
+        }).orElse(otherwise);
     }
 
     public double number(String key, double otherwise) {
@@ -166,6 +225,26 @@ public final class HubConfig {
         return texts;
     }
 
+    /**
+     * The values in {@code per_layer_config} that differ in each layer; empty if that key is missing.
+     *
+     * @param keys the keys that may differ
+     */
+    public Optional<List<HubConfig>> perLayer(int layers, String... keys) {
+        Optional<JsonNode> given = value("per_layer_config");
+        if (given.isEmpty()) { return Optional.empty(); }
+        List<HubConfig> all = new ArrayList<>(Collections.nCopies(layers, of(JSON.createObjectNode(), where, folder)));
+        for (Map.Entry<String, JsonNode> layer : given.get().properties()) {
+            int index = layer.getKey().matches("\\d{1,6}") ? Integer.parseInt(layer.getKey()) : layers;
+            if (index >= layers || !List.of(keys).containsAll(layer.getValue().propertyNames())) {
+                throw wrong("per_layer_config." + layer.getKey(), layer.getValue(),
+                        "a layer below " + layers + " with no other keys than " + String.join(" and ", keys));
+            }
+            all.set(index, of(layer.getValue(), where, folder));
+        }
+        return Optional.of(all);
+    }
+
     /** The rotary positions of a configuration that uses the same ones in all layers. */
     public RopeSpec rope(int headSize, int positions, double share) { return rope("", headSize, positions, share); }
 
@@ -180,12 +259,35 @@ public final class HubConfig {
         JsonNode given = all.path(layers).isObject() ? all.path(layers) : all;
         double base = ropeNumber(given, "rope_theta", "rotary_emb_base", 10000);
         double turned = ropeNumber(given, "partial_rotary_factor", "rotary_pct", share);
+        requireKnownRope(given);
+        if (given.path("rope_type").asString("").equals("proportional") && turned <= 1 && headSize % 2 == 0) {
+            return new RopeSpec(base, headSize, false,
+                    new RopeSpec.Proportional((int) (turned * headSize / 2), numberOf(given, "factor", 1)));
+        }
         int columns = (int) (headSize * turned);
         if (turned > 1 || columns == 0 || columns % 2 != 0) {
             throw wrong("partial_rotary_factor", turned,
                     "a fraction that selects an even number of a head's " + headSize + " dimensions");
         }
         return new RopeSpec(base, columns, false, scaling(given, columns / 2, positions));
+    }
+
+    private void requireKnownRope(JsonNode given) {
+        for (Map.Entry<String, JsonNode> entry : given.properties()) {
+            String key = entry.getKey();
+            if (!ROPE_KEYS.contains(key) && !wasAsked(ROPE + key) && entry.getValue().isValueNode()
+                    && !entry.getValue().isNull()) {
+                throw wrong(ROPE + key, entry.getValue(),
+                        "no such key: it changes the rotary positions in a way that Hone does not know");
+            }
+        }
+    }
+
+    /** A number in {@code rope_parameters} that only some families have. Ask for it before {@link #rope}. */
+    public double ropeParameter(String key, double otherwise) {
+        asked.add(ROPE + key);
+        JsonNode given = value("rope_parameters").or(() -> value("rope_scaling")).orElse(JSON.createObjectNode());
+        return given.hasNonNull(key) ? number(key, given.get(key)) : otherwise;
     }
 
     private RopeSpec.Scaling scaling(JsonNode given, int pairs, int positions) {
@@ -198,7 +300,7 @@ public final class HubConfig {
                     required(given, "high_freq_factor"), (int) required(given, "original_max_position_embeddings"));
             case "yarn" -> yarn(given, positions);
             case "longrope", "su" -> longRope(given, pairs, positions);
-            default -> throw wrong("rope_type", given, "default, linear, dynamic, llama3, yarn or longrope");
+            default -> throw wrong("rope_type", given, "default, linear, dynamic, llama3, yarn, longrope or proportional");
         };
     }
 
@@ -262,6 +364,7 @@ public final class HubConfig {
     }
 
     private Optional<JsonNode> value(String key) {
+        asked.add(key);
         return root.hasNonNull(key) ? Optional.of(root.get(key)) : Optional.empty();
     }
 

@@ -2,24 +2,34 @@ package dev.hone.model;
 
 import module java.base;
 import dev.hone.tensor.DType;
+import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
+import dev.hone.tensor.Tensors;
 import dev.hone.tensor.safetensors.SafetensorsEntry;
+import tools.jackson.core.json.JsonWriteFeature;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Copies and writes the files of a model folder other than the weights. */
 public final class HubFolder {
-    private static final JsonMapper JSON = JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
-    private static final List<String> COMPANIONS = List.of("tokenizer.json", "tokenizer_config.json",
+    private static final JsonMapper JSON = JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT)
+            .disable(JsonWriteFeature.WRITE_NAN_AS_STRINGS).build();
+    private static final List<String> PROCESSOR = List.of("processor_config.json", "preprocessor_config.json",
+            "video_preprocessor_config.json");
+    private static final List<String> COMPANIONS = Stream.concat(Stream.of("tokenizer.json", "tokenizer_config.json",
             "special_tokens_map.json", "chat_template.jinja", "generation_config.json", "added_tokens.json",
-            "vocab.json", "merges.txt", "vocab.txt", "rwkv_vocab_v20230424.txt", "tokenizer.model");
+            "vocab.json", "merges.txt", "vocab.txt", "rwkv_vocab_v20230424.txt", "tokenizer.model"), PROCESSOR.stream())
+            .toList();
 
     private HubFolder() {}
 
-    /** Names of the tokenizer, chat template and generation files that are copied with the weights. */
+    /** Names of the tokenizer, processor, chat template and generation files that are copied with the weights. */
     public static List<String> companions() { return COMPANIONS; }
+
+    /** The {@link #companions} that prepare images and sound for a multimodal model. */
+    public static List<String> processorFiles() { return PROCESSOR; }
 
     /** Copies the tokenizer, the chat template and the generation defaults of one model folder into another. */
     public static void copyCompanions(Path from, Path to) {
@@ -72,6 +82,13 @@ public final class HubFolder {
                 reader.accept(host.memory());
             }
         });
+    }
+
+    /** Computes the values of a tensor to write. They belong to the open scope. */
+    public static Tensor values(SafetensorsEntry entry) {
+        Tensor values = Tensors.empty(entry.dtype(), Device.CPU, entry.shape());
+        entry.source().lend(bytes -> values.memory().copyFrom(bytes));
+        return values;
     }
 
     /** The configuration as indented JSON in UTF-8. */

@@ -34,6 +34,17 @@ public record ModelSpec(Architecture architecture, Size size, Attention attentio
         record Transformer() implements Architecture {}
 
         /**
+         * Each layer has its own kind and its own cache. All layers with a state have the same {@code StateMixer}.
+         *
+         * @param scaled whether each layer ends by multiplying its output by a stored number
+         */
+        record Mixed(List<LayerSpec> layers, boolean scaled, Optional<LayerInputs> inputs) implements Architecture {
+            public Mixed {
+                layers = List.copyOf(layers);
+            }
+        }
+
+        /**
          * An encoder reads the prompt; the decoder attends to its own tokens and to the encoder's output (T5, arXiv
          * 1910.10683). Both add a learned relative position bias for each head to the attention scores.
          *
@@ -56,6 +67,14 @@ public record ModelSpec(Architecture architecture, Size size, Attention attentio
             public Recurrent { ranks = List.copyOf(ranks); }
         }
     }
+
+    /**
+     * A second embedding of each token, of which every layer reads its own part (Gemma 4).
+     *
+     * @param vocabulary rows of the table
+     * @param size P, columns for each layer
+     */
+    public record LayerInputs(int vocabulary, int size) {}
 
     /** The kind of state in a recurrent layer. */
     public enum Memory {
@@ -110,6 +129,11 @@ public record ModelSpec(Architecture architecture, Size size, Attention attentio
                     interleaved, own.scores(), latent);
         }
 
+        /** Whether the rotary positions of a token can depend on the length of its sequence. */
+        public boolean rotatesByLength() {
+            return ropes.stream().flatMap(Optional::stream).anyMatch(rope -> rope.dependsOnLength(Integer.MAX_VALUE));
+        }
+
         /** Size of a head's value. */
         public int valueSize() { return latent.map(Latent::value).orElse(headSize); }
 
@@ -158,8 +182,29 @@ public record ModelSpec(Architecture architecture, Size size, Attention attentio
      * @param grouped set if the router selects experts from the best groups
      */
     public record Experts(int count, int chosen, int width, boolean normalised, int shared, List<Boolean> layers,
-            double lossCoefficient, Optional<Grouped> grouped) {
-        public Experts { layers = List.copyOf(layers); }
+            double lossCoefficient, Optional<Grouped> grouped, Form form) {
+        public Experts {
+            layers = List.copyOf(layers);
+        }
+
+        public Experts(int count, int chosen, int width, boolean normalised, int shared, List<Boolean> layers,
+                double lossCoefficient, Optional<Grouped> grouped) {
+            this(count, chosen, width, normalised, shared, layers, lossCoefficient, grouped, new Form.Plain());
+        }
+
+        /** How the experts differ from plain feed-forward networks in place of the dense one. */
+        public sealed interface Form {
+            record Plain() implements Form {}
+
+            /** The routed experts work on shorter rows, between two projections (Nemotron 3). */
+            record Latent(int size) implements Form {}
+
+            /** Experts compute (u + 1)·g·σ(alpha·g), with g ≤ limit and |u| ≤ limit; the router has a bias (gpt-oss). */
+            record Clamped(double limit, double alpha) implements Form {}
+
+            /** The experts run beside the dense network, each with its own norms (Gemma 4). */
+            record Parallel() implements Form {}
+        }
     }
 
     /**
@@ -188,9 +233,15 @@ public record ModelSpec(Architecture architecture, Size size, Attention attentio
      * @param headBias whether the language-model head has a bias
      * @param firstPosition row of the position table for the first token of a sequence
      * @param tokenTypes rows of the token type table; 0 = no such table
+     * @param taskTypes rows of ERNIE's task type table, whose first row is added to every token; 0 = no such table
      */
     public record Embedding(boolean learnedPositions, boolean tiedHead, boolean headBias, int firstPosition,
-            int tokenTypes) {}
+            int tokenTypes, int taskTypes) {
+        public Embedding(boolean learnedPositions, boolean tiedHead, boolean headBias, int firstPosition,
+                int tokenTypes) {
+            this(learnedPositions, tiedHead, headBias, firstPosition, tokenTypes, 0);
+        }
+    }
 
     /**
      * Constant factors of a model family.

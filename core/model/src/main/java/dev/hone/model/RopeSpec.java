@@ -12,7 +12,7 @@ import module java.base;
  */
 public record RopeSpec(double base, int columns, boolean adjacent, Scaling scaling) {
     /** A method that adapts the angles to long contexts. */
-    public sealed interface Scaling permits Linear, Dynamic, Llama3, Yarn, LongRope {}
+    public sealed interface Scaling permits Linear, Dynamic, Llama3, Yarn, LongRope, Proportional {}
 
     /** Divides every position by a factor (arXiv 2306.15595); 1 = unchanged. */
     public record Linear(double factor) implements Scaling {}
@@ -47,6 +47,9 @@ public record RopeSpec(double base, int columns, boolean adjacent, Scaling scali
      */
     public record LongRope(List<Double> within, List<Double> beyond, int window, double length) implements Scaling {}
 
+    /** Rotates only the first pairs of a whole head, and divides their positions by a factor (Gemma 4). */
+    public record Proportional(int pairs, double factor) implements Scaling {}
+
     public boolean dependsOnLength(int length) {
         return switch (scaling) {
             case Dynamic dynamic -> length > dynamic.window();
@@ -77,6 +80,7 @@ public record RopeSpec(double base, int columns, boolean adjacent, Scaling scali
             frequencies[i] = switch (scaling) {
                 case Dynamic dynamic -> frequency;
                 case Linear(double factor) -> frequency / factor;
+                case Proportional(int pairs, double factor) -> i < pairs ? frequency / factor : 0;
                 case Llama3 llama -> llama3(llama, frequency);
                 case Yarn yarn -> yarn(yarn, frequency, i);
                 case LongRope rope -> frequency / (dependsOnLength(length) ? rope.beyond() : rope.within()).get(i);

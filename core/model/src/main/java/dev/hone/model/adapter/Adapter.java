@@ -11,14 +11,13 @@ import dev.hone.model.layer.Linear;
 import dev.hone.model.layer.ModuleTree;
 import dev.hone.model.layer.ModuleWeight;
 import dev.hone.model.layer.QuantisedWeight;
+import dev.hone.model.layer.StoredTensors;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
-import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.safetensors.SafetensorsEntry;
 import dev.hone.tensor.safetensors.SafetensorsFile;
-import dev.hone.tensor.safetensors.SafetensorsWriter;
 
 /**
  * An adapter on a model: LoRA (arXiv 2106.09685), prompt tuning (arXiv 2104.08691) or prefix tuning (arXiv 2101.00190).
@@ -34,12 +33,14 @@ public final class Adapter implements ModuleTree.ActiveAdapter {
 
     private final ModuleTree modules;
     private final AdapterConfig config;
+    private final PeftLayout layout;
     private final List<AdapterPart> parts;
     private final List<Parameter> frozen;
     private boolean closed;
 
-    private Adapter(ModuleTree modules, AdapterConfig config, List<AdapterPart> parts) {
-        this.modules = modules;
+    private Adapter(Model model, AdapterConfig config, List<AdapterPart> parts) {
+        this.modules = model.modules();
+        this.layout = PeftLayout.of(model, config.spec());
         this.config = config;
         this.parts = parts;
         this.frozen = modules.own().stream().filter(Parameter::trainable).toList();
@@ -64,7 +65,7 @@ public final class Adapter implements ModuleTree.ActiveAdapter {
         TargetMatcher matcher = TargetMatcher.of(spec, model);
         matcher.requireKnown(model.modules().names());
         List<AdapterPart> parts = new AdapterBuilder(model, spec, Optional.empty(), OptionalLong.of(seed)).build();
-        return new Adapter(model.modules(), AdapterConfig.of(model, spec, matcher, base), parts);
+        return new Adapter(model, AdapterConfig.of(model, spec, matcher, base), parts);
     }
 
     /**
@@ -77,10 +78,10 @@ public final class Adapter implements ModuleTree.ActiveAdapter {
         AdapterConfig config = AdapterConfig.read(folder);
         AdapterSpec spec = config.spec();
         ModuleTree modules = model.modules();
-        AdapterFolder.requireWeights(folder);
         // a checkpoint also contains the parameters that compute the prefix
         List<String> unread = spec instanceof PrefixSpec ? List.of(PrefixKeys.STORED, PrefixKeys.PARTS) : List.of();
-        try (CheckpointSource tensors = CheckpointSource.adapter(folder, unread, model.dtype(),
+        try (CheckpointSource tensors = CheckpointSource.adapter(folder,
+                PeftLayout.of(model, spec).open(folder, modules.names()), unread, model.dtype(),
                 model.backbone().device())) {
             List<AdapterPart> parts = new AdapterBuilder(model, spec, Optional.of(tensors), OptionalLong.empty())
                     .build();
@@ -91,7 +92,7 @@ public final class Adapter implements ModuleTree.ActiveAdapter {
                 parts.forEach(AdapterPart::close);
                 throw e;
             }
-            return new Adapter(modules, config, parts);
+            return new Adapter(model, config, parts);
         }
     }
 
@@ -127,8 +128,7 @@ public final class Adapter implements ModuleTree.ActiveAdapter {
         AdapterFolder.requireWeights(folder);
         AdapterSpec spec = spec(folder);
         TargetMatcher matcher = TargetMatcher.of(spec, model);
-        try (SafetensorsFile stored = SafetensorsFile.open(folder.resolve(AdapterFolder.WEIGHTS));
-                Scope scope = Scope.open()) {
+        try (StoredTensors stored = matcher.layout().open(folder, List.of()); Scope scope = Scope.open()) {
             for (ModuleWeight table : tables(model.modules())) {
                 String module = table.modules().getFirst();
                 Tensor value = table.own().value();
@@ -136,7 +136,7 @@ public final class Adapter implements ModuleTree.ActiveAdapter {
                 for (String ending : matcher.saves(module) ? List.of(REPLACED_TABLE) : BASE_TABLE) {
                     String name = AdapterBuilder.prefix(spec) + module + ending;
                     if (stored.contains(name) && Arrays.equals(stored.info(name).shape(), value.shape())) {
-                        value.copyFrom(Tensors.copyOf(stored.data(name), stored.info(name).dtype(), value.shape()));
+                        value.copyFrom(stored.read(name));
                     }
                 }
             }
@@ -301,8 +301,36 @@ public final class Adapter implements ModuleTree.ActiveAdapter {
                 stored -> HubFolder.entry(stored.name(), dtype, stored.shape(), () -> stored.value().apply(weights)))
                 .toList();
         HubFolder.create(folder);
-        SafetensorsWriter.write(folder.resolve(AdapterFolder.WEIGHTS), entries);
-        HubFolder.write(folder.resolve(AdapterFolder.CONFIG), config.json());
+        layout.write(folder, config.json(), entries);
+    }
+
+    /**
+     * Reads the values of the parameters again, without rounding them to the model's type. A parameter that the folder
+     * holds in another form, for example with its initial values, is left out.
+     *
+     * @param folder from which this adapter was loaded
+     * @param receiver gets each parameter with its float32 values, which are valid only during the call
+     */
+    public void readUnrounded(Path folder, BiConsumer<Parameter, Tensor> receiver) {
+        try (StoredTensors stored = layout.open(folder, modules.names())) {
+            for (Parameter parameter : parameters()) {
+                try (Scope scope = Scope.open()) {
+                    Tensor wide = parameter.value().to(DType.FLOAT32).copy();
+                    if (fill(wide, parameter, stored)) { receiver.accept(parameter, wide); }
+                }
+            }
+        }
+    }
+
+    private static boolean fill(Tensor whole, Parameter parameter, StoredTensors stored) {
+        for (Parameter.Slice slice : parameter.slices()) {
+            Tensor place = parameter.part(whole, slice);
+            if (!stored.contains(slice.name()) || !Arrays.equals(stored.info(slice.name()).shape(), place.shape())) {
+                return false;
+            }
+            place.copyFrom(stored.read(slice.name()));
+        }
+        return true;
     }
 
     /**

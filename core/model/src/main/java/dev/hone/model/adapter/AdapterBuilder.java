@@ -108,7 +108,7 @@ final class AdapterBuilder {
         parts.add(new LoraEmbedding(embedding,
                 make(prefix + module + ".lora_embedding_A", Start.constant(0), rank, table.size(0)),
                 make(prefix + module + ".lora_embedding_B", Start.normal(1), table.size(1), rank),
-                spec.ranks().scale(module)));
+                spec.ranks().scale(ranked(spec, module))));
     }
 
     private void addTokens(LoraSpec.Tokens tokens) {
@@ -116,13 +116,14 @@ final class AdapterBuilder {
         Optional<Linear> tied = model.modules().tied();
         for (int i = 0; i < tables.size(); i++) {
             Embedding table = tables.get(i);
+            String module = table.held().modules().getFirst();
             addTokens(table.held(), Optional.of(table),
                     tied.filter(head -> head.held().own() == table.held().own()),
-                    tokens.of(table.held().modules().getFirst(), i == 0));
+                    tokens.of(module, matcher.layout().path(module), i == 0));
         }
         model.modules().output().filter(head -> tied.isEmpty() && model instanceof Decoder).ifPresent(
                 head -> addTokens(head.held(), Optional.empty(), Optional.of(head),
-                        tokens.of(head.held().modules().getFirst(), false)));
+                        tokens.of(head.held().modules().getFirst(), "", false)));
     }
 
     private void addTokens(ModuleWeight held, Optional<Embedding> input, Optional<Linear> output, int[] ids) {
@@ -169,8 +170,8 @@ final class AdapterBuilder {
     /**
      * Limits the rank to the longer side of the matrix. A larger rank adds no capacity and could exhaust the memory.
      */
-    private static int rank(LoraSpec spec, String module, long side) {
-        int rank = spec.ranks().rank(module);
+    private int rank(LoraSpec spec, String module, long side) {
+        int rank = spec.ranks().rank(ranked(spec, module));
         if (rank > side) {
             throw new ModelException("the adapter's rank (lora_r) is " + rank + " for " + module + ", expected at most "
                     + side + ", the longer side of its matrix. Choose a smaller rank: 8 to 64 is usual");
@@ -178,9 +179,21 @@ final class AdapterBuilder {
         return rank;
     }
 
+    /** In a saved adapter, {@code target_modules} does not apply to stacked experts; its tensors tell. */
+    private boolean hasFactors(String module) {
+        return stored.isPresent() && matcher.layout().isStacked(module)
+                ? isStored(prefix + module + ".lora_A.weight")
+                : matcher.targets(module);
+    }
+
+    /** The name under which {@code rank_pattern} and {@code alpha_pattern} know a module. */
+    private String ranked(LoraSpec spec, String module) {
+        return spec.ranks().names(module) ? module : matcher.layout().path(module);
+    }
+
     private void addLowRank(LoraSpec spec, Linear linear) {
         List<String> names = linear.held().modules();
-        List<Integer> chosen = IntStream.range(0, names.size()).filter(i -> matcher.targets(names.get(i))).boxed()
+        List<Integer> chosen = IntStream.range(0, names.size()).filter(i -> hasFactors(names.get(i))).boxed()
                 .toList();
         if (chosen.isEmpty()) { return; }
         long side = Math.max(linear.inputs(), linear.outputs());
@@ -211,7 +224,7 @@ final class AdapterBuilder {
         String module = held.modules().get(which);
         long outputs = only ? linear.outputs() : columns.rows();
         return new LoraFactors.Part(module, only ? 0 : columns.start(), outputs, rowsOfA.start(), rowsOfA.rows(),
-                spec.ranks().scale(module),
+                spec.ranks().scale(ranked(spec, module)),
                 make(prefix + module + ".lora_B.weight", Start.constant(0), outputs, rowsOfA.rows()));
     }
 

@@ -46,7 +46,7 @@ public record AdapterConfig(AdapterSpec spec, ObjectNode json) {
      */
     private static final List<String> REFUSED = List.of("alora_invocation_tokens", "arrow_config",
             "kasa_config", "layer_replication", "layers_pattern", "lora_bias", "megatron_config",
-            "monteclora_config", "target_parameters", "use_bdlora", "use_qalora",
+            "monteclora_config", "use_bdlora", "use_qalora",
             "velora_config");
     private static final String TIED = "ensure_weight_tying";
     private static final String ROWS = "trainable_token_indices";
@@ -212,6 +212,10 @@ public record AdapterConfig(AdapterSpec spec, ObjectNode json) {
         REFUSED.stream().filter(key -> isOn(json.path(key))).findFirst().ifPresent(key -> {
             throw config.wrong(key, json.path(key), "none: it is not supported");
         });
+        if (!config.texts(PeftLayout.PARAMETERS).stream().allMatch(PeftLayout::isExperts)) {
+            throw config.wrong(PeftLayout.PARAMETERS, json.path(PeftLayout.PARAMETERS),
+                    "none or the projections of experts: others are not supported");
+        }
         Ranks ranks = new Ranks(required(config, "r", "a rank"), config.number("lora_alpha", 8),
                 config.flag("use_rslora", false),
                 map(config, "rank_pattern", JsonNode::isIntegralNumber, JsonNode::intValue),

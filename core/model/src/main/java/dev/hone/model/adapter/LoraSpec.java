@@ -42,12 +42,16 @@ public record LoraSpec(Targets targets, Ranks ranks, double dropout, boolean dor
 
         public Tokens { rows = Collections.unmodifiableMap(new TreeMap<>(rows)); }
 
-        /** The token ids for a module, in the order of their rows. */
-        int[] of(String module, boolean input) {
+        /**
+         * The token ids for a module, in the order of their rows.
+         *
+         * @param path the module's full name in transformers
+         */
+        int[] of(String module, String path, boolean input) {
             return rows.entrySet().stream()
                     .filter(entry -> entry.getKey().isEmpty()
                             ? input
-                            : module.equals(entry.getKey()) || module.endsWith("." + entry.getKey()))
+                            : path.equals(entry.getKey()) || ("." + module).endsWith("." + entry.getKey()))
                     .flatMap(entry -> entry.getValue().stream()).mapToInt(Integer::intValue).toArray();
         }
     }
@@ -168,6 +172,11 @@ public record LoraSpec(Targets targets, Ranks ranks, double dropout, boolean dor
 
         private static void requirePositive(String setting, int rank) {
             if (rank < 1) { throw new ModelException(setting + " is " + rank + ", expected at least 1"); }
+        }
+
+        /** Whether a pattern gives the module its own rank or alpha. */
+        boolean names(String module) {
+            return own(rankPattern, module).isPresent() || own(alphaPattern, module).isPresent();
         }
 
         int rank(String module) { return own(rankPattern, module).orElse(r); }

@@ -8,8 +8,8 @@ import dev.hone.model.adapter.LoraSpec.Names;
 import dev.hone.model.adapter.LoraSpec.Pattern;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.head.RewardModel;
-import dev.hone.model.layer.ModuleWeight;
 import dev.hone.model.layer.ModuleTree;
+import dev.hone.model.layer.ModuleWeight;
 
 /**
  * Selects the modules that an adapter changes, with PEFT's rules.
@@ -21,7 +21,7 @@ import dev.hone.model.layer.ModuleTree;
  * @param scores whether the model has a score head; PEFT then lists both of its possible names
  */
 record TargetMatcher(Optional<LoraSpec.Targets> targets, List<String> named, List<String> saved, Set<String> linears,
-        boolean scores) {
+        boolean scores, PeftLayout layout) {
     private static final java.util.regex.Pattern LAYER = java.util.regex.Pattern
             .compile(".*?\\.[^.]*\\.(?<index>\\d+)\\..*");
     /** The names of score heads; PEFT always saves them in full. */
@@ -40,11 +40,12 @@ record TargetMatcher(Optional<LoraSpec.Targets> targets, List<String> named, Lis
         Stream.concat(modules.output().stream(), modules.routers().stream())
                 .forEach(other -> linears.removeAll(other.held().modules()));
         return new TargetMatcher(spec instanceof LoraSpec lora ? Optional.of(lora.targets()) : Optional.empty(),
-                spec.modulesToSave(), saved.stream().distinct().toList(), linears, model instanceof RewardModel);
+                spec.modulesToSave(), saved.stream().distinct().toList(), linears, model instanceof RewardModel,
+                PeftLayout.of(model, spec));
     }
 
     /** Whether a module is trained in full. */
-    boolean saves(String module) { return isSaved(module, saved); }
+    boolean saves(String module) { return isSaved(module, saved) || isSaved(layout.path(module), saved); }
 
     private static boolean isSaved(String module, List<String> names) {
         for (int end = module.length(); end > 0; end = module.lastIndexOf('.', end - 1)) {
@@ -67,13 +68,18 @@ record TargetMatcher(Optional<LoraSpec.Targets> targets, List<String> named, Lis
     private boolean chosen(Choice choice, String module) {
         return switch (choice) {
             case Names(List<String> names) -> names.stream().anyMatch(name -> named(name, module));
-            case Pattern pattern -> pattern.fits(module);
+            case Pattern pattern -> pattern.fits(module) || pattern.fits(layout.path(module));
             case AllLinear() -> linears.contains(module);
         };
     }
 
-    private static boolean named(String name, String module) {
-        return module.equals(name) || module.endsWith("." + name);
+    private boolean named(String name, String module) {
+        return isEnd(name, module) || isEnd(name, layout.path(module));
+    }
+
+    private static boolean isEnd(String name, String module) {
+        return module.endsWith(name) && (module.length() == name.length()
+                || module.charAt(module.length() - name.length() - 1) == '.');
     }
 
     private static Optional<Integer> layer(String module) {

@@ -31,7 +31,9 @@ public abstract sealed class Backbone implements AutoCloseable permits Decoder, 
     final Embedding words;
     final Optional<Embedding> positions;
     final Optional<Embedding> types;
+    final Optional<Embedding> tasks;
     final Optional<NormLayer> wordsNorm;
+    final Optional<LayerInputs> layerInputs;
     /** The norm after the last layer, or after the embedding of an encoder. */
     final NormLayer norm;
     private volatile List<List<Tensor>> matrices = List.of();
@@ -47,7 +49,10 @@ public abstract sealed class Backbone implements AutoCloseable permits Decoder, 
         this.words = new Embedding(table(source, names.words(), spec.size().vocabulary()));
         this.positions = names.positions().map(name -> new Embedding(table(source, name, spec.size().positions())));
         this.types = names.types().map(name -> new Embedding(table(source, name, spec.embedding().tokenTypes())));
+        this.tasks = Optional.of(spec.embedding().taskTypes()).filter(rows -> rows > 0)
+                .map(rows -> new Embedding(table(source, names.stored().root() + TensorNames.TASK_TYPES, rows)));
         this.wordsNorm = names.wordsNorm().map(name -> NormLayer.make(source, name, spec.size().hidden(), spec.norm()));
+        this.layerInputs = LayerInputs.make(source, spec, names.stored().root());
         this.norm = NormLayer.make(source, names.norm(), spec.size().hidden(), spec.norm());
     }
 
@@ -60,7 +65,9 @@ public abstract sealed class Backbone implements AutoCloseable permits Decoder, 
         this.words = whole.words;
         this.positions = whole.positions;
         this.types = whole.types;
+        this.tasks = whole.tasks;
         this.wordsNorm = whole.wordsNorm;
+        this.layerInputs = whole.layerInputs;
         this.norm = whole.norm;
     }
 
@@ -123,14 +130,21 @@ public abstract sealed class Backbone implements AutoCloseable permits Decoder, 
 
     /** The projections, tables and norms, without the head's. */
     public ModuleTree.Body body() {
-        return new ModuleTree.Body(stack().stream().flatMap(Layer::linears).toList(), tables().toList(),
-                Stream.concat(wordsNorm.stream(),
-                        inOrder(stack().stream().flatMap(Layer::norms), Stream.of(norm))).toList(),
+        return new ModuleTree.Body(
+                Stream.concat(layerInputs.stream().map(LayerInputs::projection),
+                        stack().stream().flatMap(Layer::linears)).toList(),
+                tables().toList(),
+                Stream.concat(inputNorms(), inOrder(stack().stream().flatMap(Layer::norms), Stream.of(norm))).toList(),
                 stack().stream().flatMap(Layer::routers).toList());
     }
 
     private Stream<Embedding> tables() {
-        return Stream.of(Stream.of(words), positions.stream(), types.stream()).flatMap(stream -> stream);
+        return Stream.of(Stream.of(words), positions.stream(), types.stream(), tasks.stream(),
+                layerInputs.stream().map(LayerInputs::table)).flatMap(stream -> stream);
+    }
+
+    private Stream<NormLayer> inputNorms() {
+        return Stream.concat(wordsNorm.stream(), layerInputs.stream().map(LayerInputs::norm));
     }
 
     private <T> Stream<T> inOrder(Stream<T> ofLayers, Stream<T> ofNorm) {
@@ -140,7 +154,8 @@ public abstract sealed class Backbone implements AutoCloseable permits Decoder, 
     /** All dense parameters in the order of the forward pass, each once. */
     public List<Parameter> parameters() {
         return Stream.of(tables().map(table -> table.held().own()),
-                wordsNorm.stream().flatMap(NormLayer::parameters),
+                inputNorms().flatMap(NormLayer::parameters),
+                layerInputs.stream().flatMap(inputs -> inputs.projection().parameters()),
                 inOrder(stack().stream().flatMap(Layer::parameters), norm.parameters()))
                 .flatMap(stream -> stream).toList();
     }

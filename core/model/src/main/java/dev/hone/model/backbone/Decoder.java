@@ -315,11 +315,17 @@ public final class Decoder extends Backbone implements Model {
             return new LayerInput(wide.rows(), entering(tape, all, wide.rows().positions()), Optional.of(wide));
         }
         TokenBatch moved = rows.after(virtualTokens());
-        return new LayerInput(moved, embedded.change(tape, embed(tape, moved.ids(), moved.positions()), moved),
-                Optional.empty());
+        Tensor x = embedded.change(tape, entering(tape, tokens(tape, moved.ids()), moved.positions()), moved);
+        return new LayerInput(moved, withLayerInputs(tape, x, moved.ids()), Optional.empty());
     }
 
-    Tensor embed(Tape tape, Tensor ids, Tensor at) { return entering(tape, tokens(tape, ids), at); }
+    Tensor embed(Tape tape, Tensor ids, Tensor at) {
+        return withLayerInputs(tape, entering(tape, tokens(tape, ids), at), ids);
+    }
+
+    private Tensor withLayerInputs(Tape tape, Tensor embedded, Tensor ids) {
+        return layerInputs.map(inputs -> inputs.append(tape, embedded, ids)).orElse(embedded);
+    }
 
     private Tensor tokens(Tape tape, Tensor ids) {
         return Ops.scale(tape, words.rows(tape, ids), spec.multipliers().embedding());
@@ -364,6 +370,9 @@ public final class Decoder extends Backbone implements Model {
 
     /** The bytes that a full slot of a {@link #cache} takes. */
     public long cacheBytes(int capacity) { return stack.cacheBytes(virtualTokens() + capacity); }
+
+    /** The number of keys and values that a {@link #cache} holds for each token, in all layers. */
+    public long cachedPerToken() { return stack.cachedPerToken(); }
 
     /**
      * Reads prompts into new slots of a cache, after the live slots. On the CPU, threads share the prompts if there are

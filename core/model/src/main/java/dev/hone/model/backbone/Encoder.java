@@ -5,6 +5,7 @@ import dev.hone.model.HubConfig;
 import dev.hone.model.ModelException;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.family.Families;
+import dev.hone.model.family.TensorNames;
 import dev.hone.model.layer.ParameterSource;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
@@ -17,14 +18,21 @@ import dev.hone.tensor.kernel.Kernels;
 
 /**
  * A bidirectional encoder such as BERT (arXiv 1810.04805). It embeds tokens, positions and token types, and its layers
- * normalise after each residual connection.
+ * normalise after each residual connection. ModernBERT (arXiv 2412.13663) has rotary positions and windows instead, and
+ * normalises before each half of a layer.
  */
 public final class Encoder extends Backbone {
     private final List<TransformerLayer> layers;
+    private final RopeTables ropes;
 
     Encoder(HubConfig config, Families.Family family, ParameterSource source, DType dtype, Device device) {
         super(config, family, source, dtype, device);
-        this.layers = TransformerLayer.all(spec, family.names(), source);
+        TensorNames names = family.names();
+        // the norm of the embeddings is also that of the first attention
+        TensorNames first = spec.norm().first() ? names.withoutFirstNorm() : names;
+        this.layers = IntStream.range(0, spec.size().layers())
+                .mapToObj(layer -> TransformerLayer.make(layer, spec, layer == 0 ? first : names, source)).toList();
+        this.ropes = new RopeTables(spec.attention().ropes(), dtype, device);
     }
 
     @Override List<TransformerLayer> stack() { return layers; }
@@ -60,26 +68,34 @@ public final class Encoder extends Backbone {
             ObjIntConsumer<Tensor> entering) {
         if (!options.dropout()) { tape.disableDropout(); }
         rows.requireSeparate("an encoder's attention is bidirectional");
-        if (rows.longest() > longest()) {
+        if (spec.embedding().learnedPositions() && rows.longest() > longest()) {
             throw new ModelException("a sequence of " + rows.longest() + " tokens, expected at most " + longest()
                     + ", the model's learned positions: shorten max_length");
         }
         requireKnown(tokenTypes, rows.tokens());
         Tensor embedded = options.embedded().change(tape, embed(tape, rows, tokenTypes), rows);
-        Tensor x = Ops.dropout(tape, norm.apply(tape, embedded), spec.dropout().embedding());
+        Tensor x = Ops.dropout(tape, wordsNorm.orElse(norm).apply(tape, embedded), spec.dropout().embedding());
         double dropout = tape.drops() ? spec.dropout().attention() : 0;
-        Attention attention = Kernels.of(device).attention(new Attention.Plan(spec.attention().shape(), dtype,
-                rows.starts(), rows.packed().parents(), rows.packed().shared(), 0, false, dropout, Optional.empty(),
-                Optional.empty()));
-        Attending attending = Attending.of(layer -> attention, Optional.empty(), dropout > 0);
-        return through(tape, x, (on, rowsIn, layer, how) -> layers.get(layer).forward(on, rowsIn, attending, how),
-                options, 0, entering);
+        IntFunction<Attention> attention = ropes.byLayer(ropes.angles(table -> table.of(rows)),
+                angles -> Kernels.of(device).attention(new Attention.Plan(spec.attention().shape(), dtype,
+                        rows.starts(), rows.packed().parents(), rows.packed().shared(), 0, false, dropout, angles,
+                        Optional.empty())));
+        Attending attending = Attending.of(attention, Optional.empty(), dropout > 0);
+        Tensor last = through(tape, x,
+                (on, rowsIn, layer, how) -> layers.get(layer).forward(on, rowsIn, attending, how), options, 0, entering);
+        return spec.norm().first() ? norm.apply(tape, last) : last;
     }
 
     private Tensor embed(Tape tape, TokenBatch rows, int[] tokenTypes) {
-        Tensor placed = placed(tape, words.rows(tape, rows.ids()), rows.positions());
-        return types.map(table -> tape.add(placed,
-                table.rows(tape, Tensors.indices(tokenTypes).to(device)))).orElse(placed);
+        Tensor sum = placed(tape, words.rows(tape, rows.ids()), rows.positions());
+        if (types.isPresent()) { sum = tape.add(sum, types.get().rows(tape, Tensors.indices(tokenTypes).to(device))); }
+        if (tasks.isPresent()) { sum = tape.add(sum, tasks.get().rows(tape, Tensors.zerosLike(rows.ids()))); }
+        return sum;
+    }
+
+    @Override public void close() {
+        ropes.close();
+        super.close();
     }
 
     private void requireKnown(int[] tokenTypes, int tokens) {

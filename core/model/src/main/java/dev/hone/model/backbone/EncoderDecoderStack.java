@@ -321,6 +321,10 @@ final class EncoderDecoderStack implements LayerStack {
 
     @Override public long cacheBytes(int tokens) { return KvCache.slotBytes(cached(), tokens, dtype); }
 
+    @Override public long cachedPerToken() {
+        return 2L * cached().windows().size() * cached().keyHeads() * cached().size();
+    }
+
     @Override public boolean sharesPrefixes() { return false; }
 
     @Override public void virtual(Optional<TokenPrefix> tokens) {

@@ -18,6 +18,7 @@ interface LayerStack extends AutoCloseable {
         return switch (spec.architecture()) {
             case ModelSpec.Architecture.Transformer any ->
                 new TransformerStack(spec, TransformerLayer.all(spec, names, source), dtype, device);
+            case ModelSpec.Architecture.Mixed mixed -> new MixedStack(spec, mixed, names, source, dtype, device);
             case ModelSpec.Architecture.Recurrent recurrent ->
                 new RecurrentStack(spec, recurrent, names, source, dtype, device);
             case ModelSpec.Architecture.EncoderDecoder sides ->
@@ -83,6 +84,9 @@ interface LayerStack extends AutoCloseable {
 
     /** The bytes that a full slot of a cache takes. */
     long cacheBytes(int tokens);
+
+    /** The number of keys and values that a cache holds for each token, in all layers. */
+    long cachedPerToken();
 
     /** Prepares for several threads that read sequences of up to {@code tokens} tokens. */
     default void reserve(int tokens) {}

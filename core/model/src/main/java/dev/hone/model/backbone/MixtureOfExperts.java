@@ -2,6 +2,7 @@ package dev.hone.model.backbone;
 
 import module java.base;
 import dev.hone.model.ModelSpec;
+import dev.hone.model.ModelSpec.Experts.Form;
 import dev.hone.model.family.TensorNames;
 import dev.hone.model.layer.Linear;
 import dev.hone.model.layer.ModuleWeight;
@@ -21,47 +22,72 @@ import dev.hone.tensor.autograd.Tape;
  *
  * @param correction [E] added to the scores only for the choice of experts
  * @param shared an additional expert that every token uses
+ * @param latent the projections to the rows of the routed experts and back; empty if they read the hidden states
  */
 record MixtureOfExperts(int layer, ModelSpec.Experts spec, Linear router, Optional<ModuleWeight> correction,
-        List<Dense> experts, Optional<Shared> shared) implements Mlp {
+        List<Dense> experts, Optional<Shared> shared, List<Linear> latent) implements Mlp {
     /** @param gate D → 1; its sigmoid weights the expert. Empty if the expert is not weighted */
     record Shared(Dense expert, Optional<Linear> gate) {}
 
     static MixtureOfExperts make(Making making, TensorNames.Experts names, ModelSpec.Experts spec, int layer) {
-        return new MixtureOfExperts(layer, spec,
-                making.linear(List.of(names.router()), spec.count(), making.spec().size().hidden(), false,
-                        making.start()),
-                spec.grouped().map(grouped -> new ModuleWeight(making.source().make(List.of(new ParameterSource.Part(
-                        making.prefix() + names.router() + ".e_score_correction_bias", spec.count())),
-                        ParameterSource.Start.constant(0)))),
-                IntStream.range(0, spec.count()).mapToObj(expert -> making.dense(
-                        new TensorNames.Inner(names.each().in().stream().map(name -> name.formatted(expert)).toList(),
-                                names.each().out().formatted(expert), Optional.empty()),
-                        spec.width())).toList(),
-                spec.shared() == 0
+        int hidden = making.spec().size().hidden();
+        int rows = spec.form() instanceof Form.Latent(int size) ? size : hidden;
+        Optional<Form.Clamped> clamp = spec.form() instanceof Form.Clamped own ? Optional.of(own) : Optional.empty();
+        Linear router = making.linear(List.of(names.router()), spec.count(), hidden, clamp.isPresent(), making.start());
+        Optional<ModuleWeight> correction = spec.grouped().map(grouped -> new ModuleWeight(making.source().make(
+                making.prefix() + names.router() + ".e_score_correction_bias", ParameterSource.Start.constant(0),
+                spec.count())));
+        List<Dense> experts = IntStream.range(0, spec.count())
+                .mapToObj(expert -> making.dense(names.expert(expert), spec.width(), rows, clamp)).toList();
+        Optional<Shared> shared = spec.shared() == 0
+                ? Optional.empty()
+                : Optional.of(new Shared(making.dense(names.shared(), spec.shared()), names.sharedGate().isEmpty()
                         ? Optional.empty()
-                        : Optional.of(new Shared(making.dense(names.shared(), spec.shared()),
-                                names.sharedGate().isEmpty()
-                                        ? Optional.empty()
-                                        : Optional.of(making.linear(List.of(names.sharedGate()), 1,
-                                                making.spec().size().hidden(), false, making.start())))));
+                        : Optional.of(making.linear(List.of(names.sharedGate()), 1, hidden, false, making.start()))));
+        List<Linear> latent = spec.form() instanceof Form.Latent
+                ? List.of(making.linear(List.of("mixer.fc1_latent_proj"), rows, hidden, false, making.start()),
+                        making.linear(List.of("mixer.fc2_latent_proj"), hidden, rows, false, making.back()))
+                : List.of();
+        return new MixtureOfExperts(layer, spec, router, correction, experts, shared, latent);
     }
 
     @Override public Tensor apply(Tape tape, Tensor x, Optional<RouterLoss> loss) {
-        return apply(tape, x, loss, !x.device().isCpu() && GroupedExperts.supports(experts));
+        return apply(tape, x, loss, groups(x));
     }
 
-    /** @param grouped whether to compute all experts together instead of one after another */
+    /** Whether it is faster to compute all experts together than one after another. */
+    boolean groups(Tensor x) { return !x.device().isCpu() && GroupedExperts.supports(experts); }
+
+    /** @param grouped see {@link #groups} */
     Tensor apply(Tape tape, Tensor x, Optional<RouterLoss> loss, boolean grouped) {
+        Route route = route(tape, x, loss);
+        Tensor mixed = latent.isEmpty()
+                ? mix(tape, x, route, grouped)
+                : latent.getLast().apply(tape, mix(tape, latent.getFirst().apply(tape, x), route, grouped));
+        return shared.map(all -> tape.add(mixed, all(tape, x, all))).orElse(mixed);
+    }
+
+    /**
+     * The experts of each token.
+     *
+     * @param chosen [T, k] int64
+     * @param weights [T, k]
+     */
+    record Route(Tensor chosen, Tensor weights) {}
+
+    Route route(Tape tape, Tensor x, Optional<RouterLoss> loss) {
         Tensor logits = router.apply(tape, x); // [T, E]
-        Tensor chosen = Scope.tidy(() -> choice(logits).topK(spec.chosen()).indices()); // [T, k]
+        Tensor chosen = Scope.tidy(() -> choice(logits).topK(spec.chosen()).indices());
         loss.ifPresent(all -> all.see(layer, logits, chosen));
         Tensor counted = loss.map(all -> all.passing(tape, logits)).orElse(logits);
-        Tensor weights = Ops.composed(tape, List.of(counted), given -> shares(given.getFirst(), chosen));
-        Tensor mixed = grouped
-                ? new GroupedExperts(experts).apply(tape, x, weights, chosen)
-                : mixed(tape, x, weights, chosen.toLongs());
-        return shared.map(all -> tape.add(mixed, all(tape, x, all))).orElse(mixed);
+        return new Route(chosen, Ops.composed(tape, List.of(counted), given -> shares(given.getFirst(), chosen)));
+    }
+
+    /** The weighted sum of the routed experts. */
+    Tensor mix(Tape tape, Tensor x, Route route, boolean grouped) {
+        return grouped
+                ? new GroupedExperts(experts).apply(tape, x, route.weights, route.chosen)
+                : mixed(tape, x, route.weights, route.chosen.toLongs());
     }
 
     /** The scores that decide which experts a token uses, [T, E]. */
@@ -143,7 +169,7 @@ record MixtureOfExperts(int layer, ModelSpec.Experts spec, Linear router, Option
     }
 
     @Override public Stream<Linear> linears() {
-        return Stream.of(Stream.of(router), experts.stream().flatMap(Dense::linears),
+        return Stream.of(Stream.of(router), experts.stream().flatMap(Dense::linears), latent.stream(),
                 shared.stream().flatMap(all -> Stream.concat(all.expert.linears(), all.gate.stream())))
                 .flatMap(stream -> stream);
     }

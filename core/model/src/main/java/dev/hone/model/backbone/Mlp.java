@@ -2,19 +2,22 @@ package dev.hone.model.backbone;
 
 import module java.base;
 import dev.hone.model.ModelSpec;
+import dev.hone.model.ModelSpec.Experts.Form;
 import dev.hone.model.family.TensorNames;
 import dev.hone.model.layer.Linear;
 import dev.hone.model.layer.Linear.Shape;
+import dev.hone.model.layer.NormLayer;
 import dev.hone.model.layer.ParameterSource;
 import dev.hone.model.layer.ParameterSource.Start;
 import dev.hone.model.layer.TensorParallel;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Activation;
+import dev.hone.tensor.autograd.Ops;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
 
 /** The feed-forward half of a layer, which processes each row separately. */
-sealed interface Mlp permits Mlp.Dense, MixtureOfExperts {
+sealed interface Mlp permits Mlp.Dense, MixtureOfExperts, ParallelExperts {
     /**
      * [T, D] → [T, D].
      *
@@ -27,7 +30,12 @@ sealed interface Mlp permits Mlp.Dense, MixtureOfExperts {
     /** The {@link #linears} that only choose and weight experts. */
     default Stream<Linear> routers() { return Stream.empty(); }
 
-    /** Parameters other than projections. They receive no gradient. */
+    default Stream<NormLayer> norms() { return Stream.empty(); }
+
+    /** Parameters other than projections and norms that receive a gradient. */
+    default Stream<Parameter> learned() { return Stream.empty(); }
+
+    /** Parameters that receive no gradient. */
     default Stream<Parameter> others() { return Stream.empty(); }
 
     /**
@@ -38,11 +46,16 @@ sealed interface Mlp permits Mlp.Dense, MixtureOfExperts {
      */
     record Making(ParameterSource source, String prefix, ModelSpec spec, boolean inOut, Start start, Start back) {
         Dense dense(TensorNames.Inner names, int width) {
+            return dense(names, width, spec.size().hidden(), Optional.empty());
+        }
+
+        /** @param rows the width of its input and output */
+        Dense dense(TensorNames.Inner names, int width, int rows, Optional<Form.Clamped> clamp) {
             ModelSpec.FeedForward inner = spec.feedForward();
             long columns = (inner.gated() ? 2L : 1L) * width / names.in().size();
-            return new Dense(linear(names.in(), columns, spec.size().hidden(), inner.bias(), start),
-                    linear(List.of(names.out()), spec.size().hidden(), width, inner.bias(), back), inner.activation(),
-                    inner.gated());
+            return new Dense(linear(names.in(), columns, rows, inner.bias(), start),
+                    linear(List.of(names.out()), rows, width, inner.bias(), back), inner.activation(), inner.gated(),
+                    clamp);
         }
 
         Linear linear(List<String> names, long outputs, long inputs, boolean bias, Start from) {
@@ -50,11 +63,14 @@ sealed interface Mlp permits Mlp.Dense, MixtureOfExperts {
                     Collections.nCopies(names.size(), outputs), inputs, bias, inOut), from);
         }
 
-        Mlp mlp(TensorNames.Inner names, int layer) {
-            ModelSpec.FeedForward inner = spec.feedForward();
-            return inner.experts().filter(experts -> experts.layers().get(layer))
-                    .<Mlp>map(experts -> MixtureOfExperts.make(this, names.experts().orElseThrow(), experts, layer))
-                    .orElseGet(() -> dense(names, inner.width()));
+        /** @param width of the dense network */
+        Mlp mlp(TensorNames.Inner names, int layer, int width) {
+            Optional<ModelSpec.Experts> experts = spec.feedForward().experts().filter(all -> all.layers().get(layer));
+            if (experts.isEmpty()) { return dense(names, width); }
+            MixtureOfExperts mixture = MixtureOfExperts.make(this, names.experts().orElseThrow(), experts.get(), layer);
+            return experts.get().form() instanceof Form.Parallel
+                    ? ParallelExperts.make(this, dense(names, width), mixture)
+                    : mixture;
         }
     }
 
@@ -62,20 +78,33 @@ sealed interface Mlp permits Mlp.Dense, MixtureOfExperts {
      * One network for all rows.
      *
      * @param in projects to the inner columns (gate and up, or only one of them)
+     * @param clamp replaces the activation
      */
-    record Dense(Linear in, Linear out, Activation activation, boolean gated) implements Mlp {
+    record Dense(Linear in, Linear out, Activation activation, boolean gated,
+            Optional<Form.Clamped> clamp) implements Mlp {
         @Override public Tensor apply(Tape tape, Tensor x, Optional<RouterLoss> loss) { return apply(tape, x); }
 
         Tensor apply(Tape tape, Tensor x) {
             Tensor inner = in.apply(tape, x);
+            if (clamp.isPresent()) {
+                return out.apply(tape, Ops.recomputed(tape, List.of(inner), List.of(),
+                        given -> clamped(given.getFirst(), clamp.get())));
+            }
             return out.apply(tape, gated ? activation.gated(tape, inner) : activation.apply(tape, inner));
+        }
+
+        private static Tensor clamped(Tensor gateUp, Form.Clamped form) {
+            long width = gateUp.size(1) / 2;
+            Tensor gate = gateUp.narrow(1, 0, width).clampMax(form.limit());
+            Tensor up = gateUp.narrow(1, width, width).clamp(-form.limit(), form.limit());
+            return up.add(1).mul(gate).mul(gate.mul(form.alpha()).sigmoid());
         }
 
         /** Returns the part with this rank's inner columns. */
         Dense part(TensorParallel split) {
             int width = Math.toIntExact(out.inputs());
             return new Dense(gated ? split.columns(in, width, width, width) : split.columns(in, width, width),
-                    split.rows(out, width), activation, gated);
+                    split.rows(out, width), activation, gated, clamp);
         }
 
         @Override public Stream<Linear> linears() { return Stream.of(in, out); }

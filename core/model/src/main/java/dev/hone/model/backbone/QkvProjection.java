@@ -80,6 +80,8 @@ sealed interface QkvProjection {
             long heads = attention.heads();
             long columns = heads * attention.headSize();
             boolean bias = attention.bias();
+            // in transformers, rms_norm_eps does not apply to these norms
+            ModelSpec.Norm norm = new ModelSpec.Norm(true, false, 1e-6, 0, true);
             List<Linear> queries = new ArrayList<>();
             boolean direct = latent.queryRank() == 0;
             queries.add(Linear.make(source,
@@ -90,10 +92,10 @@ sealed interface QkvProjection {
             return new Latent(attention, latent, List.copyOf(queries),
                     direct
                             ? Optional.empty()
-                            : Optional.of(NormLayer.make(source, norms.get(0), latent.queryRank(), spec.norm())),
+                            : Optional.of(NormLayer.make(source, norms.get(0), latent.queryRank(), norm)),
                     Linear.make(source, Shape.of(names.get(2), (long) latent.keyRank() + latent.turned(), hidden, bias),
                             start),
-                    NormLayer.make(source, norms.get(1), latent.keyRank(), spec.norm()),
+                    NormLayer.make(source, norms.get(1), latent.keyRank(), norm),
                     Linear.make(source,
                             Shape.of(names.get(3),
                                     heads * (attention.headSize() - latent.turned() + latent.value()), latent.keyRank(),

@@ -147,6 +147,8 @@ final class RecurrentStack implements LayerStack {
         return StateCache.slotBytes(layers.size(), state, spec.size().hidden(), dtype);
     }
 
+    @Override public long cachedPerToken() { return 0; }
+
     @Override public boolean sharesPrefixes() { return true; }
 
     @Override public void virtual(Optional<TokenPrefix> tokens) {

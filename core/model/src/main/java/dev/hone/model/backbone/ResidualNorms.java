@@ -11,6 +11,8 @@ import dev.hone.tensor.autograd.Tape;
 
 /** The residual connection of one half of a layer, with the norms that {@link TensorNames.Norms} names. */
 record ResidualNorms(Optional<NormLayer> ofInput, Optional<NormLayer> ofOutput, Optional<NormLayer> ofSum) {
+    static final ResidualNorms NONE = new ResidualNorms(Optional.empty(), Optional.empty(), Optional.empty());
+
     static ResidualNorms make(ParameterSource source, String prefix, TensorNames.Norms names, ModelSpec spec) {
         Function<String, NormLayer> norm = name -> NormLayer.make(source, prefix + name, spec.size().hidden(),
                 spec.norm());

@@ -1,5 +1,6 @@
 package dev.hone.model.backbone;
 
+import dev.hone.model.LayerSpec;
 import dev.hone.model.ModelSpec;
 import dev.hone.model.ModelSpec.Architecture.Recurrent;
 import dev.hone.tensor.kernel.Attention;
@@ -20,6 +21,7 @@ public record TokenCost(int layers, int hidden, int heads, long activations, lon
         long hidden = spec.size().hidden();
         long width = spec.feedForward().width();
         if (spec.architecture() instanceof Recurrent recurrent) { return recurrent(spec, recurrent); }
+        if (spec.architecture() instanceof ModelSpec.Architecture.Mixed mixed) { return mixed(spec, mixed); }
         if (!spec.norm().first()) { // non-causal attention consists of plain ops, which save their inputs
             return new TokenCost(spec.size().layers(), spec.size().hidden(), spec.attention().heads(),
                     15 * hidden + 3 * width, 3 * width, Math.max(width, hidden), 4 * hidden + 2 * width, 0);
@@ -53,6 +55,74 @@ public record TokenCost(int layers, int hidden, int heads, long activations, lon
         long inner = 5 * hidden + 2 * width;
         return new TokenCost(spec.size().layers(), spec.size().hidden(), 0, rows * hidden + inner, inner,
                 Math.max(width, hidden), Math.max(2 * width, 12 * hidden), RecurrentStack.stateCount(spec, recurrent));
+    }
+
+    /** Counts the values that {@link MixedLayer} saves, as the mean of all layers. */
+    private static TokenCost mixed(ModelSpec spec, ModelSpec.Architecture.Mixed mixed) {
+        int layers = spec.size().layers();
+        long hidden = spec.size().hidden();
+        long active = spec.feedForward().gated() ? 3 : 2;
+        // the rows between layers carry half of the layers' inputs on average, split and joined
+        long carried = mixed.inputs().map(inputs -> (layers + 4L) * inputs.size() + 5 * hidden).orElse(0L);
+        MixerCost sum = MixerCost.NONE;
+        long inner = 0;
+        long widest = hidden;
+        for (int index = 0; index < layers; index++) {
+            LayerSpec layer = mixed.layers().get(index);
+            long width = layer.width();
+            ModelSpec.Experts experts = spec.feedForward().experts().orElse(null);
+            if (experts != null && experts.layers().get(index)) {
+                width += (long) experts.chosen() * experts.width() + experts.shared();
+                inner += 2 * hidden * experts.chosen(); // each expert's copy of its rows, and its result
+            }
+            inner += width == 0 ? 0 : hidden + active * width;
+            widest = Math.max(widest, width);
+            sum = sum.and(layer.mixer().map(mixer -> MixerCost.of(spec, mixer)).orElse(MixerCost.NONE));
+        }
+        return new TokenCost(layers, spec.size().hidden(), spec.attention().heads(),
+                3 * hidden + carried + (sum.saved + inner) / layers, inner / layers, widest,
+                2 * hidden + Math.max(active * widest, sum.working), sum.state);
+    }
+
+    /** The parts of {@link TokenCost} that belong to mixers. */
+    private record MixerCost(long saved, long working, long state) {
+        static final MixerCost NONE = new MixerCost(0, 0, 0);
+        /** The tokens of a chunk of the recurrence. */
+        private static final long CHUNK = 64;
+
+        static MixerCost of(ModelSpec spec, LayerSpec.Mixer mixer) {
+            long hidden = spec.size().hidden();
+            return switch (mixer) {
+                case LayerSpec.SelfAttention own -> {
+                    long queries = (long) spec.attention().heads() * own.headSize();
+                    long projected = (own.gated() ? 2 : 1) * queries + 2L * own.keyHeads() * own.headSize();
+                    yield new MixerCost(4 * projected + queries, 2 * projected + queries, 0);
+                }
+                case LayerSpec.DeltaRule own -> recurrent(own.keyHeads(), own.heads(), own.keySize(), own.valueSize(),
+                        own.taps());
+                case LayerSpec.Mamba own -> recurrent(own.groups(), own.heads(), own.stateSize(), own.headSize(),
+                        own.taps());
+                case LayerSpec.GatedConvolution own ->
+                    new MixerCost(9 * hidden, 6 * hidden, 4 * hidden * (own.taps() - 1));
+            };
+        }
+
+        /**
+         * Backward computes the recurrence again. Its values and the states are in float32 and count twice; a cache has
+         * two copies of each state.
+         */
+        private static MixerCost recurrent(long keyHeads, long heads, long keySize, long valueSize, int taps) {
+            long values = heads * valueSize;
+            long channels = 2 * keyHeads * keySize + values;
+            long chunked = 3 * channels + heads * (5 * keySize + 8 * valueSize + 8 * CHUNK)
+                    + 3 * values * keySize / CHUNK;
+            return new MixerCost(4 * channels + 6 * values, 2 * chunked,
+                    4 * (values * keySize + channels * (taps - 1)));
+        }
+
+        MixerCost and(MixerCost other) {
+            return new MixerCost(saved + other.saved, Math.max(working, other.working), state + other.state);
+        }
     }
 
     /** The number of attention weights in a layer. */

@@ -32,7 +32,8 @@ record TransformerLayer(int index, ModelSpec spec, ResidualNorms attentionNorms,
                 Linear.make(source, new Shape(List.of(prefix + layer.output()), List.of(hidden),
                         (long) attention.heads() * attention.valueSize(), attention.outputBias(), names.inOut()), back),
                 ResidualNorms.make(source, prefix, layer.feedForward(), spec),
-                new Mlp.Making(source, prefix, spec, names.inOut(), start, back).mlp(layer.inner(), index));
+                new Mlp.Making(source, prefix, spec, names.inOut(), start, back).mlp(layer.inner(), index,
+                        spec.feedForward().width()));
     }
 
     /** This rank's part of the layer. {@link ModelSpec#splits} must allow the split. */

@@ -9,29 +9,21 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.kernel.Attention;
-import dev.hone.tensor.kernel.AttentionShape;
-import dev.hone.tensor.kernel.DecodeAttention;
 import dev.hone.tensor.kernel.DecodeCache;
-import dev.hone.tensor.kernel.Kernels;
-import dev.hone.tensor.kernel.KeysValues;
 import dev.hone.tensor.kernel.KvCache;
-import dev.hone.tensor.kernel.Rotation;
 
 /** Layers that read earlier tokens through attention. */
 final class TransformerStack implements LayerStack {
     private final ModelSpec spec;
     private final List<TransformerLayer> layers;
-    private final RopeTables ropes;
-    private final DType dtype;
-    private final Device device;
+    private final AttentionLayers attention;
     private Optional<TokenPrefix.PerLayer> prefix = Optional.empty();
 
     TransformerStack(ModelSpec spec, List<TransformerLayer> layers, DType dtype, Device device) {
         this.spec = spec;
         this.layers = layers;
-        this.ropes = new RopeTables(spec.attention().ropes(), dtype, device);
-        this.dtype = dtype;
-        this.device = device;
+        this.attention = new AttentionLayers(spec.attention().shape(), spec.attention().ropes(),
+                spec.dropout().attention(), dtype, device);
     }
 
     @Override public List<TransformerLayer> layers() { return layers; }
@@ -43,60 +35,29 @@ final class TransformerStack implements LayerStack {
     @Override public Pass packed(Tape tape, TokenBatch rows, Optional<Filled> filled) {
         Optional<Attention.Slots> slots = filled
                 .map(all -> new Attention.Slots(LayerStack.cast(KvCache.class, all.cache()), all.first(), all.count()));
-        AttentionShape shape = spec.attention().shape();
-        ContextParallel context = new ContextParallel(tape.context(), rows.tokens());
-        return pass(context.attending(Attending.of(
-                ropes.byLayer(ropes.angles(table -> table.of(rows)), angles -> Kernels.of(device)
-                        .attention(new Attention.Plan(context.heads(shape), dtype, rows.starts(),
-                                rows.packed().parents(), rows.packed().shared(),
-                                prefix.map(TokenPrefix::count).orElse(0), true,
-                                tape.drops() ? spec.dropout().attention() : 0, angles, slots))),
-                prefix.map(keys -> keys.pass(tape)), true), shape));
+        return pass(attention.packed(tape, rows, slots, prefix));
     }
 
-    /** Passes the cached keys and values to attention like a learned prefix. */
     @Override public Pass extend(Tape tape, TokenBatch rows, DecodeCache cache, int slot, int past) {
-        KvCache own = LayerStack.cast(KvCache.class, cache);
-        return pass(Attending.of(ropes.byLayer(ropes.angles(table -> table.of(rows)),
-                angles -> Kernels.of(device)
-                        .attention(new Attention.Plan(spec.attention().shape(), dtype, rows.starts(),
-                                rows.packed().parents(), rows.packed().shared(), past, true, 0, angles,
-                                Optional.of(new Attention.Slots(own, slot, 1))))),
-                Optional.of(new TokenPrefix.Pass() {
-                    @Override
-                    public KeysValues keys(int layer) { return own.seen(layer, slot, past); }
-
-                    @Override
-                    public void addGradient(int layer, KeysValues owed) {
-                        throw new IllegalStateException(
-                                "the gradient of a step with a cache: expected whole sequences");
-                    }
-                }), true));
+        return pass(attention.extend(rows, LayerStack.cast(KvCache.class, cache), slot, past));
     }
 
     @Override public Step step(DecodeCache cache, Tensor newest) {
-        KvCache own = LayerStack.cast(KvCache.class, cache);
-        List<Optional<Rotation>> angles = ropes.angles(table -> table.newest(own.newest(), newest));
-        return (first, rows) -> {
-            IntFunction<DecodeAttention> attention = ropes.byLayer(angles, turn -> Kernels.of(device)
-                    .decodeAttention(own, first, rows, turn.map(all -> all.rows(first, rows)), newest));
-            return pass((tape, qkv, layer) -> attention.apply(layer).attend(qkv, layer));
-        };
+        AttentionLayers.Step step = attention.step(LayerStack.cast(KvCache.class, cache), newest);
+        return (first, rows) -> pass(step.of(first, rows));
     }
 
     @Override public KvCache cache(int slots, int capacity, int before) {
-        return Kernels.of(device).cache(spec.attention().shape(), slots, capacity, before, dtype);
+        return attention.cache(slots, capacity, before);
     }
 
-    @Override
-    public long cacheBytes(int tokens) { return KvCache.slotBytes(spec.attention().shape(), tokens, dtype); }
+    @Override public long cacheBytes(int tokens) { return attention.cacheBytes(tokens); }
 
-    @Override public void reserve(int tokens) { ropes.reserve(tokens); }
+    @Override public long cachedPerToken() { return attention.cachedPerToken(); }
 
-    @Override public boolean sharesPrefixes() {
-        return spec.attention().ropes().stream().flatMap(Optional::stream)
-                .noneMatch(angles -> angles.dependsOnLength(Integer.MAX_VALUE));
-    }
+    @Override public void reserve(int tokens) { attention.reserve(tokens); }
+
+    @Override public boolean sharesPrefixes() { return !spec.attention().rotatesByLength(); }
 
     /** Each rank needs at least one key head. Learned keys and the balance of experts need all tokens on one rank. */
     @Override public int contextRanks() {
@@ -111,5 +72,5 @@ final class TransformerStack implements LayerStack {
         return Stream.concat(layers.get(index).current(), prefix.stream().flatMap(keys -> keys.layer(index)));
     }
 
-    @Override public void close() { ropes.close(); }
+    @Override public void close() { attention.close(); }
 }

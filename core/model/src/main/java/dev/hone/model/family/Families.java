@@ -23,14 +23,8 @@ public final class Families {
                 int window = spec.config.optionalCount("sliding_window").orElse(0);
                 spec.windows(layer -> window);
             }),
-            decoder("qwen2", "Qwen2", TensorNames.LLAMA, spec -> {
-                qwen(spec);
-                spec.bias = true;
-            }),
-            decoder("qwen3", "Qwen3", TensorNames.LLAMA, spec -> {
-                qwen(spec);
-                spec.headNorm = HeadNorm.EACH;
-            }),
+            decoder("qwen2", "Qwen2", TensorNames.LLAMA, Families::qwen2),
+            decoder("qwen3", "Qwen3", TensorNames.LLAMA, Families::qwen3),
             decoder("mixtral", "Mixtral", TensorNames.MIXTRAL, spec -> {
                 spec.rotary();
                 spec.experts("intermediate_size", true);
@@ -68,10 +62,7 @@ public final class Families {
             }),
             decoder("granite", "Granite", TensorNames.LLAMA, spec -> {
                 llama(spec);
-                spec.embeddingFactor = spec.config.positive("embedding_multiplier", 1);
-                spec.residualFactor = spec.config.positive("residual_multiplier", 1);
-                spec.scoreFactor = spec.config.positive("attention_multiplier", 1);
-                spec.logitFactor = 1 / spec.config.positive("logits_scaling", 1);
+                granite(spec);
             }),
             decoder("olmo2", "Olmo2", TensorNames.OLMO2, spec -> {
                 llama(spec);
@@ -85,7 +76,8 @@ public final class Families {
             decoder("gemma2", "Gemma2", TensorNames.GEMMA, spec -> {
                 gemma(spec);
                 spec.rotary();
-                spec.scoreCap = spec.config.positive("attn_logit_softcapping", 50);
+                boolean uncapped = spec.config.json().path("attn_logit_softcapping").isNull();
+                spec.scoreCap = uncapped ? 0 : spec.config.positive("attn_logit_softcapping", 50);
                 spec.windows(layer -> layer % 2 == 0 ? spec.window() : 0);
             }),
             decoder("gemma3_text", "Gemma3", TensorNames.GEMMA, Families::gemma3),
@@ -171,17 +163,31 @@ public final class Families {
             recurrent("rwkv6", "Rwkv6", TensorNames.RWKV_GATED, Families::rwkvHeads,
                     spec -> rwkv(spec, Memory.GATED_MATRICES)),
             recurrent("rwkv7", "RWKV7", TensorNames.RWKV7, Families::rwkvHeads, Families::rwkv7),
-            Map.entry("falcon", Families::falcon), Map.entry("deepseek_v3", Families::deepseek),
+            decoder("minicpm", "MiniCPM", TensorNames.LLAMA, Families::minicpm),
+            decoder("chatglm", "ChatGLM", TensorNames.CHATGLM, Families::chatglm),
+            decoder("olmo3", "Olmo3", TensorNames.OLMO2, Families::olmo3),
+            decoder("ministral3", "Ministral3", TensorNames.LLAMA, MixedFamilies::ministral3),
+            decoder("qwen3_5_text", "Qwen3_5", MixedFamilies.QWEN, spec -> MixedFamilies.qwen(spec, false)),
+            decoder("qwen3_5_moe_text", "Qwen3_5Moe", MixedFamilies.QWEN_MOE, spec -> {
+                spec.experts("moe_intermediate_size", true);
+                spec.config.requireFlag("norm_topk_prob", true);
+                MixedFamilies.qwen(spec, false);
+            }),
+            decoder("qwen3_next", "Qwen3Next", MixedFamilies.QWEN_NEXT, spec -> {
+                spec.experts("moe_intermediate_size", true);
+                MixedFamilies.qwen(spec, true);
+            }),
+            decoder("gpt_oss", "GptOss", MixedFamilies.GPT_OSS, MixedFamilies::gptOss),
+            decoder("lfm2", "Lfm2", MixedFamilies.LFM2, MixedFamilies::lfm2),
+            decoder("nemotron_h", "NemotronH", MixedFamilies.NEMOTRON, MixedFamilies::nemotron),
+            Map.entry("granitemoehybrid", MixedFamilies::granite),
+            Map.entry("gemma4_text", config -> MixedFamilies.gemma4(config, "Gemma4")),
+            Map.entry("gemma4_unified_text", config -> MixedFamilies.gemma4(config, "Gemma4Unified")),
+            Map.entry("falcon", Families::falcon), Map.entry("deepseek_v3", DeepSeekFamilies::deepseek),
+            Map.entry("glm4_moe", DeepSeekFamilies::glm), Map.entry("glm4_moe_lite", DeepSeekFamilies::glmLite),
             Map.entry("t5", Families::t5), Map.entry("mt5", Families::t5)));
 
-    private static final Map<String, Function<HubConfig, Family>> ENCODERS = new TreeMap<>(Map.of(
-            "bert", encoder(config -> bert(config, 0), TensorNames.BERT, "Bert", config -> head(
-                    "bert.pooler.dense", Activation.TANH, false, bertHeadDropout(config), "classifier")),
-            "roberta", encoder(Families::roberta, TensorNames.ROBERTA, "Roberta", Families::robertaHead),
-            "xlm-roberta", encoder(Families::roberta, TensorNames.ROBERTA, "XLMRoberta", Families::robertaHead),
-            "distilbert", encoder(Families::distilbert, TensorNames.DISTILBERT, "DistilBert", config -> head(
-                    "pre_classifier", Activation.RELU, false, config.probability("seq_classif_dropout", 0.2),
-                    "classifier"))));
+    private static final Map<String, Function<HubConfig, Family>> ENCODERS = EncoderFamilies.ALL;
 
     private Families() {}
 
@@ -218,7 +224,7 @@ public final class Families {
         String type = config.text("model_type").orElse("");
         if (!DECODERS.containsKey(type) && !ENCODERS.containsKey(type)) { return wanted; }
         ModelSpec spec = of(config).spec().apply(config);
-        if (!spec.embedding().learnedPositions()) { return wanted; }
+        if (!spec.embedding().learnedPositions() && !ENCODERS.containsKey(type)) { return wanted; }
         int window = Math.min(wanted, spec.size().positions() - spec.embedding().firstPosition());
         Path tokenizer = folder.resolve("tokenizer_config.json");
         if (!ENCODERS.containsKey(type) || !Files.isRegularFile(tokenizer)) { return window; }
@@ -248,7 +254,7 @@ public final class Families {
         return Map.entry(type, config -> family);
     }
 
-    private static Family decoder(String label, TensorNames names, Consumer<SpecBuilder> own) {
+    static Family decoder(String label, TensorNames names, Consumer<SpecBuilder> own) {
         return new Family(config -> {
             SpecBuilder spec = new SpecBuilder(config);
             own.accept(spec);
@@ -269,6 +275,57 @@ public final class Families {
         int full = (int) spec.config.number("max_window_layers", spec.layers);
         boolean slides = spec.config.flag("use_sliding_window", false);
         spec.windows(layer -> slides && layer >= full ? spec.window() : 0);
+    }
+
+    private static void qwen2(SpecBuilder spec) {
+        qwen(spec);
+        spec.bias = true;
+    }
+
+    private static void qwen3(SpecBuilder spec) {
+        qwen(spec);
+        spec.headNorm = HeadNorm.EACH;
+    }
+
+    static void granite(SpecBuilder spec) {
+        spec.embeddingFactor = spec.config.positive("embedding_multiplier", 1);
+        spec.residualFactor = spec.config.positive("residual_multiplier", 1);
+        spec.scoreFactor = spec.config.positive("attention_multiplier", 1);
+        spec.logitFactor = 1 / spec.config.positive("logits_scaling", 1);
+    }
+
+    /** MiniCPM 1, 2 and 4 (arXiv 2404.06395). */
+    private static void minicpm(SpecBuilder spec) {
+        llama(spec);
+        spec.tiedHead = spec.config.flag("tie_word_embeddings", true);
+        spec.embeddingFactor = spec.config.positive("scale_emb", 1);
+        spec.residualFactor = spec.config.positive("scale_depth", 1) / Math.sqrt(spec.layers);
+        spec.logitFactor = spec.config.positive("dim_model_base", 1) / spec.hidden;
+    }
+
+    /** ChatGLM 2 and 3. Their long-context variants use {@code rope_ratio} in two different ways, so it is refused. */
+    private static void chatglm(SpecBuilder spec) {
+        HubConfig config = spec.config;
+        Stream.of("rmsnorm", "post_layer_norm").forEach(key -> config.requireFlag(key, true));
+        config.requireFlag("position_encoding_2d", false); // the first ChatGLM
+        spec.rotary(0.5).biased(config.flag("add_bias_linear", false)).adjacentPairs();
+        spec.bias |= config.flag("add_qkv_bias", false);
+        spec.epsilon = 1e-5;
+        spec.interleaved = !config.flag("multi_query_attention", false);
+        spec.keyHeads = spec.interleaved ? spec.heads : config.count("multi_query_group_num", 1);
+    }
+
+    /** In older files, {@code rope_scaling} applies only to the layers without a window. */
+    private static void olmo3(SpecBuilder spec) {
+        llama(spec);
+        spec.headNorm = HeadNorm.ALL;
+        spec.epsilon = 1e-5;
+        spec.windows(layer -> (layer + 1) % 4 == 0 ? 0 : spec.window());
+        RopeSpec full = spec.config.rope("full_attention", spec.headSize, spec.positions, 1);
+        RopeSpec near = spec.config.json().path("rope_parameters").has("sliding_attention")
+                ? spec.config.rope("sliding_attention", spec.headSize, spec.positions, 1)
+                : new RopeSpec(full.base(), full.columns(), false, new RopeSpec.Linear(1));
+        spec.ropes = spec.each(layer -> Optional.of(spec.windows.get(layer) == 0 ? full : near));
     }
 
     /** Settings shared by Gemma 1, 2 and 3 (arXiv 2408.00118). */
@@ -380,28 +437,6 @@ public final class Families {
         });
     }
 
-    private static Family deepseek(HubConfig config) {
-        int queryRank = config.count("q_lora_rank", 0);
-        return decoder("DeepseekV3", queryRank == 0 ? TensorNames.DEEPSEEK_PLAIN : TensorNames.DEEPSEEK, spec -> {
-            int turned = config.count("qk_rope_head_dim", 64);
-            spec.headSize = config.count("qk_nope_head_dim", 128) + turned;
-            spec.keyHeads = spec.heads;
-            spec.latent = Optional.of(new ModelSpec.Latent(queryRank, config.count("kv_lora_rank", 512), turned,
-                    config.count("v_head_dim", 128)));
-            RopeSpec rope = config.rope(turned, spec.positions, 1);
-            spec.ropes = spec.everywhere(Optional.of(rope));
-            if (config.flag("rope_interleave", true)) { spec.adjacentPairs(); }
-            spec.scoreFactor = config.softmaxFactor() / Math.sqrt(spec.headSize);
-            int width = config.count("moe_intermediate_size", 2048);
-            int dense = (int) config.number("first_k_dense_replace", 3);
-            spec.experts = Optional.of(new ModelSpec.Experts(config.count("n_routed_experts", 256),
-                    config.count("num_experts_per_tok", 8), width, config.flag("norm_topk_prob", true),
-                    width * config.count("n_shared_experts", 1), spec.each(layer -> layer >= dense), 0,
-                    Optional.of(new ModelSpec.Grouped(config.count("n_group", 8), config.count("topk_group", 4),
-                            config.positive("routed_scaling_factor", 2.5)))));
-        });
-    }
-
     private static Map.Entry<String, Function<HubConfig, Family>> recurrent(String type, String label,
             TensorNames names, ToIntFunction<HubConfig> heads, Consumer<SpecBuilder> own) {
         Family family = new Family(config -> {
@@ -453,53 +488,5 @@ public final class Families {
         spec.architecture = new Recurrent(Memory.DELTA_MATRICES, spec.headSize * config.positive("norm_eps", 1e-5),
                 List.of(config.count("decay_low_rank_dim", 64), config.count("a_low_rank_dim", 64),
                         config.count("v_low_rank_dim", 16), config.count("gate_low_rank_dim", 128)));
-    }
-
-    private static Function<HubConfig, Family> encoder(Function<HubConfig, SpecBuilder> spec, TensorNames names,
-            String label, Function<HubConfig, HeadPlan> head) {
-        Family family = new Family(config -> spec.apply(config).build(), names, label, head);
-        return config -> family;
-    }
-
-    private static HeadPlan head(String dense, Activation activation, boolean dropoutBefore, double dropout,
-            String output) {
-        return new HeadPlan(Optional.of(new HeadPlan.Dense(dense, activation, dropoutBefore, 1)), output, true,
-                dropout);
-    }
-
-    private static HeadPlan robertaHead(HubConfig config) {
-        return head("classifier.dense", Activation.TANH, true, bertHeadDropout(config), "classifier.out_proj");
-    }
-
-    private static double bertHeadDropout(HubConfig config) {
-        return config.probability("classifier_dropout", config.probability("hidden_dropout_prob", 0.1));
-    }
-
-    /** Positions start at the row after the padding token's. */
-    private static SpecBuilder roberta(HubConfig config) {
-        return bert(config, config.tokenIds("pad_token_id").stream().findFirst().orElse(1) + 1);
-    }
-
-    private static SpecBuilder bert(HubConfig config, int firstPosition) {
-        config.requireFlag("is_decoder", false);
-        config.requireOneOf("position_embedding_type", "absolute");
-        SpecBuilder spec = encoder(config, config.probability("hidden_dropout_prob", 0.1),
-                config.probability("attention_probs_dropout_prob", 0.1));
-        spec.firstPosition = firstPosition;
-        spec.tokenTypes = config.count("type_vocab_size", 2);
-        return spec;
-    }
-
-    private static SpecBuilder distilbert(HubConfig config) {
-        return encoder(config, config.probability("dropout", 0.1), config.probability("attention_dropout", 0.1));
-    }
-
-    private static SpecBuilder encoder(HubConfig config, double dropout, double attentionDropout) {
-        SpecBuilder spec = new SpecBuilder(config).layerNorm().plainInner(Activation.GELU).biased(true);
-        spec.normFirst = false;
-        spec.positions = config.count("max_position_embeddings", 512);
-        spec.learnedPositions = true;
-        spec.dropout = new Dropout(dropout, attentionDropout, dropout);
-        return spec;
     }
 }

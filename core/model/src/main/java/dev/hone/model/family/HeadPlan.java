@@ -1,6 +1,7 @@
 package dev.hone.model.family;
 
 import module java.base;
+import dev.hone.model.ModelSpec;
 import dev.hone.tensor.autograd.Activation;
 
 /**
@@ -27,8 +28,17 @@ public record HeadPlan(Optional<Dense> dense, String output, boolean bias, doubl
      * @param name prefix of its tensors
      * @param dropoutBefore whether to apply dropout to its input, too
      * @param widening ratio of its output width to D
+     * @param norm follows the activation
      */
-    public record Dense(String name, Activation activation, boolean dropoutBefore, int widening) {}
+    public record Dense(String name, Activation activation, boolean dropoutBefore, int widening, boolean bias,
+            Optional<Norm> norm) {
+        public Dense(String name, Activation activation, boolean dropoutBefore, int widening) {
+            this(name, activation, dropoutBefore, widening, true, Optional.empty());
+        }
+    }
+
+    /** A layer norm in a head, with the prefix of its tensors. */
+    public record Norm(String name, ModelSpec.Norm form) {}
 
     public long inner(long width) { return width * dense.map(Dense::widening).orElse(1); }
 }

@@ -37,6 +37,7 @@ final class SpecBuilder {
     Optional<ModelSpec.Latent> latent = Optional.empty();
     double scoreFactor;
     double scoreCap;
+    boolean sinks;
     /** Factor on ALiBi's slopes; 0 = no ALiBi. */
     double alibi;
     List<Optional<RopeSpec>> ropes = List.of();
@@ -51,6 +52,8 @@ final class SpecBuilder {
     boolean rms = true;
     boolean normBias;
     double normConstant;
+    /** The family's default for the norms' epsilon; 0 = that of the kind of norm. */
+    double epsilon;
     boolean normFirst = true;
 
     boolean learnedPositions;
@@ -58,6 +61,7 @@ final class SpecBuilder {
     boolean headBias;
     int firstPosition;
     int tokenTypes;
+    int taskTypes;
     double embeddingFactor = 1;
     double residualFactor = 1;
     double logitFactor = 1;
@@ -74,11 +78,14 @@ final class SpecBuilder {
         String ofHidden = config.named("hidden_size", "n_embd", "n_embed", "dim", "d_model");
         String ofHeads = config.named("num_attention_heads", "n_head", "n_heads", "num_heads");
         this.hidden = config.count(ofHidden);
-        this.layers = config.count(config.named("num_hidden_layers", "n_layer", "n_layers", "num_layers"));
+        int listed = config.texts("layers_block_type").size();
+        this.layers = listed > 0
+                ? listed
+                : config.count(config.named("num_hidden_layers", "n_layer", "n_layers", "num_layers"));
         this.heads = heads;
         this.positions = config.count(config.named("max_position_embeddings", "n_positions", "seq_length"), 2048);
         this.keyHeads = config.count("num_key_value_heads", heads);
-        this.headSize = config.optionalCount(config.named("head_dim", "d_kv")).orElseGet(() -> {
+        this.headSize = config.optionalCount(config.named("head_dim", "d_kv", "kv_channels")).orElseGet(() -> {
             if (hidden % heads != 0) { throw config.wrong(ofHeads, heads, "a divisor of " + ofHidden + " " + hidden); }
             return hidden / heads;
         });
@@ -126,11 +133,47 @@ final class SpecBuilder {
         int every = config.count("decoder_sparse_step", 1);
         int count = config.count(config.named("num_experts", "num_local_experts"));
         int chosen = config.count("num_experts_per_tok", 2);
-        if (chosen > count) { throw config.wrong("num_experts_per_tok", chosen, "at most the " + count + " experts"); }
         experts = Optional.of(new ModelSpec.Experts(count, chosen, config.count(inner),
                 config.flag("norm_topk_prob", normalised), config.count("shared_expert_intermediate_size", 0),
                 each(layer -> !dense.contains(layer) && (layer + 1) % every == 0),
                 config.number("router_aux_loss_coef", 0.001), Optional.empty()));
+    }
+
+    /**
+     * Adds experts with the router of DeepSeek V3.
+     *
+     * @param shared inner columns of the shared expert
+     */
+    void groupedExperts(int shared, IntPredicate inLayer, ModelSpec.Grouped usual, ModelSpec.Experts.Form form) {
+        config.requireOneOf("scoring_func", "sigmoid");
+        config.requireOneOf("topk_method", "noaux_tc");
+        experts = Optional.of(new ModelSpec.Experts(config.count("n_routed_experts", 256),
+                config.count("num_experts_per_tok", 8), config.count("moe_intermediate_size", 2048),
+                config.flag("norm_topk_prob", true), shared, each(inLayer::test), 0,
+                Optional.of(new ModelSpec.Grouped(config.count("n_group", usual.groups()),
+                        config.count("topk_group", usual.chosen()),
+                        config.positive("routed_scaling_factor", usual.factor()))),
+                form));
+    }
+
+    private void requireChoice(ModelSpec.Experts all) {
+        if (all.chosen() > all.count()) {
+            throw config.wrong(config.named("num_experts_per_tok", "top_k_experts"), all.chosen(),
+                    "at most the " + all.count() + " experts");
+        }
+        int groups = all.grouped().map(ModelSpec.Grouped::groups).orElse(1);
+        if (all.count() % groups != 0) {
+            throw config.wrong("n_group", groups, "a divisor of the " + all.count() + " experts");
+        }
+    }
+
+    /** The entry of each layer in a list of the configuration, or the family's older rule if the list is missing. */
+    List<String> kinds(String key, IntFunction<String> older) {
+        List<String> kinds = config.texts(key);
+        if (!kinds.isEmpty() && kinds.size() != layers) {
+            throw config.wrong(key, kinds.size() + " entries", layers + ", one per layer");
+        }
+        return kinds.isEmpty() ? each(older) : kinds;
     }
 
     /** Uses layer norms with a bias. */
@@ -156,13 +199,15 @@ final class SpecBuilder {
     }
 
     Activation activation(Activation otherwise) {
-        String key = config.named("hidden_act", "hidden_activation", "activation_function", "activation");
+        String key = config.named("hidden_act", "hidden_activation", "activation_function", "activation",
+                "mlp_hidden_act");
         return config.text(key).map(name -> switch (name) {
             case "silu", "swish" -> Activation.SILU;
             case "gelu" -> Activation.GELU;
             case "gelu_new", "gelu_pytorch_tanh", "gelu_fast" -> Activation.GELU_TANH;
             case "relu" -> Activation.RELU;
-            default -> throw config.wrong(key, name, "silu, gelu, gelu_new, gelu_pytorch_tanh or relu");
+            case "relu2" -> Activation.SQUARED_RELU;
+            default -> throw config.wrong(key, name, "silu, gelu, gelu_new, gelu_pytorch_tanh, relu or relu2");
         }).orElse(otherwise);
     }
 
@@ -188,16 +233,19 @@ final class SpecBuilder {
         if (heads % keyHeads != 0) {
             throw config.wrong("num_key_value_heads", keyHeads, "a divisor of num_attention_heads " + heads);
         }
+        if (gated && activation == Activation.SILU) { activation = activation(Activation.SILU); }
+        experts.ifPresent(this::requireChoice);
+        ForeignKeys.refuse(config);
         return new ModelSpec(architecture, new Size(config.count("vocab_size"), hidden, layers, positions),
                 new Attention(heads, keyHeads, headSize, bias, outputBias, headNorm,
                         ropes.isEmpty() ? everywhere(Optional.empty()) : ropes, windows, interleaved,
-                        new Scores(scoreFactor, scoreCap, alibi == 0 ? List.of() : slopes()), latent),
+                        new Scores(scoreFactor, scoreCap, alibi == 0 ? List.of() : slopes(), sinks), latent),
                 new FeedForward(width, activation, gated, innerBias, parallel, experts),
                 new Norm(rms, normBias,
                         config.positive(config.named("rms_norm_eps", "layer_norm_epsilon", "layer_norm_eps",
-                                "norm_epsilon", "norm_eps"), rms ? 1e-6 : normFirst ? 1e-5 : 1e-12),
+                                "norm_epsilon", "norm_eps", "layernorm_epsilon"), epsilon > 0 ? epsilon : rms ? 1e-6 : normFirst ? 1e-5 : 1e-12),
                         normConstant, normFirst),
-                new Embedding(learnedPositions, tiedHead, headBias, firstPosition, tokenTypes),
+                new Embedding(learnedPositions, tiedHead, headBias, firstPosition, tokenTypes, taskTypes),
                 new Multipliers(embeddingFactor, residualFactor, logitFactor, logitCap), dropout,
                 config.positive(config.named("initializer_range", "init_std"), 0.02));
     }

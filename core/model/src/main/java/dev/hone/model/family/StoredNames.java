@@ -9,12 +9,21 @@ import module java.base;
  * @param foreign name prefixes of other heads, which are not loaded
  * @param ignored name endings of buffers in old files, which are not needed
  * @param older name endings with their equivalents in old files
+ * @param kept name prefixes of tensors that Hone does not compute with, but saves again with the model
  */
-public record StoredNames(String root, List<String> foreign, List<String> ignored, Map<String, String> older) {
+public record StoredNames(String root, List<String> foreign, List<String> ignored, Map<String, String> older,
+        List<String> kept, ExpertLayout experts) {
     /** Prefix of the language model's tensors in multimodal models. */
-    private static final String SEES = "language_model.";
-    private static final List<String> EYES = List.of("vision_tower.", "multi_modal_projector.", "model.vision_tower.",
-            "model.multi_modal_projector.");
+    private static final String TEXT = "language_model.";
+    /** The root in Nemotron's files. */
+    private static final String BACKBONE = "backbone.";
+    /** The parts for images and sound in multimodal models, and the layers for multi-token prediction. */
+    private static final Pattern OTHER_PARTS = Pattern.compile("(model\\.)?(vision_tower|visual|vision_embedder"
+            + "|multi_modal_projector|embed_vision|audio_tower|embed_audio|mtp)\\..*");
+
+    public StoredNames(String root, List<String> foreign, List<String> ignored, Map<String, String> older) {
+        this(root, foreign, ignored, older, List.of(), ExpertLayout.SEPARATE);
+    }
 
     /** Only the regular names. Tensors with the given prefixes are not loaded. */
     public static StoredNames but(List<String> foreign) {
@@ -23,20 +32,43 @@ public record StoredNames(String root, List<String> foreign, List<String> ignore
 
     /** Finds the name under which the files contain a tensor. */
     public Optional<String> find(String name, Predicate<String> there) {
-        String bare = name.startsWith(root) ? name.substring(root.length()) : name;
-        return Stream.of(name, bare, SEES + name, "model." + SEES + bare)
-                .flatMap(spelled -> Stream.concat(Stream.of(spelled), olderNames(spelled)))
+        return spellings(name).flatMap(spelled -> Stream.concat(Stream.of(spelled), olderNames(spelled)))
                 .filter(there).findFirst();
     }
+
+    private Stream<String> spellings(String name) {
+        return Stream.of(name, bare(name), TEXT + name, "model." + TEXT + bare(name), BACKBONE + bare(name));
+    }
+
+    private String bare(String name) { return name.startsWith(root) ? name.substring(root.length()) : name; }
 
     private Stream<String> olderNames(String name) {
         return older.entrySet().stream().filter(entry -> name.endsWith(entry.getKey()))
                 .map(entry -> name.substring(0, name.length() - entry.getKey().length()) + entry.getValue());
     }
 
+    /**
+     * Spells a name as the files do in which the embedding is {@code words}. A missing root is not copied, because a
+     * model with a head needs one.
+     */
+    public String spelledLike(String words, String name) {
+        if (words.startsWith(TEXT + root)) { return TEXT + name; }
+        if (!name.startsWith(root)) { return name; }
+        if (words.startsWith(BACKBONE)) { return BACKBONE + bare(name); }
+        return words.contains(TEXT) ? inWrapper(name) : name;
+    }
+
+    /** The path of a module of the language model in transformers' class for a multimodal model. */
+    public String inWrapper(String name) { return name.startsWith(root) ? "model." + TEXT + bare(name) : name; }
+
+    /** Whether a tensor belongs to a part of the model that Hone saves again without computing with it. */
+    public boolean isKept(String name) {
+        return OTHER_PARTS.matcher(name).matches() || kept.stream().flatMap(this::spellings).anyMatch(name::startsWith);
+    }
+
     /** Whether the files may contain this tensor although the model does not use it. */
     public boolean mayStay(String name) {
-        return Stream.concat(foreign.stream().flatMap(head -> Stream.of(head, SEES + head)), EYES.stream())
-                .anyMatch(name::startsWith) || ignored.stream().anyMatch(name::endsWith);
+        return isKept(name) || ignored.stream().anyMatch(name::endsWith)
+                || foreign.stream().flatMap(head -> Stream.of(head, TEXT + head)).anyMatch(name::startsWith);
     }
 }

@@ -17,7 +17,11 @@ public record TensorNames(StoredNames stored, String words, Optional<String> wor
         Optional<String> types, String norm, Optional<String> head, Layer layer, boolean inOut,
         Optional<Encoder> encoder) {
     public static final String HEAD = "lm_head.weight";
+    /** The table of the embeddings for each layer, after the root. */
+    public static final String LAYER_INPUTS = "embed_tokens_per_layer.weight";
 
+    /** The table of ERNIE's task types, after the root. */
+    public static final String TASK_TYPES = "embeddings.task_type_embeddings.weight";
     private static final Norms FIRST = Norms.before("input_layernorm");
     private static final Norms SECOND = Norms.before("post_attention_layernorm");
     private static final List<String> QKV = List.of("self_attn.q_proj", "self_attn.k_proj", "self_attn.v_proj");
@@ -52,19 +56,29 @@ public record TensorNames(StoredNames stored, String words, Optional<String> wor
      *     and an up-projection for queries, then the same for keys and values
      * @param headNorms norms of queries and keys
      * @param output the projection after attention
+     * @param stateMixer prefix of the tensors that take the place of attention in some layers of a mixed stack
      */
     public record Layer(String prefix, Norms attention, List<String> projections, List<String> headNorms, String output,
-            Norms feedForward, Inner inner) {
+            Norms feedForward, Inner inner, String stateMixer) {
+        Layer(String prefix, Norms attention, List<String> projections, List<String> headNorms, String output,
+                Norms feedForward, Inner inner) {
+            this(prefix, attention, projections, headNorms, output, feedForward, inner, "");
+        }
+
         Layer norms(Norms first, Norms second) {
-            return new Layer(prefix, first, projections, headNorms, output, second, inner);
+            return new Layer(prefix, first, projections, headNorms, output, second, inner, stateMixer);
         }
 
         Layer inner(Inner other) {
-            return new Layer(prefix, attention, projections, headNorms, output, feedForward, other);
+            return new Layer(prefix, attention, projections, headNorms, output, feedForward, other, stateMixer);
         }
 
         Layer joint(String projection) {
-            return new Layer(prefix, attention, List.of(projection), headNorms, output, feedForward, inner);
+            return new Layer(prefix, attention, List.of(projection), headNorms, output, feedForward, inner, stateMixer);
+        }
+
+        Layer stateMixer(String other) {
+            return new Layer(prefix, attention, projections, headNorms, output, feedForward, inner, other);
         }
     }
 
@@ -86,7 +100,18 @@ public record TensorNames(StoredNames stored, String words, Optional<String> wor
      * @param shared the expert for all tokens
      * @param sharedGate gate of the shared expert; empty if it has no gate
      */
-    public record Experts(String router, Inner each, Inner shared, String sharedGate) {}
+    public record Experts(String router, Inner each, Inner shared, String sharedGate) {
+        /** Experts whose files stack the matrices, see {@link ExpertLayout}. */
+        static Experts stacked(String router, String parent, Inner shared, String sharedGate) {
+            String each = parent + "experts.%d.";
+            return new Experts(router, new Inner(each + ExpertLayout.GATE_UP, each + ExpertLayout.DOWN), shared,
+                    sharedGate);
+        }
+
+        public Inner expert(int index) {
+            return new Inner(each.in.stream().map(name -> name.formatted(index)).toList(), each.out.formatted(index));
+        }
+    }
 
     /** The norms of one half of a layer: on its input, on its output, and on the sum with the residual. */
     public record Norms(Optional<String> before, Optional<String> after, Optional<String> ofSum) {
@@ -96,7 +121,7 @@ public record TensorNames(StoredNames stored, String words, Optional<String> wor
 
         static Norms after(String name) { return new Norms(Optional.empty(), Optional.of(name), Optional.empty()); }
 
-        static Norms around(String before, String after) {
+        public static Norms around(String before, String after) {
             return new Norms(Optional.of(before), Optional.of(after), Optional.empty());
         }
 
@@ -154,6 +179,8 @@ public record TensorNames(StoredNames stored, String words, Optional<String> wor
     static final TensorNames FALCON_PARALLEL = FALCON.with(layer -> layer.norms(FIRST, Norms.NONE));
     static final TensorNames FALCON_TWO_NORMS = FALCON
             .with(layer -> layer.norms(Norms.before("ln_attn"), Norms.before("ln_mlp")));
+    static final TensorNames CHATGLM = decoder("transformer.", "embedding.word_embeddings", "encoder.final_layernorm",
+            "transformer.output_layer.weight", joint("encoder.layers.%d.", FIRST, "self_attention", SECOND));
     static final TensorNames BLOOM = new TensorNames(FALCON.stored, FALCON.words,
             Optional.of("transformer.word_embeddings_layernorm"), FALCON.positions, FALCON.types, FALCON.norm,
             FALCON.head, FALCON.layer, false);
@@ -179,13 +206,41 @@ public record TensorNames(StoredNames stored, String words, Optional<String> wor
     static final TensorNames BERT = encoder("bert.", List.of("cls."), true, bertLayer("bert."));
     static final TensorNames ROBERTA = encoder("roberta.", List.of("lm_head.", "roberta.pooler.", "pooler."), true,
             bertLayer("roberta."));
+    static final TensorNames ERNIE = encoder("ernie.", List.of("cls."), true, bertLayer("ernie."));
+    static final TensorNames MODERNBERT = new TensorNames(
+            new StoredNames("model.", List.of("decoder.", "head."), List.of(), Map.of()),
+            "model.embeddings.tok_embeddings.weight", Optional.of("model.embeddings.norm"), Optional.empty(),
+            Optional.empty(), "model.final_norm", Optional.empty(),
+            new Layer("model.layers.%d.", Norms.before("attn_norm"), List.of("attn.Wqkv"), List.of(), "attn.Wo",
+                    Norms.before("mlp_norm"), new Inner("mlp.Wi", "mlp.Wo")),
+            false);
     static final TensorNames DISTILBERT = encoder("distilbert.",
             List.of("vocab_transform.", "vocab_layer_norm.", "vocab_projector."), false,
             new Layer("distilbert.transformer.layer.%d.", Norms.ofSum("sa_layer_norm"),
                     List.of("attention.q_lin", "attention.k_lin", "attention.v_lin"), List.of(), "attention.out_lin",
                     Norms.ofSum("output_layer_norm"), new Inner("ffn.lin1", "ffn.lin2")));
 
-    private TensorNames with(UnaryOperator<Layer> change) { return with(change.apply(layer)); }
+    TensorNames with(UnaryOperator<Layer> change) { return with(change.apply(layer)); }
+
+    /** A copy with experts beside the dense network's names. */
+    TensorNames with(Experts experts, ExpertLayout layout) {
+        return with(layer.inner(new Inner(layer.inner.in, layer.inner.out, Optional.of(experts))))
+                .with(new StoredNames(stored.root(), stored.foreign(), stored.ignored(), stored.older(), stored.kept(),
+                        layout));
+    }
+
+    /** A copy whose files may have more tensors, see {@link StoredNames#kept}. */
+    TensorNames keeping(List<String> kept) {
+        return with(new StoredNames(stored.root(), stored.foreign(), stored.ignored(), stored.older(), kept,
+                stored.experts()));
+    }
+
+    private TensorNames with(StoredNames other) {
+        return new TensorNames(other, words, wordsNorm, positions, types, norm, head, layer, inOut, encoder);
+    }
+
+    /** A copy whose layers have no norm before attention. */
+    public TensorNames withoutFirstNorm() { return with(layer.norms(Norms.NONE, layer.feedForward)); }
 
     /** A copy with other layer names. */
     public TensorNames with(Layer other) {
@@ -234,20 +289,20 @@ public record TensorNames(StoredNames stored, String words, Optional<String> wor
     }
 
     private static TensorNames experts(Experts experts) {
-        return LLAMA.with(layer -> layer.inner(new Inner(layer.inner.in, layer.inner.out, Optional.of(experts))));
+        return LLAMA.with(experts, ExpertLayout.SEPARATE);
     }
 
     private static StoredNames stored(String root, String head) {
         return new StoredNames(root, List.of(head), List.of(".attn.bias", ".attn.masked_bias", ".attention.bias",
-                ".attention.masked_bias", "rotary_emb.inv_freq"), Map.of());
+                ".attention.masked_bias", "rotary_emb.inv_freq", "rotary_pos_emb.inv_freq"), Map.of());
     }
 
     /** A decoder without learned positions. The names of all tensors except the head's start with {@code root}. */
-    private static TensorNames decoder(String root, String words, String norm, String head, Layer layer) {
+    static TensorNames decoder(String root, String words, String norm, String head, Layer layer) {
         return new TensorNames(stored(root, head), root + words + ".weight", Optional.empty(), Optional.empty(),
                 Optional.empty(), root + norm, Optional.of(head),
                 new Layer(root + layer.prefix, layer.attention, layer.projections, layer.headNorms, layer.output,
-                        layer.feedForward, layer.inner),
+                        layer.feedForward, layer.inner, layer.stateMixer),
                 false);
     }
 

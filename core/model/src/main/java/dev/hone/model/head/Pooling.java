@@ -21,7 +21,8 @@ public enum Pooling {
 
     /** The pooling of the family's model in transformers. */
     static Pooling usual(HubConfig config) {
-        return Families.encoders().contains(config.modelType()) ? FIRST : LAST;
+        if (!Families.encoders().contains(config.modelType())) { return LAST; }
+        return config.text("classifier_pooling").filter("mean"::equals).isPresent() ? MEAN : FIRST;
     }
 
     /**

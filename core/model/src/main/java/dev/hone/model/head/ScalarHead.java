@@ -3,6 +3,7 @@ package dev.hone.model.head;
 import module java.base;
 import dev.hone.model.family.HeadPlan;
 import dev.hone.model.layer.Linear;
+import dev.hone.model.layer.NormLayer;
 import dev.hone.model.layer.ParameterSource;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Tensor;
@@ -13,15 +14,21 @@ import dev.hone.tensor.autograd.Tape;
 /**
  * A head that computes one score per label. It always computes in float32 or wider, because bf16 has only 8 significant
  * bits and would round different scores to the same value.
+ *
+ * @param norm the weight and the bias of the plan's norm, as far as it has them
  */
-public record ScalarHead(HeadPlan plan, Optional<Linear> dense, Linear output) {
+public record ScalarHead(HeadPlan plan, Optional<Linear> dense, Linear output, List<Parameter> norm) {
+    public ScalarHead(HeadPlan plan, Optional<Linear> dense, Linear output) { this(plan, dense, output, List.of()); }
+
     static ScalarHead make(HeadPlan plan, long width, int labels, ParameterSource source, double deviation) {
         ParameterSource.Start start = ParameterSource.Start.normal(deviation);
         long inner = plan.inner(width);
         return new ScalarHead(plan,
-                plan.dense().map(before -> Linear.make(source, Linear.Shape.of(before.name(), inner, width, true),
-                        start)),
-                Linear.make(source, Linear.Shape.of(plan.output(), labels, inner, plan.bias()), start));
+                plan.dense().map(before -> Linear.make(source,
+                        Linear.Shape.of(before.name(), inner, width, before.bias()), start)),
+                Linear.make(source, Linear.Shape.of(plan.output(), labels, inner, plan.bias()), start),
+                plan.dense().flatMap(HeadPlan.Dense::norm).stream()
+                        .flatMap(own -> NormLayer.make(source, own.name(), inner, own.form()).parameters()).toList());
     }
 
     public int labels() { return (int) output.outputs(); }
@@ -38,6 +45,10 @@ public record ScalarHead(HeadPlan plan, Optional<Linear> dense, Linear output) {
             HeadPlan.Dense before = plan.dense().orElseThrow();
             Tensor input = before.dropoutBefore() ? Ops.dropout(tape, x, plan.dropout()) : x;
             x = before.activation().apply(tape, dense.get().widened(tape, input));
+            if (before.norm().isPresent()) {
+                x = Ops.layerNorm(tape, x, norm.getFirst(), norm.stream().skip(1).findFirst(),
+                        before.norm().get().form().epsilon());
+            }
         }
         return shared(tape, output.widened(tape, Ops.dropout(tape, x, plan.dropout())));
     }
@@ -61,5 +72,7 @@ public record ScalarHead(HeadPlan plan, Optional<Linear> dense, Linear output) {
 
     Stream<Linear> linears() { return Stream.concat(dense.stream(), Stream.of(output)); }
 
-    public Stream<Parameter> parameters() { return linears().flatMap(Linear::parameters); }
+    public Stream<Parameter> parameters() {
+        return Stream.concat(linears().flatMap(Linear::parameters), norm.stream());
+    }
 }

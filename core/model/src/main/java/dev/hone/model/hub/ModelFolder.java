@@ -2,16 +2,24 @@ package dev.hone.model.hub;
 
 import module java.base;
 import dev.hone.model.AdapterFolder;
+import dev.hone.model.HubConfig;
 import dev.hone.model.HubFolder;
 import dev.hone.model.ModelException;
 import dev.hone.model.adapter.Adapter;
 import dev.hone.model.backbone.Model;
+import dev.hone.model.family.Families;
+import dev.hone.model.family.TensorNames;
 import dev.hone.model.head.QValueHeads;
+import dev.hone.model.head.RewardModel;
+import dev.hone.model.layer.ExpertTensors;
+import dev.hone.model.layer.QuantisedFormat;
+import dev.hone.model.layer.StoredTensors;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.safetensors.SafetensorsEntry;
 import dev.hone.tensor.safetensors.SafetensorsWriter;
+import dev.hone.tensor.safetensors.TensorInfo;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -43,6 +51,9 @@ public final class ModelFolder {
      * Writes a model with the value that {@code weights} returns for each parameter, for example the float32 master
      * weights of a training run. A reward model is saved as Hugging Face's {@code …ForSequenceClassification}.
      *
+     * <p>A multimodal model stays whole: the tensors of its other parts, its configuration and its processor files are
+     * copied from the folder from which it was opened. So are the layers for multi-token prediction.
+     *
      * <p>An active adapter is merged into the saved weights. If embedding and head share a table and the adapter
      * changes only one of them, both are saved separately. To save the model without the adapter, deactivate it first.
      * To save only the adapter, use {@link Adapter#save}.
@@ -66,9 +77,48 @@ public final class ModelFolder {
     public static void saveDequantised(Model model, Path folder, Format format, Function<Parameter, Tensor> weights) {
         HubFolder.create(folder);
         ObjectNode config = model.savedConfig();
-        SafetensorsWriter.writeModel(folder, entries(model, config, format.dtype(), weights), format.shardBytes());
-        config.remove("torch_dtype");
+        HubConfig source = model.backbone().config();
+        TensorNames names = Families.of(source).names();
+        List<SafetensorsEntry> entries = ExpertTensors.stacked(entries(model, config, format.dtype(), weights),
+                names.stored().experts());
+        config.remove(List.of("torch_dtype", QuantisedFormat.KEY));
         config.put("dtype", format.dtype().name().toLowerCase(Locale.ROOT));
+        // a reward model reads only text, and transformers has no class for scores for most wrappers
+        Optional<Path> origin = model instanceof RewardModel ? Optional.empty() : origin(source);
+        if (origin.isEmpty()) {
+            write(folder, entries, config, format);
+            return;
+        }
+        try (StoredTensors stored = StoredTensors.ofModel(origin.get())) {
+            String words = names.stored().find(names.words(), stored::contains).orElse(names.words());
+            List<SafetensorsEntry> all = new ArrayList<>();
+            for (SafetensorsEntry entry : entries) {
+                all.add(new SafetensorsEntry(names.stored().spelledLike(words, entry.name()), entry.dtype(),
+                        entry.shape(), entry.source()));
+            }
+            stored.names().stream().filter(names.stored()::isKept)
+                    .forEach(name -> all.add(copy(stored, name, format.dtype())));
+            // a checkpoint of a run has the configuration of the wrapper, but only the text side
+            boolean whole = source.isWrapped() && (all.size() > entries.size() || !words.equals(names.words()));
+            write(folder, all, whole ? source.wrapped(config) : config, format);
+            if (whole) { HubFolder.processorFiles().forEach(name -> HubFolder.copy(origin.get(), folder, name)); }
+        }
+    }
+
+    /** The folder that has the tensors which the model did not load, and the spelling of all names. */
+    private static Optional<Path> origin(HubConfig config) {
+        return config.folder().filter(folder -> config.isWrapped() || Stream.of("", ".index.json")
+                .anyMatch(ending -> Files.isRegularFile(folder.resolve("model.safetensors" + ending))));
+    }
+
+    private static SafetensorsEntry copy(StoredTensors stored, String name, DType dtype) {
+        TensorInfo info = stored.info(name);
+        return HubFolder.entry(name, info.dtype().floating() ? dtype : info.dtype(), info.shape(),
+                () -> stored.read(name));
+    }
+
+    private static void write(Path folder, List<SafetensorsEntry> entries, ObjectNode config, Format format) {
+        SafetensorsWriter.writeModel(folder, entries, format.shardBytes());
         HubFolder.write(folder.resolve("config.json"), config);
     }
 
@@ -94,7 +144,7 @@ public final class ModelFolder {
                         () -> adapter.flatMap(on -> on.merged(weight, part.name(), weights))
                                 .orElseGet(() -> part.stored(dtype)))));
         Optional<SafetensorsEntry> head = adapter.flatMap(on -> on.untiedHead(dtype, weights));
-        head.ifPresent(untied -> config.put("tie_word_embeddings", false));
+        head.ifPresent(untied -> config.put("tie_word_embeddings", false).remove("tie_embedding"));
         return Stream.of(dense, quantised, head.stream()).flatMap(stream -> stream).toList();
     }
 }

@@ -6,6 +6,7 @@ import dev.hone.model.HubFolder;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.family.Families;
 import dev.hone.model.family.TensorNames;
+import dev.hone.model.layer.QuantisedFormat;
 import dev.hone.model.layer.StoredTensors;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
@@ -14,6 +15,7 @@ import dev.hone.tensor.Tensors;
 import dev.hone.tensor.safetensors.SafetensorsWriter;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Creates models with random weights, and adds tokens to trained models. */
@@ -23,13 +25,18 @@ public final class NewModel {
     private static final List<List<String>> NAMES = List.of(
             List.of("hidden_size", "n_embd", "word_embed_proj_dim", "attention_hidden_size", "d_model"),
             List.of("num_hidden_layers", "n_layer", "num_layers", "num_decoder_layers"),
-            List.of("num_attention_heads", "n_head", "num_heads"),
-            List.of("num_key_value_heads", "num_kv_heads"),
+            List.of("num_attention_heads", "n_head", "num_heads", "linear_num_value_heads", "mamba_num_heads",
+                    "mamba_n_heads"),
+            List.of("num_key_value_heads", "num_kv_heads", "multi_query_group_num", "linear_num_key_heads", "n_groups"),
             List.of("intermediate_size", "n_inner", "ffn_dim", "ffn_hidden_size", "d_ff", "moe_intermediate_size",
-                    "shared_expert_intermediate_size"),
+                    "shared_expert_intermediate_size", "shared_intermediate_size",
+                    "moe_shared_expert_intermediate_size", "block_ff_dim"),
             List.of("max_position_embeddings", "n_positions", "original_max_position_embeddings", "context_length"),
-            List.of("head_dim", "query_pre_attn_scalar", "head_size", "d_kv"));
+            List.of("head_dim", "query_pre_attn_scalar", "head_size", "d_kv", "global_head_dim", "linear_key_head_dim",
+                    "linear_value_head_dim", "mamba_head_dim", "kv_channels"));
 
+    /** Keys that repeat {@code vocab_size} in some families. */
+    private static final List<String> VOCABULARIES = List.of("vocab_size_per_layer_input", "padded_vocab_size");
     /** A family whose configuration must list the attention type of each layer. */
     private static final String ALTERNATING = "gpt_neo";
 
@@ -42,14 +49,14 @@ public final class NewModel {
      * @param others other configuration keys, with JSON values
      */
     public static HubConfig sized(ObjectNode config, Map<String, Integer> sizes, Map<String, String> others) {
-        ObjectNode changed = config.deepCopy();
+        ObjectNode changed = config.deepCopy().without(QuantisedFormat.KEY);
         sizes.forEach((name, value) -> put(changed, name, value, true));
         int hidden = count(changed, "hidden_size");
         int heads = count(changed, "num_attention_heads");
         Map<String, Integer> fitting = new LinkedHashMap<>();
         if (sizes.containsKey("hidden_size")) {
             fitting.put("intermediate_size", 4 * hidden);
-            changed.remove("value_dim"); // per layer; defaults to the hidden size
+            changed.remove(List.of("value_dim", "mamba_d_head")); // these follow from the hidden size
         }
         if (sizes.containsKey("num_attention_heads")) { fitting.put("num_key_value_heads", heads); }
         if (sizes.containsKey("hidden_size") || sizes.containsKey("num_attention_heads")) {
@@ -58,10 +65,23 @@ public final class NewModel {
         fitting.keySet().removeAll(sizes.keySet());
         fitting.forEach((name, value) -> put(changed, name, value, false));
         if (sizes.containsKey("num_hidden_layers")) { // lists with one entry per layer
-            List.of("layer_types", "no_rope_layers", "attention_layers", "mlp_only_layers").forEach(changed::remove);
+            boolean mixed = List.of("lfm2", "granitemoehybrid").contains(changed.path("model_type").asString(""));
+            changed.remove(List.of("no_rope_layers", "attention_layers", "mlp_only_layers", "mlp_layer_types",
+                    "per_layer_config"));
+            if (!mixed) { changed.remove("layer_types"); }
+            for (String key : List.of("layer_types", "layers_block_type")) { // these families have no rule for them
+                if (changed.get(key) instanceof ArrayNode kinds && !kinds.isEmpty()) {
+                    ArrayNode repeated = changed.putArray(key);
+                    IntStream.range(0, sizes.get("num_hidden_layers"))
+                            .forEach(layer -> repeated.add(kinds.get(layer % kinds.size())));
+                }
+            }
             if (changed.path("model_type").asString("").equals(ALTERNATING)) {
                 changed.set("attention_types", alternating(sizes.get("num_hidden_layers")));
             }
+        }
+        if (changed.has("vocab_size")) {
+            VOCABULARIES.stream().filter(changed::has).forEach(key -> changed.set(key, changed.get("vocab_size")));
         }
         others.forEach((key, value) -> changed.set(key, value(value)));
         return HubConfig.parse(changed.toString());
@@ -120,9 +140,10 @@ public final class NewModel {
     public static void resize(Path model, int rows, Map<String, String> others, Path out, ModelFolder.Format format) {
         HubConfig config = HubConfig.read(model);
         TensorNames names = Families.decoder(config).names();
-        Predicate<String> ofTokens = name -> names.stored().find(names.words(), name::equals).isPresent()
-                || names.head().stream()
-                        .anyMatch(head -> name.equals(head) || name.equals(head.replace(".weight", ".bias")));
+        List<String> tables = List.of(names.words(), names.head().orElseThrow(),
+                names.head().orElseThrow().replace(".weight", ".bias"), names.stored().root() + TensorNames.LAYER_INPUTS);
+        Predicate<String> ofTokens = name -> tables.stream()
+                .anyMatch(table -> names.stored().find(table, name::equals).isPresent());
         try (StoredTensors file = StoredTensors.ofModel(model)) {
             HubFolder.create(out);
             SafetensorsWriter.writeModel(out, file.names().stream().map(file::info).map(info -> {
@@ -133,9 +154,10 @@ public final class NewModel {
             }).toList(), format.shardBytes());
         }
         ObjectNode changed = config.json();
-        changed.put("vocab_size", rows);
+        changed.put("vocab_size", rows).remove(QuantisedFormat.KEY);
+        VOCABULARIES.stream().filter(changed::has).forEach(key -> changed.put(key, rows));
         others.forEach((key, value) -> changed.set(key, value(value)));
-        HubFolder.write(out.resolve("config.json"), changed);
+        HubFolder.write(out.resolve("config.json"), config.wrapped(changed));
         if (!others.isEmpty()) { Decoder.load(out, format.dtype(), Device.CPU).close(); }
     }
 

@@ -60,11 +60,7 @@ public record ParameterCount(long tables, long head, List<Projection> projection
                 case Decoder decoder ->
                     counting.census(decoder.load(), decoder.vocabulary(), decoder.spec().size().positions(),
                             (decoder.spec().embedding().tiedHead() ? 0 : (long) decoder.vocabulary() * decoder.width()),
-                            decoder.load().state() > 0
-                                    ? 0
-                                    : 2L * decoder.spec().size().layers() * decoder.spec().attention().keyHeads()
-                                            * decoder.spec().attention().headSize(),
-                            decoder.splits(2) ? decoder.spec().attention().keyHeads() : 1);
+                            decoder.cachedPerToken(), decoder.splits(2) ? decoder.spec().attention().keyHeads() : 1);
                 case Encoder encoder ->
                     counting.census(encoder.load(), encoder.vocabulary(), encoder.longest(), 0, 0, 1);
             };

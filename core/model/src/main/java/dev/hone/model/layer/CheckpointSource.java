@@ -1,7 +1,6 @@
 package dev.hone.model.layer;
 
 import module java.base;
-import dev.hone.model.AdapterFolder;
 import dev.hone.model.ModelException;
 import dev.hone.model.family.StoredNames;
 import dev.hone.tensor.DType;
@@ -25,6 +24,7 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
     private static final long PIECE = 16L << 20;
     /** Collects the matrices that stay in their files. */
     private static final ScopedValue<List<Tensor>> LEFT = ScopedValue.newInstance();
+    private static final ScopedValue<Boolean> DENSE = ScopedValue.newInstance();
 
     private final Path where;
     private final StoredTensors stored;
@@ -39,6 +39,8 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
     private final Set<String> used = new HashSet<>();
     /** Frees all parameters that this source has created. */
     private final List<Runnable> made = new ArrayList<>();
+    /** Whether matrices that the files hold in a quantised format stay so. */
+    private boolean keepsCodes;
 
     /** The owner of the tensors, with the texts for its error messages. */
     private enum Owner {
@@ -78,8 +80,12 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
      */
     public static CheckpointSource open(Path folder, StoredNames names, DType dtype, Device device,
             Quantisation quantisation) {
-        return new CheckpointSource(folder, StoredTensors.ofModel(folder), names, Owner.MODEL, dtype, device,
-                quantisation);
+        CheckpointSource source = new CheckpointSource(folder,
+                ExpertTensors.byExpert(StoredTensors.ofModel(folder), names.experts()), names, Owner.MODEL, dtype,
+                device, quantisation);
+        source.keepsCodes = quantisation.kind() == Quantisation.Kind.STORED
+                || !DENSE.isBound() && QuantisedFormat.of(folder).isPresent();
+        return source;
     }
 
     /**
@@ -104,11 +110,11 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
         return new CheckpointSource(file, stored, names, Owner.MODEL, dtype, device, Quantisation.NONE);
     }
 
-    /** Opens the tensors of a saved adapter; {@code unread} as for {@link #ofFile}. */
-    public static CheckpointSource adapter(Path folder, List<String> unread, DType dtype, Device device) {
-        return new CheckpointSource(folder,
-                new StoredTensors.Safetensors(SafetensorsFile.open(folder.resolve(AdapterFolder.WEIGHTS))),
-                StoredNames.but(unread), Owner.ADAPTER, dtype, device, Quantisation.NONE);
+    /** Like {@link #of}, for the tensors of a saved adapter; {@code unread} as for {@link #ofFile}. */
+    public static CheckpointSource adapter(Path folder, StoredTensors stored, List<String> unread, DType dtype,
+            Device device) {
+        return new CheckpointSource(folder, stored, StoredNames.but(unread), Owner.ADAPTER, dtype, device,
+                Quantisation.NONE);
     }
 
     /**
@@ -124,6 +130,9 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
 
     /** Whether models are being opened by {@link #leaving}. */
     public static boolean isLeaving() { return LEFT.isBound(); }
+
+    /** Opens models whose matrices will train. Those of a quantised folder are converted to dense ones. */
+    public static <T> T dequantising(Supplier<T> open) { return ScopedValue.where(DENSE, true).call(open::get); }
 
     @Override public Parameter make(List<Part> parts, Start start) { return make(parts, dtype); }
 
@@ -188,12 +197,16 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
     }
 
     @Override public WeightStorage weight(List<Part> parts, Start start, boolean inOut) {
+        Optional<WeightStorage> codes = keepsCodes ? asStored(parts, inOut) : Optional.empty();
+        if (codes.isPresent()) { return codes.get(); }
         if (quantisation.kind() == Quantisation.Kind.NONE) {
             boolean leaves = LEFT.isBound() && owner == Owner.MODEL && Files.isDirectory(where); // not a separate file
             return leaves ? new WeightStorage.Dense(left(parts)) : ParameterSource.super.weight(parts, start, inOut);
         }
+        if (quantisation.kind() == Quantisation.Kind.STORED) {
+            return ParameterSource.super.weight(parts, start, inOut);
+        }
         if (!areUsable(parts)) { return new WeightStorage.Dense(placeholder(parts, dtype)); }
-        if (quantisation.kind() == Quantisation.Kind.STORED) { return asStored(parts, start, inOut); }
         List<QuantisedWeight.Part> quantised = new ArrayList<>();
         for (Part part : parts) {
             try (Scope scope = Scope.open()) {
@@ -210,17 +223,23 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
         return weight;
     }
 
-    private WeightStorage asStored(List<Part> parts, Start start, boolean inOut) {
-        List<QuantisedWeight.Part> blocks = parts.stream().flatMap(part -> storedName(part.name())
-                .flatMap(stored::blocks).map(matrix -> new QuantisedWeight.Part(part.name(), matrix, inOut)).stream())
-                .toList();
+    /** Empty unless the files hold all parts in a quantised format. */
+    private Optional<WeightStorage> asStored(List<Part> parts, boolean inOut) {
+        if (!areUsable(parts)) { return Optional.of(new WeightStorage.Dense(placeholder(parts, dtype))); }
+        List<QuantisedWeight.Part> blocks = new ArrayList<>();
+        for (Part part : inOut ? List.<Part>of() : parts) { // codes are matrices [O, I]
+            String name = storedName(part.name()).orElseThrow();
+            stored.blocks(name, device)
+                    .ifPresent(matrix -> blocks.add(new QuantisedWeight.Part(part.name(), matrix, false)));
+            stored.giveBack(name);
+        }
         QuantisedWeight weight = new QuantisedWeight(blocks);
-        if (blocks.size() < parts.size() || !device.isCpu()) {
+        if (blocks.size() < parts.size()) {
             weight.close();
-            return ParameterSource.super.weight(parts, start, inOut);
+            return Optional.empty();
         }
         made.add(weight::close);
-        return weight;
+        return Optional.of(weight);
     }
 
     /**

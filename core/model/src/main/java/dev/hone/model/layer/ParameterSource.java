@@ -15,6 +15,11 @@ public interface ParameterSource {
     /** Creates one parameter from its parts, joined along the first axis. */
     Parameter make(List<Part> parts, Start start);
 
+    /** Creates a parameter that is one tensor in a checkpoint. */
+    default Parameter make(String name, Start start, long... shape) {
+        return make(List.of(new Part(name, shape)), start);
+    }
+
     /**
      * Creates the matrix of a projection. A quantising source returns a quantised matrix.
      *

@@ -5,6 +5,7 @@ import dev.hone.model.GgufArchitecture;
 import dev.hone.model.GgufFolder;
 import dev.hone.model.HubConfig;
 import dev.hone.tensor.DType;
+import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
@@ -26,18 +27,26 @@ public interface StoredTensors extends AutoCloseable {
     /** Reads a tensor into the open scope. The result may be a view of the file. */
     Tensor read(String name);
 
-    /** Reads a matrix in the file's block format. The caller owns it. The result is empty for all other tensors. */
-    default Optional<QuantisedMatrix> blocks(String name) { return Optional.empty(); }
+    /** Reads a matrix in the file's quantised format. The caller owns it. The result is empty for other tensors. */
+    default Optional<QuantisedMatrix> blocks(String name, Device device) { return Optional.empty(); }
 
     /** Releases the memory that was used to read a tensor. */
     void giveBack(String name);
 
     @Override void close();
 
-    /** Opens the weights of a model folder. */
+    /** Opens the weights of a model folder. A quantised matrix appears as one tensor of its values. */
     static StoredTensors ofModel(Path folder) {
-        return GgufFolder.weights(folder).<StoredTensors>map(file -> new Gguf(HubConfig.read(folder),
-                GgufFile.open(file))).orElseGet(() -> new Safetensors(SafetensorsFile.ofModel(folder)));
+        Optional<Path> gguf = GgufFolder.weights(folder);
+        if (gguf.isPresent()) { return new Gguf(HubConfig.read(folder), GgufFile.open(gguf.get())); }
+        Optional<QuantisedFormat> format = QuantisedFormat.of(folder);
+        StoredTensors files = new Safetensors(SafetensorsFile.ofModel(folder));
+        try {
+            return format.isPresent() ? new QuantisedTensors(folder, files, format.get()).derived() : files;
+        } catch (RuntimeException e) {
+            files.close();
+            throw e;
+        }
     }
 
     /** One safetensors file, or the shards of a model. */
@@ -104,9 +113,9 @@ public interface StoredTensors extends AutoCloseable {
                     file.values(Objects.requireNonNull(entries.get(name), name).name()), config);
         }
 
-        @Override public Optional<QuantisedMatrix> blocks(String name) {
+        @Override public Optional<QuantisedMatrix> blocks(String name, Device device) {
             GgufFile.Entry entry = Objects.requireNonNull(entries.get(name), name);
-            if (!entry.type().isQuantised()) { return Optional.empty(); }
+            if (!entry.type().isQuantised() || !device.isCpu()) { return Optional.empty(); }
             return Optional.of(new BlockMatrix(entry.type(), Scope.owned(() -> architecture.fromFile(name,
                     file.blocks(entry.name()), config))));
         }

@@ -54,9 +54,11 @@ class EncoderFoldersTest {
         try (RewardModel base = RewardModel.start(temporary, HeadOptions.reward(2).withLabels(4), DType.FLOAT32,
                 TestDevice.HERE);
                 RewardModel whole = RewardModel.load(folder, DType.FLOAT32, TestDevice.HERE)) {
-            assertThat(base.fresh()).containsExactlyInAnyOrder(
-                    head.output() + ".weight", head.output() + ".bias",
-                    head.dense().orElseThrow().name() + ".weight", head.dense().orElseThrow().name() + ".bias");
+            HeadPlan.Dense dense = head.dense().orElseThrow();
+            List<String> fresh = new ArrayList<>(
+                    List.of(head.output() + ".weight", head.output() + ".bias", dense.name() + ".weight"));
+            if (dense.bias()) { fresh.add(dense.name() + ".bias"); }
+            assertThat(base.fresh()).containsExactlyInAnyOrderElementsOf(fresh);
             for (int i = 0; i < whole.backbone().parameters().size(); i++) {
                 assertThat(base.backbone().parameters().get(i).value().toFloats())
                         .containsExactly(whole.backbone().parameters().get(i).value().toFloats());

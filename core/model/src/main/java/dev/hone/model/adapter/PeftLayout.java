@@ -1,0 +1,202 @@
+package dev.hone.model.adapter;
+
+import module java.base;
+import dev.hone.model.AdapterFolder;
+import dev.hone.model.HubConfig;
+import dev.hone.model.HubFolder;
+import dev.hone.model.ModelSpec;
+import dev.hone.model.backbone.Model;
+import dev.hone.model.family.ExpertLayout;
+import dev.hone.model.family.Families;
+import dev.hone.model.family.StoredNames;
+import dev.hone.model.layer.DerivedTensors;
+import dev.hone.model.layer.DerivedTensors.Derived;
+import dev.hone.model.layer.StoredTensors;
+import dev.hone.tensor.DType;
+import dev.hone.tensor.Scope;
+import dev.hone.tensor.Tensor;
+import dev.hone.tensor.Tensors;
+import dev.hone.tensor.safetensors.SafetensorsEntry;
+import dev.hone.tensor.safetensors.SafetensorsFile;
+import dev.hone.tensor.safetensors.SafetensorsWriter;
+import dev.hone.tensor.safetensors.TensorInfo;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * The names and shapes that PEFT gives to the tensors of an adapter, where they differ from those in memory and in
+ * checkpoints. The modules of a multimodal model have the paths of its wrapper. Experts that are stacked in the model's
+ * files are PEFT's {@code target_parameters}, with one pair of factors for all experts of a projection.
+ */
+record PeftLayout(String prefix, StoredNames names, boolean wrapped, int experts) {
+    static final String PARAMETERS = "target_parameters";
+    private static final Pattern EXPERT = Pattern.compile("(.*\\.experts)\\.\\d+\\.(gate_up_proj|down_proj)");
+    private static final Pattern FACTOR = Pattern.compile("(.*)\\.lora_(?:embedding_)?([AB])(?:\\.weight)?");
+    private static final Pattern STACKED = Pattern.compile("\\.experts\\.(base_layer\\.)?lora_");
+    /** PEFT wraps the experts once for each projection; gate and up are inside if both have factors. */
+    private static final String INNER = ".base_layer";
+
+    static PeftLayout of(Model model, AdapterSpec spec) {
+        HubConfig config = model.backbone().config();
+        StoredNames names = Families.of(config).names().stored();
+        return new PeftLayout(AdapterBuilder.prefix(spec), names, config.isWrapped(),
+                names.experts() == ExpertLayout.SEPARATE
+                        ? 0
+                        : model.backbone().spec().feedForward().experts().map(ModelSpec.Experts::count).orElse(0));
+    }
+
+    /** Whether an entry of {@code target_parameters} names a projection of experts. */
+    static boolean isExperts(String parameter) { return parameter.matches("(.*\\.)?(gate_up|down)_proj"); }
+
+    /** Whether a module is one of several that are one parameter in transformers. */
+    boolean isStacked(String module) { return experts > 0 && EXPERT.matcher(module).matches(); }
+
+    /** The name of a module in transformers. */
+    String path(String module) {
+        return inWrapper(isStacked(module) ? EXPERT.matcher(module).replaceFirst("$1.$2") : module);
+    }
+
+    private String inWrapper(String name) { return wrapped ? names.inWrapper(name) : name; }
+
+    private String tensor(String name) {
+        return name.startsWith(prefix) ? prefix + inWrapper(name.substring(prefix.length())) : name;
+    }
+
+    /** Writes an adapter. */
+    void write(Path folder, ObjectNode config, List<SafetensorsEntry> entries) {
+        Map<String, Map<String, List<SafetensorsEntry>>> stacks = stacks(config, entries);
+        Set<SafetensorsEntry> stacked = stacks.values().stream().flatMap(each -> each.values().stream())
+                .flatMap(List::stream).collect(Collectors.toSet());
+        List<SafetensorsEntry> all = new ArrayList<>();
+        Set<String> modules = new LinkedHashSet<>();
+        for (SafetensorsEntry entry : entries) {
+            if (stacked.contains(entry)) { continue; }
+            all.add(new SafetensorsEntry(tensor(entry.name()), entry.dtype(), entry.shape(), entry.source()));
+            Matcher factor = FACTOR.matcher(tensor(entry.name()));
+            if (factor.matches()) { modules.add(factor.group(1).substring(prefix.length())); }
+        }
+        stacks.forEach((parameter, factors) -> factors.forEach((factor, each) -> all.add(
+                stack(wrapper(parameter, stacks::containsKey) + ".lora_" + factor + ".weight", parameter, each))));
+        SafetensorsWriter.write(folder.resolve(AdapterFolder.WEIGHTS), all);
+        HubFolder.write(folder.resolve(AdapterFolder.CONFIG),
+                wrapped || !stacks.isEmpty() ? config(config.deepCopy(), modules, stacks.keySet()) : config);
+    }
+
+    /**
+     * The factors of all experts, by parameter and by A or B. Empty for adapters that PEFT cannot express: with DoRA,
+     * with only some of the experts, or with different ranks.
+     */
+    private Map<String, Map<String, List<SafetensorsEntry>>> stacks(ObjectNode config, List<SafetensorsEntry> entries) {
+        Map<String, Map<String, List<SafetensorsEntry>>> stacks = new LinkedHashMap<>();
+        for (SafetensorsEntry entry : entries) {
+            Matcher factor = FACTOR.matcher(entry.name());
+            if (factor.matches() && isStacked(factor.group(1))) {
+                stacks.computeIfAbsent(path(factor.group(1).substring(prefix.length())), any -> new TreeMap<>())
+                        .computeIfAbsent(factor.group(2), any -> new ArrayList<>()).add(entry);
+            }
+        }
+        boolean even = stacks.values().stream().flatMap(each -> each.values().stream()).allMatch(
+                each -> each.size() == experts && each.stream().map(SafetensorsEntry::bytes).distinct().count() == 1);
+        return even && !config.path("use_dora").asBoolean(false) ? stacks : Map.of();
+    }
+
+    /** The module that holds the factors of a parameter. */
+    private String wrapper(String parameter, Predicate<String> hasFactors) {
+        String module = parameter.substring(0, parameter.lastIndexOf('.'));
+        boolean inner = parameter.endsWith(ExpertLayout.GATE_UP) && hasFactors.test(module + "." + ExpertLayout.DOWN);
+        return prefix + module + (inner ? INNER : "");
+    }
+
+    private boolean alternates(String parameter) {
+        return names.experts() == ExpertLayout.TRANSPOSED && parameter.endsWith(ExpertLayout.GATE_UP);
+    }
+
+    /** A is [E·r, I], with the rows of one expert after another. B is [O, r·E], with alternating experts. */
+    private SafetensorsEntry stack(String name, String parameter, List<SafetensorsEntry> each) {
+        boolean first = name.endsWith("A.weight");
+        DType dtype = each.getFirst().dtype();
+        long[] shape = each.getFirst().shape();
+        shape[first ? 0 : 1] *= experts;
+        return HubFolder.entry(name, dtype, shape, () -> {
+            List<Tensor> factors = each.stream().map(HubFolder::values).toList();
+            Tensor whole = Tensors.stack(factors, first ? 0 : 2).reshape(shape);
+            return !first && alternates(parameter) ? ExpertLayout.alternating(whole) : whole;
+        });
+    }
+
+    /** Lists the targets one by one, because short names would also select modules of a vision tower. */
+    private ObjectNode config(ObjectNode json, Set<String> modules, Set<String> parameters) {
+        if (json.has("target_modules")) {
+            modules.forEach(json.putNull("exclude_modules").putNull("layers_to_transform")
+                    .putArray("target_modules")::add);
+        }
+        if (!parameters.isEmpty()) {
+            json.put("lora_dropout", 0.0); // PEFT has no dropout for parameters, and refuses any other value
+            parameters.forEach(json.putArray(PARAMETERS)::add);
+        }
+        if (json.get("modules_to_save") instanceof ArrayNode saved) {
+            ArrayNode paths = json.putArray("modules_to_save");
+            saved.forEach(module -> paths.add(inWrapper(module.asString())));
+        }
+        if (json.get("trainable_token_indices") instanceof ObjectNode rows) {
+            ObjectNode paths = json.putObject("trainable_token_indices");
+            rows.forEachEntry((module, ids) -> paths.set(inWrapper(module), ids));
+        }
+        return json;
+    }
+
+    /** Opens the tensors of a saved adapter or of a checkpoint, with the names that they have in memory. */
+    StoredTensors open(Path folder, List<String> modules) {
+        AdapterFolder.requireWeights(folder);
+        StoredTensors file = new StoredTensors.Safetensors(SafetensorsFile.open(folder.resolve(AdapterFolder.WEIGHTS)));
+        DerivedTensors all = new DerivedTensors(file);
+        List<String> roots = List.of(prefix + names.inWrapper(names.root()), prefix + "language_model." + names.root());
+        for (String name : wrapped ? file.names() : List.<String>of()) {
+            if (STACKED.matcher(name).find()) { continue; }
+            TensorInfo info = file.info(name);
+            roots.stream().filter(name::startsWith).findFirst()
+                    .ifPresent(root -> all.put(prefix + names.root() + name.substring(root.length()),
+                            new Derived(info.dtype(), info.shape(), List.of(name), () -> file.read(name))));
+            if (isIdle(file, name)) { all.hide(name); }
+        }
+        List<String> listed = HubConfig.readFile(folder.resolve(AdapterFolder.CONFIG)).texts(PARAMETERS);
+        Predicate<String> hasFactors = parameter -> listed.stream().anyMatch(("." + parameter)::endsWith);
+        for (String module : modules) {
+            if (isStacked(module) && hasFactors.test(path(module))) {
+                unstack(all, file, module, wrapper(path(module), hasFactors));
+            }
+        }
+        return all;
+    }
+
+    /** Whether a factor belongs to a part that text does not reach, and has never been trained. */
+    private boolean isIdle(StoredTensors file, String name) {
+        String second = name.replace(".lora_A.", ".lora_B.");
+        if (!name.startsWith(prefix) || !names.isKept(name.substring(prefix.length()))
+                || !second.contains(".lora_B.") || !file.contains(second)) {
+            return false;
+        }
+        try (Scope scope = Scope.open()) {
+            return file.read(second).abs().sum().item() == 0;
+        }
+    }
+
+    private void unstack(DerivedTensors all, StoredTensors file, String module, String wrapper) {
+        String[] words = module.split("\\.", -1);
+        int expert = Integer.parseInt(words[words.length - 2]);
+        for (int axis = 0; axis < 2; axis++) {
+            String ending = axis == 0 ? ".lora_A.weight" : ".lora_B.weight";
+            String name = wrapper + ending;
+            long[] shape = file.contains(name) ? file.info(name).shape() : new long[0];
+            if (shape.length != 2 || shape[axis] % experts != 0) { continue; } // reported as a mismatch later
+            shape[axis] /= experts;
+            all.put(prefix + module + ending, new Derived(file.info(name).dtype(), shape, List.of(name), axis == 0
+                    ? () -> file.read(name).narrow(0, expert * shape[0], shape[0])
+                    : () -> second(file.read(name).view(shape[0], shape[1], experts).select(2, expert), module)));
+        }
+    }
+
+    private Tensor second(Tensor factor, String module) {
+        return alternates(module) ? ExpertLayout.gateFirst(factor) : factor;
+    }
+}

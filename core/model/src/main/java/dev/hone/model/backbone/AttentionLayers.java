@@ -1,0 +1,97 @@
+package dev.hone.model.backbone;
+
+import module java.base;
+import dev.hone.model.RopeSpec;
+import dev.hone.model.TokenBatch;
+import dev.hone.tensor.DType;
+import dev.hone.tensor.Device;
+import dev.hone.tensor.Tensor;
+import dev.hone.tensor.autograd.Tape;
+import dev.hone.tensor.kernel.Attention;
+import dev.hone.tensor.kernel.AttentionShape;
+import dev.hone.tensor.kernel.DecodeAttention;
+import dev.hone.tensor.kernel.Kernels;
+import dev.hone.tensor.kernel.KeysValues;
+import dev.hone.tensor.kernel.KvCache;
+import dev.hone.tensor.kernel.Rotation;
+
+/** Attention of the layers that have heads of one shape and share a cache. Layers are counted among these. */
+final class AttentionLayers implements AutoCloseable {
+    private final AttentionShape shape;
+    private final RopeTables ropes;
+    private final double dropout;
+    private final DType dtype;
+    private final Device device;
+
+    /** @param dropout of the attention weights while training */
+    AttentionLayers(AttentionShape shape, List<Optional<RopeSpec>> ropes, double dropout, DType dtype, Device device) {
+        this.shape = shape;
+        this.ropes = new RopeTables(ropes, dtype, device);
+        this.dropout = dropout;
+        this.dtype = dtype;
+        this.device = device;
+    }
+
+    AttentionShape shape() { return shape; }
+
+    /** Attention within packed sequences, after the learned keys of a prefix. */
+    Attending packed(Tape tape, TokenBatch rows, Optional<Attention.Slots> slots,
+            Optional<TokenPrefix.PerLayer> prefix) {
+        ContextParallel context = new ContextParallel(tape.context(), rows.tokens());
+        int learned = prefix.map(TokenPrefix::count).orElse(0);
+        IntFunction<Attention> attention = attention(context.heads(shape), rows, learned, tape.drops() ? dropout : 0,
+                slots);
+        return context.attending(Attending.of(attention, prefix.map(keys -> keys.pass(tape)), true), shape);
+    }
+
+    /** Attention of more tokens of one sequence. It reads the cached keys and values like a learned prefix. */
+    Attending extend(TokenBatch rows, KvCache cache, int slot, int past) {
+        return Attending.of(attention(shape, rows, past, 0, Optional.of(new Attention.Slots(cache, slot, 1))),
+                Optional.of(new Cached(cache, slot, past)), true);
+    }
+
+    private record Cached(KvCache cache, int slot, int past) implements TokenPrefix.Pass {
+        @Override public KeysValues keys(int layer) { return cache.seen(layer, slot, past); }
+
+        @Override public void addGradient(int layer, KeysValues owed) {
+            throw new IllegalStateException("the gradient of a step with a cache: expected whole sequences");
+        }
+    }
+
+    private IntFunction<Attention> attention(AttentionShape heads, TokenBatch rows, int learned, double drops,
+            Optional<Attention.Slots> slots) {
+        return ropes.byLayer(ropes.angles(table -> table.of(rows)),
+                angles -> Kernels.of(device).attention(new Attention.Plan(heads, dtype, rows.starts(),
+                        rows.packed().parents(), rows.packed().shared(), learned, true, drops, angles, slots)));
+    }
+
+    /** Creates attention from one new token of some rows of a cache's batch. */
+    @FunctionalInterface
+    interface Step { Attending of(int first, int rows); }
+
+    /** @param newest as in {@link LayerStack#step} */
+    Step step(KvCache cache, Tensor newest) {
+        List<Optional<Rotation>> angles = ropes.angles(table -> table.newest(cache.newest(), newest));
+        return (first, rows) -> decode(cache, first, rows, angles, newest);
+    }
+
+    private Attending decode(KvCache cache, int first, int rows, List<Optional<Rotation>> angles, Tensor newest) {
+        IntFunction<DecodeAttention> attention = ropes.byLayer(angles, turn -> Kernels.of(device)
+                .decodeAttention(cache, first, rows, turn.map(all -> all.rows(first, rows)), newest));
+        return (tape, qkv, layer) -> attention.apply(layer).attend(qkv, layer);
+    }
+
+    KvCache cache(int slots, int capacity, int before) {
+        return Kernels.of(device).cache(shape, slots, capacity, before, dtype);
+    }
+
+    long cacheBytes(int tokens) { return KvCache.slotBytes(shape, tokens, dtype); }
+
+    /** The number of cached values for each token. */
+    long cachedPerToken() { return 2L * shape.windows().size() * shape.keyHeads() * shape.size(); }
+
+    /** As {@link LayerStack#reserve}. */
+    void reserve(int tokens) { ropes.reserve(tokens); }
+
+    @Override public void close() { ropes.close(); }
+}

@@ -1,0 +1,38 @@
+package dev.hone.model.recurrent;
+
+import module java.base;
+import dev.hone.model.layer.ParameterSource;
+import dev.hone.model.layer.ParameterSource.Start;
+import dev.hone.tensor.Tensor;
+import dev.hone.tensor.autograd.Parameter;
+import dev.hone.tensor.autograd.Tape;
+import dev.hone.tensor.kernel.Kernels;
+import dev.hone.tensor.recurrent.CausalConvolution;
+
+/**
+ * The parameters of a {@link CausalConvolution}.
+ *
+ * @param weight [C, 1, W]
+ */
+record Convolution(long channels, Parameter weight, Optional<Parameter> bias) {
+    static Convolution make(ParameterSource source, String name, long channels, int taps, boolean bias) {
+        return new Convolution(channels,
+                source.make(name + ".weight", Start.uniform(1 / Math.sqrt(taps)), channels, 1, taps),
+                bias ? Optional.of(source.make(name + ".bias", Start.constant(0), channels)) : Optional.empty());
+    }
+
+    /** [T, C] → [T, C]. */
+    Tensor apply(Tape tape, Tensor x, History history, int layer) {
+        Kernels.Result result = history.convolve(x, weight.value(), layer);
+        bias.ifPresent(shift -> result.value().addInPlace(shift.value()));
+        if (!tape.requiresGrad(x) && parameters().noneMatch(Parameter::trainable)) { return result.value(); }
+        return tape.record(result.value(), gradient -> {
+            List<Tensor> by = result.gradient().apply(gradient);
+            tape.addGradient(x, by.getFirst());
+            if (weight.trainable()) { weight.accumulate(by.getLast()); }
+            bias.filter(Parameter::trainable).ifPresent(shift -> shift.accumulate(gradient.sum(0, false)));
+        });
+    }
+
+    Stream<Parameter> parameters() { return Stream.concat(Stream.of(weight), bias.stream()); }
+}
