@@ -27,7 +27,7 @@ final class ReferenceAttention implements Attention {
     @FunctionalInterface
     interface Mix {
         /**
-         * @param queries [T, H, K], not scaled
+         * @param queries [T, H, K], not scaled; with sinks, the sink follows each query
          * @param keys [n + T, Hkv, K], starting with n learned keys
          * @param values [n + T, Hkv, K]
          * @return [T, H·K]
@@ -85,11 +85,15 @@ final class ReferenceAttention implements Attention {
         static Heads of(Tensor qkv, AttentionShape shape, Optional<Rotation.Tables> rotation) {
             int heads = shape.heads();
             int keyHeads = shape.keyHeads();
-            Tensor all = (shape.interleaved() ? inOrder(qkv, shape) : qkv)
+            boolean sinks = shape.scores().sinks();
+            Tensor projected = sinks ? qkv.narrow(1, 0, shape.width()) : qkv;
+            Tensor all = (shape.interleaved() ? inOrder(projected, shape) : projected)
                     .reshape(qkv.size(0), heads + 2L * keyHeads, shape.size());
             Tensor placed = all.narrow(1, 0, (long) heads + keyHeads);
             Tensor turned = rotation.map(turn -> turn.turned(placed)).orElse(placed);
-            return new Heads(turned.narrow(1, 0, heads), turned.narrow(1, heads, keyHeads),
+            Tensor queries = turned.narrow(1, 0, heads);
+            if (sinks) { queries = Tensors.cat(List.of(queries, qkv.narrow(1, shape.width(), heads).unsqueeze(2)), 2); }
+            return new Heads(queries, turned.narrow(1, heads, keyHeads),
                     all.narrow(1, (long) heads + keyHeads, keyHeads));
         }
 
@@ -116,12 +120,13 @@ final class ReferenceAttention implements Attention {
         return decode(cache, first, rotation, own, (queries, layer) -> {
             KeysValues kept = cache.heads(layer, first, rows);
             Tensor mask = Objects.requireNonNull(masks.get(shape.windows().get(layer)));
-            if (shape.scores().cap() == 0) { return fused(queries, kept, mask, shape); }
-            Tensor scores = queries.reshape((long) rows * shape.keyHeads(), shape.group(), shape.size())
+            if (shape.scores().fuses()) { return fused(queries, kept, mask, shape); }
+            Tensor scores = queries.narrow(2, 0, shape.size())
+                    .reshape((long) rows * shape.keyHeads(), shape.group(), shape.size())
                     .bmm(kept.keys().transpose(1, 2)).mul(shape.scale()); // [B·Hkv, G, room]
             Tensor seen = shape.scores().capped(scores).view(rows, shape.heads(), cache.room())
                     .add(mask);
-            return seen.softmax(-1).view(scores.shape()).bmm(kept.values()).view(rows,
+            return softmax(seen, queries, shape).reshape(scores.shape()).bmm(kept.values()).view(rows,
                     (long) shape.heads() * shape.size());
         });
     }
@@ -141,6 +146,14 @@ final class ReferenceAttention implements Attention {
             cache.write(layer, places, heads.keys, heads.values);
             return mix.attend(heads.queries, layer);
         });
+    }
+
+    /** The softmax of scores. A sink, which is the last column of its query, takes a part of the weight. */
+    private static Tensor softmax(Tensor scores, Tensor queries, AttentionShape shape) {
+        if (!shape.scores().sinks()) { return scores.softmax(-1); }
+        int last = scores.rank() - 1;
+        return Tensors.cat(List.of(scores, queries.narrow(last, shape.size(), 1)), last).softmax(-1)
+                .narrow(last, 0, scores.size(last));
     }
 
     /** Computes all rows in one op: the queries that share a key head become tokens of one head. */
@@ -247,6 +260,7 @@ final class ReferenceAttention implements Attention {
             int count = sequences.size();
             int[] queryRows = new int[count * size.queries];
             int[] last = new int[queryRows.length]; // the last key that a query attends to
+            int[] own = new int[queryRows.length]; // the position of a query among the keys
             int[] keyRows = new int[count * size.keys];
             int[] position = new int[keyRows.length];
             Arrays.fill(position, Integer.MAX_VALUE);
@@ -259,7 +273,8 @@ final class ReferenceAttention implements Attention {
                 for (int i = 0; i < keys.length; i++) { position[s * size.keys + i] = i; }
                 for (int i = 0; i < size.queries; i++) {
                     int place = s * size.queries + i;
-                    last[place] = plan.causal() ? plan.ahead(n) + Math.min(i, length - 1) : keys.length - 1;
+                    own[place] = plan.ahead(n) + Math.min(i, length - 1);
+                    last[place] = plan.causal() ? own[place] : keys.length - 1;
                     if (i < length) {
                         queryRows[place] = plan.starts()[n] + i;
                         real.add(place);
@@ -267,8 +282,12 @@ final class ReferenceAttention implements Attention {
                 }
             }
             int[] places = real.build().toArray();
-            Tensor back = Scope.tidy(() -> indices(last, device).view(count, 1, size.queries, 1)
-                    .sub(indices(position, device).view(count, 1, 1, size.keys)));
+            Function<int[], Tensor> backFrom = from -> indices(from, device).view(count, 1, size.queries, 1)
+                    .sub(indices(position, device).view(count, 1, 1, size.keys));
+            // without causality, a window reaches equally far to both sides
+            Tensor back = Scope.tidy(() -> plan.causal()
+                    ? backFrom.apply(last)
+                    : backFrom.apply(own).abs().maskedFill(backFrom.apply(last).lt(0), -1));
             return new Block(count, size.queries, size.keys, indices(queryRows, device), indices(keyRows, device),
                     indices(places, device), IntStream.of(places).map(place -> queryRows[place]).toArray(),
                     masks(back, plan.shape(), plan.dtype()));
@@ -287,12 +306,14 @@ final class ReferenceAttention implements Attention {
             Tensor used = byHead(values, block.keyRows, block.sequences);
             Tensor mask = Objects.requireNonNull(block.masks.get(plan.shape().windows().get(call.layer())));
             AttentionShape.Scores scores = plan.shape().scores();
-            Tensor mixed = plan.dropout() == 0 && scores.cap() == 0
-                    ? Native.maskedAttention(own, seen, used, mask, scores.factor())
-                    : dropped(
-                            scores.capped(own.matmul(seen.transpose(2, 3)).mul(scores.factor())).add(mask).softmax(-1),
-                            block, call)
-                            .matmul(used);
+            Tensor mixed;
+            if (plan.dropout() == 0 && scores.fuses()) {
+                mixed = Native.maskedAttention(own, seen, used, mask, scores.factor());
+            } else {
+                Tensor products = own.narrow(3, 0, plan.shape().size()).matmul(seen.transpose(2, 3));
+                Tensor masked = scores.capped(products.mul(scores.factor())).add(mask);
+                mixed = dropped(softmax(masked, own, plan.shape()), block, call).matmul(used);
+            }
             return mixed.transpose(1, 2).reshape((long) block.sequences * block.queries, -1).indexSelect(0, block.real);
         }
 
