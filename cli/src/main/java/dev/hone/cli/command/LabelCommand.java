@@ -56,6 +56,7 @@ public final class LabelCommand extends Command {
             } else {
                 label(rows, judge, results, terminal);
             }
+            results.complete();
             terminal.note(String.format(Locale.ROOT, "the judge used %,d tokens", judge.spent()));
             return 0;
         } catch (InterruptedException stopped) {
