@@ -72,6 +72,4 @@ public final class Chat extends Turns implements AutoCloseable {
     }
 
     private int[] encoded() { return encoder.encode(encoder.isChat() ? messages() : List.of(turns.getLast())); }
-
-    public static Map<String, Object> json(Message message) { return message.toMap(); }
 }

@@ -43,8 +43,9 @@ public record LoadedModel<M extends Model>(M model, ModelText text) implements A
                 settings.place(), weights.quantisation().form));
     }
 
-    public static LoadedModel<RewardModel> reward(ModelSettings settings, String chatTemplate, Consumer<String> notes) {
-        return open(settings, chatTemplate, Map.of(), notes,
+    public static LoadedModel<RewardModel> reward(ModelSettings settings, String chatTemplate,
+            Map<String, String> variables, Consumer<String> notes) {
+        return open(settings, chatTemplate, variables, notes,
                 () -> Models.reward(settings.model(), settings.computed(), settings.place()));
     }
 

@@ -12,8 +12,8 @@ import dev.hone.text.data.DataKind;
 import dev.hone.text.data.DialogueFormat;
 import dev.hone.text.data.file.Origin;
 import dev.hone.text.encode.EncodedDataset;
-import dev.hone.text.encode.ExampleEncoder;
 import dev.hone.text.encode.Example;
+import dev.hone.text.encode.ExampleEncoder;
 import dev.hone.train.loop.NonFiniteException;
 import dev.hone.train.offline.RewardQuality;
 import dev.hone.train.settings.LabelledSettings;
@@ -40,7 +40,8 @@ final class RewardRun {
      */
     static Optional<RewardQuality> run(RewardData data, ModelSettings files, ScoreSettings settings,
             LabelledSettings labelled, Results results, Consumer<String> notes) {
-        try (LoadedModel<RewardModel> model = LoadedModel.reward(files, settings.chatTemplate(), notes)) {
+        try (LoadedModel<RewardModel> model = LoadedModel.reward(files, settings.chatTemplate(),
+                settings.chatTemplateKwargs(), notes)) {
             RewardRun run = new RewardRun(model, data, settings, files.text());
             Optional<RewardQuality> quality = data.kind() == DataKind.PREFERENCES
                     ? Optional.of(run.pairs(labelled, results))

@@ -1,12 +1,12 @@
 package dev.hone.cli.command;
 
 import module java.base;
-import dev.hone.cli.Chat;
 import dev.hone.cli.LoadedModel;
 import dev.hone.cli.Results;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.head.Scorer;
 import dev.hone.text.DataException;
+import dev.hone.text.Message;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.Sample;
 import dev.hone.text.encode.EncodeOptions;
@@ -82,7 +82,7 @@ final class ScoreRun {
         boolean turns = !sample.messages().isEmpty();
         Map<String, Object> json = Results.row("row", number, "source", sample.origin().toString(),
                 turns ? "messages" : "text",
-                turns ? sample.messages().stream().map(Chat::json).toList() : sample.answers().getFirst().text(),
+                turns ? sample.messages().stream().map(Message::toMap).toList() : sample.answers().getFirst().text(),
                 "tokens",
                 IntStream.of(score.positions()).mapToObj(i -> tokenViews.get(i).text()).toList(), "token_ids",
                 IntStream.of(score.positions()).map(i -> row.encoded().ids()[i]).toArray(), "logprobs",

@@ -1,7 +1,6 @@
 package dev.hone.cli.quickstart;
 
 import module java.base;
-import dev.hone.cli.Chat;
 import dev.hone.cli.Results;
 import dev.hone.text.Message;
 import dev.hone.text.template.ChatTemplate;
@@ -103,7 +102,7 @@ final class QuickstartData {
     }
 
     private static List<Map<String, Object>> json(List<Message> turns) {
-        return turns.stream().map(Chat::json).toList();
+        return turns.stream().map(Message::toMap).toList();
     }
 
     private QuickstartTask task(boolean heldOut) {

@@ -40,14 +40,14 @@ final class MessageForm {
         return message;
     }
 
-    /** The text of all parts; empty if a part is not text, such as an image. */
+    /** The text of all parts, each on its own line; empty if a part is not text, such as an image. */
     static Optional<String> text(List<?> parts) {
-        StringBuilder text = new StringBuilder();
+        StringJoiner text = new StringJoiner("\n");
         for (Object part : parts) {
             if (!(part instanceof Map<?, ?> map) || !(map.get("text") instanceof String words)) {
                 return Optional.empty();
             }
-            text.append(words);
+            text.add(words);
         }
         return Optional.of(text.toString());
     }

@@ -49,8 +49,10 @@ public record TeacherPrompts(Map<IntBuffer, int[]> longer) {
                 .orElse(turns.size() - 1);
         Message asked = turns.get(last);
         turns.set(last, new Message(asked.role(), more.apply(asked.content()), asked.extras()));
-        List<?> tools = sample.prompt() instanceof Passage.Dialogue dialogue ? dialogue.tools() : List.of();
-        return new Sample(new Passage.Dialogue(turns, tools), List.of(), Map.of());
+        Passage prompt = sample.prompt() instanceof Passage.Dialogue dialogue
+                ? dialogue.with(turns)
+                : new Passage.Dialogue(turns);
+        return new Sample(prompt, List.of(), Map.of());
     }
 
     /** The row with the teacher's prompt and the same completion. */

@@ -118,7 +118,8 @@ trl.epsilon_high: {else: {epsilon_high: "{}"}}
 trl.num_iterations: {else: {num_iterations: "{}"}}
 trl.mask_truncated_completions: {else: {mask_truncated_completions: "{}"}}
 trl.scale_rewards: {true: {scale_rewards: group}, false: {scale_rewards: none}, else: {scale_rewards: "{}"}}
-trl.generation_kwargs trl.chat_template_kwargs: {else: "Write temperature, top_p, top_k and min_p as top-level keys."}
+trl.generation_kwargs: {else: "Write temperature, top_p, top_k and min_p as top-level keys."}
+trl.chat_template_kwargs: {else: "Write chat_template_kwargs as a top-level key."}
 trl.use_vllm trl.vllm_server_host trl.vllm_server_port trl.vllm_server_timeout trl.vllm_mode trl.log_completions: {else: {}}
 
 # -------- run --------
