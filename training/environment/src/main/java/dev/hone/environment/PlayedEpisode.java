@@ -182,8 +182,9 @@ final class PlayedEpisode {
             ReplyParts parts = decoder.read(reply);
             boolean cut = reply.stop() == StopReason.LENGTH;
             Message message = parts.toMessage(calls);
-            // half a call must not look like the episode's answer
-            turns.add(cut && parts.isMalformed() ? Message.assistant("").withReasoning(parts.reasoning()) : message);
+            // a broken call that gets no error must not look like the episode's answer
+            boolean hidden = parts.isMalformed() && (cut || calls == limits.calls());
+            turns.add(hidden ? Message.assistant("").withReasoning(parts.reasoning()) : message);
             all.add(message);
             if (parts.isMalformed()) { report(environment, parts.problem().orElseThrow()); }
             if (cut) { return EpisodeEnd.TOKENS; }

@@ -22,9 +22,9 @@ public record Reply(String text, String reasoning, List<ToolCall> calls, End end
         this(text, reasoning, calls, end, rollout, tokens, false);
     }
 
-    /** The reply as a turn of a conversation. Its calls have no ids. */
+    /** The reply as a turn of a conversation. Its calls have no ids, and a malformed reply has no text. */
     public Message toMessage() {
-        return Message.assistant(text).withReasoning(reasoning)
+        return Message.assistant(malformed ? "" : text).withReasoning(reasoning)
                 .withToolCalls(calls.stream().map(call -> call.withId("")).toList());
     }
 
