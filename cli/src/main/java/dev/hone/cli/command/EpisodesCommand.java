@@ -1,7 +1,6 @@
 package dev.hone.cli.command;
 
 import module java.base;
-import dev.hone.cli.Chat;
 import dev.hone.cli.Command;
 import dev.hone.cli.Results;
 import dev.hone.cli.Terminal;
@@ -26,6 +25,7 @@ import dev.hone.text.data.Passage;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Sample;
 import dev.hone.text.template.ChatTemplate;
+import dev.hone.text.template.TemplateVariables;
 import dev.hone.train.settings.ModelSettings;
 import dev.hone.train.settings.RolloutSettings;
 
@@ -41,6 +41,9 @@ public final class EpisodesCommand extends Command {
             @Setting(files = true, doc = "Chat template: a built-in name or a .jinja file; empty = the model's"
                     + " template.")
             String chatTemplate,
+            @Setting(doc = "Variables of the chat template, such as enable_thinking=false. A column with the same"
+                    + " name overrides them.")
+            Map<String, String> chatTemplateKwargs,
             @Setting(value = "4", min = 1, max = 100_000, doc = "Number of episodes per task. With more than one,"
                     + " temperature is 1 if it is not set.")
             int numReturnSequences,
@@ -67,7 +70,7 @@ public final class EpisodesCommand extends Command {
         List<Sample> rows = Dataset.read(settings.data(), ReadOptions.defaults().withKind(DataKind.PROMPTS)).samples();
         try (player;
                 TextGenerator generator = TextGenerator.open(call.get(ModelSettings.class),
-                        call.get(WeightSettings.class), settings.chatTemplate(),
+                        call.get(WeightSettings.class), settings.chatTemplate(), settings.chatTemplateKwargs(),
                         varied(call.get(TextGenerator.Settings.class), settings.numReturnSequences()),
                         settings.numReturnSequences(), List.of(),
                         terminal::note);
@@ -176,23 +179,25 @@ public final class EpisodesCommand extends Command {
 
     private static Task task(int index, Sample row, TextGenerator generator) {
         Passage.Dialogue prompt = (Passage.Dialogue) row.prompt();
-        return new Task(index, prompt.messages(), prompt.tools(), generator.prompts().encode(prompt), row.fields());
+        return new Task(index, prompt.messages(), prompt.tools(), generator.prompts().encode(prompt), row.fields(),
+                prompt.variables());
     }
 
     /** @param ends tokens that end a reply */
     private static Map<String, Object> row(Episode episode, Task task, EpisodePlayer player, Policy policy,
             Set<Integer> ends) {
         Map<String, Object> row = new LinkedHashMap<>();
+        if (!task.variables().isEmpty()) { row.put(TemplateVariables.NAME, task.variables()); }
         List<Message> messages = episode.conversation(task);
         List<?> tools = player.tools(task);
         if (!writesCalls(policy.template())) {
             row.put("messages",
                     withCallsAsText(messages, episode.replies(policy.tokenizer(), ends).iterator()).stream()
-                            .map(Chat::json)
+                            .map(Message::toMap)
                             .toList());
             return row;
         }
-        row.put("messages", messages.stream().map(Chat::json).toList());
+        row.put("messages", messages.stream().map(Message::toMap).toList());
         if (!tools.isEmpty()) { row.put("tools", tools); }
         return row;
     }
@@ -200,8 +205,7 @@ public final class EpisodesCommand extends Command {
     /** Whether a conversation can have calls apart from its text. */
     private static boolean writesCalls(ChatTemplate template) {
         String name = "probe_7f3a";
-        Message call = new Message(Role.ASSISTANT, "", Map.of("tool_calls", List.of(Map.of("id", "call00000", "type",
-                "function", "function", Map.of("name", name, "arguments", Map.of())))));
+        Message call = Message.assistant("").withToolCalls(List.of(new Message.Call(Message.Call.id(0), name, Map.of())));
         try {
             return template.render(List.of(Message.user("Question"), call), ChatTemplate.Options.WHOLE).text()
                     .contains(name);

@@ -36,6 +36,9 @@ public final class GateCommand extends StageCommand {
             @Setting(files = true, doc = "Chat template: a built-in name, a .jinja file, or none for plain"
                     + " text; empty = the model's template.")
             String chatTemplate,
+            @Setting(doc = "Variables of the chat template, such as enable_thinking=false. A column with the same"
+                    + " name overrides them.")
+            Map<String, String> chatTemplateKwargs,
             @Setting(value = "auto", doc = "Number type of the computation; auto = the fastest one for the"
                     + " device.")
             ComputeDType dtype,
@@ -75,7 +78,8 @@ public final class GateCommand extends StageCommand {
     @Override public void requireData(Config config) { pairs(config.get(Settings.class)); }
 
     private static ScoreSettings scoring(Settings gate) {
-        return ConfigReader.record(ScoreSettings.class, Map.of("data", gate.data(), "chat_template", gate.chatTemplate()))
+        return ConfigReader.record(ScoreSettings.class, Map.of("data", gate.data(), "chat_template", gate.chatTemplate(),
+                "chat_template_kwargs", gate.chatTemplateKwargs()))
                 .of(new ModelSettings(gate.rewardModel(), gate.dtype(), gate.device(), 0));
     }
 

@@ -1,7 +1,6 @@
 package dev.hone.cli.command;
 
 import module java.base;
-import dev.hone.cli.Chat;
 import dev.hone.cli.Command;
 import dev.hone.cli.ReplyStream;
 import dev.hone.cli.Results;
@@ -20,6 +19,7 @@ import dev.hone.reward.registry.RewardRules;
 import dev.hone.rollout.DrawKey;
 import dev.hone.rollout.GenerationListener;
 import dev.hone.rollout.PromptTokens;
+import dev.hone.rollout.ReplyDecoder;
 import dev.hone.rollout.Request;
 import dev.hone.rollout.Rollout;
 import dev.hone.rollout.RolloutEngine;
@@ -31,7 +31,6 @@ import dev.hone.text.data.Dataset;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Sample;
-import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.train.loop.Resources;
 import dev.hone.train.settings.ModelSettings;
 import dev.hone.train.settings.RewardSettings;
@@ -52,6 +51,9 @@ public final class GenerateCommand extends Command {
             @Setting(files = true, doc = "Chat template: a built-in name, a .jinja file, or none to continue"
                     + " plain text; empty = the model's template.")
             String chatTemplate,
+            @Setting(doc = "Variables of the chat template, such as enable_thinking=false. A column with the same"
+                    + " name overrides them.")
+            Map<String, String> chatTemplateKwargs,
             @Setting(doc = "System message before each prompt.")
             Optional<String> system,
             @Setting(value = "1", min = 1, max = 100_000, doc = "Number of completions per prompt.")
@@ -97,7 +99,7 @@ public final class GenerateCommand extends Command {
             if (prompt.messages().getFirst().role() == Role.SYSTEM) { return sample; }
             List<Message> turns = new ArrayList<>(prompt.messages());
             turns.addFirst(Message.system(system));
-            return sample.withPrompt(new Passage.Dialogue(turns, prompt.tools()));
+            return sample.withPrompt(prompt.with(turns));
         }
     }
 
@@ -128,7 +130,7 @@ public final class GenerateCommand extends Command {
     private static void generate(Call call, List<Sample> prompts, List<NamedReward> rewards, Terminal terminal) {
         Settings settings = call.get(Settings.class);
         try (TextGenerator generator = TextGenerator.open(call.get(ModelSettings.class), call.get(WeightSettings.class),
-                settings.chatTemplate(),
+                settings.chatTemplate(), settings.chatTemplateKwargs(),
                 call.get(TextGenerator.Settings.class), settings.numReturnSequences(), settings.choices(),
                 terminal::note)) {
             List<PromptTokens> tokens = PromptTokens.of(prompts.stream()
@@ -150,7 +152,7 @@ public final class GenerateCommand extends Command {
                             new CompletionWriter(prompts, samples, rows, terminal));
                 } else {
                     best(rewards, generator.engine().generate(tokens, generator.config()), prompts,
-                            generator.model().tokenizer(),
+                            generator.model().text().replies(),
                             new CompletionWriter(prompts, 1, rows, terminal));
                 }
                 results.complete();
@@ -160,11 +162,10 @@ public final class GenerateCommand extends Command {
 
     /** Writes the completion with the highest reward for each prompt (best of n). */
     private static void best(List<NamedReward> rewards, List<Rollout> all, List<Sample> prompts,
-            Tokenizer tokenizer, CompletionWriter writer) {
+            ReplyDecoder replies, CompletionWriter writer) {
         RewardScores scores = Rewards.of(rewards.toArray(NamedReward[]::new)).score(all.stream().map(rollout -> {
             Sample prompt = prompts.get(rollout.prompt());
-            return RewardInput.of(prompt.prompt().messages(), rollout, prompt.facts())
-                    .after(tokenizer.decode(rollout.promptIds()));
+            return RewardInput.of(prompt.prompt(), rollout, prompt.facts(), replies);
         }).toList());
         if (!scores.unusable().isEmpty()) { writer.terminal.note("unusable rewards: " + scores.unusable()); }
         List<Score> totals = scores.totals();
@@ -232,7 +233,7 @@ public final class GenerateCommand extends Command {
             List<Message> turns = asked.prompt().messages();
             Map<String, Object> row = new TreeMap<>(asked.fields());
             row.putAll(Results.row("row", rollout.prompt(), "sample", rollout.sample(), "prompt",
-                    turns.size() == 1 ? turns.getFirst().content() : turns.stream().map(Chat::json).toList(),
+                    turns.size() == 1 ? turns.getFirst().content() : turns.stream().map(Message::toMap).toList(),
                     "completion", rollout.text().orElse(""), "stop", rollout.stop().name().toLowerCase(Locale.ROOT),
                     "token_count", rollout.completionIds().length, "token_ids", rollout.completionIds(), "logprobs",
                     rollout.logProbs(), "policy_logprobs", rollout.policyLogProbs()));

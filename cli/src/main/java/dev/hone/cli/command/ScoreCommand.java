@@ -69,7 +69,7 @@ public final class ScoreCommand extends Command {
         Dataset dataset = Dataset.read(settings.data(), settings.readOptions());
         try (Results results = new Results(settings.out(), terminal::result);
                 LoadedModel<Decoder> model = LoadedModel.open(files, call.get(WeightSettings.class),
-                        settings.chatTemplate(), terminal::note)) {
+                        settings.chatTemplate(), settings.chatTemplateKwargs(), terminal::note)) {
             ScoreRun run = new ScoreRun(model, dataset, settings);
             run.into(results);
             results.complete();

@@ -3,6 +3,7 @@ package dev.hone.cli.command;
 import module java.base;
 import dev.hone.cli.LoadedModel;
 import dev.hone.config.Checks;
+import dev.hone.config.ConfigReader;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.text.data.Columns;
@@ -10,8 +11,6 @@ import dev.hone.text.data.Dataset;
 import dev.hone.text.data.DialogueFormat;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.encode.LossMode;
-import dev.hone.text.encode.Packing;
-import dev.hone.text.encode.Truncation;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.ModelSettings;
@@ -45,6 +44,9 @@ record ScoreSettings(
         @Setting(files = true, doc = "Chat template: a built-in name, a .jinja file, or none for plain text;"
                 + " empty = the model's template.")
         String chatTemplate,
+        @Setting(doc = "Variables of the chat template, such as enable_thinking=false. A column with the same"
+                + " name overrides them.")
+        Map<String, String> chatTemplateKwargs,
         @Setting(value = "0", min = 0, doc = "Maximum length of a row in tokens; 0 = the model's maximum."
                 + " Longer rows are truncated at the end, and the output marks them.")
         int maxLength,
@@ -72,9 +74,10 @@ record ScoreSettings(
 
     /** The same columns for labelled data. */
     DataSettings asData() {
-        return new DataSettings(data, List.of(), 0, datasetTextField, messagesField, promptField, completionField, 0,
-                dialogueFormat, skipBadRows, chatTemplate, "", Math.max(2, maxLength), Truncation.KEEP_START,
-                Optional.empty(), Optional.empty(), false, Packing.BFD, false, List.of(), 0);
+        return ConfigReader.record(DataSettings.class, Map.of("data", data, "dataset_text_field", datasetTextField,
+                "messages_field", messagesField, "prompt_field", promptField, "completion_field", completionField,
+                "dialogue_format", dialogueFormat.name().toLowerCase(Locale.ROOT), "skip_bad_rows", skipBadRows,
+                "chat_template", chatTemplate, "max_length", Math.max(2, maxLength)));
     }
 
     /** Markers inside texts are detected only if the model has a template to render the turns. */
@@ -86,7 +89,7 @@ record ScoreSettings(
         return dialogueFormat != DialogueFormat.AUTO || template
                 ? this
                 : new ScoreSettings(data, out, score, datasetTextField, messagesField, promptField, completionField,
-                        DialogueFormat.NONE, skipBadRows, chatTemplate, maxLength, microbatchTokens);
+                        DialogueFormat.NONE, skipBadRows, chatTemplate, chatTemplateKwargs, maxLength, microbatchTokens);
     }
 
     /** A reward model reads complete rows, so the choice of tokens does not apply. */

@@ -32,9 +32,10 @@ import dev.hone.text.data.Label;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
 import dev.hone.text.encode.EncodeOptions;
-import dev.hone.text.encode.ExampleEncoder;
 import dev.hone.text.encode.Example;
+import dev.hone.text.encode.ExampleEncoder;
 import dev.hone.text.template.ChatTemplate;
+import dev.hone.text.template.TemplateVariables;
 import dev.hone.text.tokenizer.Tokenizer;
 
 /**
@@ -75,7 +76,8 @@ public final class ModelReward implements BatchReward, AutoCloseable {
         HubConfig config = HubConfig.read(settings.path());
         Path text = AdapterFolder.text(settings.path());
         Tokenizer tokenizer = Tokenizer.load(text);
-        Optional<ChatTemplate> template = ChatTemplate.of(text, tokenizer.vocabulary(), settings.chatTemplate());
+        Optional<ChatTemplate> template = TemplateVariables.apply(settings.chatTemplateKwargs(),
+                ChatTemplate.of(text, tokenizer.vocabulary(), settings.chatTemplate()));
         Decoder.requireFits(tokenizer.vocabulary(), config);
         RewardModel model = weights.get();
         try {
@@ -182,7 +184,7 @@ public final class ModelReward implements BatchReward, AutoCloseable {
         }
         Message answer = Message.assistant(input.answer()).withToolCalls(input.parts().toMessage(0).toolCalls());
         return input.messages().isEmpty()
-                ? Sample.labelled(new Passage.Plain(input.prompt()), new Passage.Plain(input.completion()), Label.SCORE,
+                ? Sample.labelled(new Passage.Plain(input.prompt()), new Passage.Plain(input.answer()), Label.SCORE,
                         0)
                 : Sample.labelled(new Passage.Dialogue(input.messages()), new Passage.Dialogue(List.of(answer)),
                         Label.SCORE, 0);
@@ -265,6 +267,8 @@ public final class ModelReward implements BatchReward, AutoCloseable {
             @Setting(files = true, doc = "Chat template: a built-in name, a .jinja file, or none for plain"
                     + " text; empty = the model's template.")
             String chatTemplate,
+            @Setting(doc = "Variables of the chat template, such as enable_thinking=false.")
+            Map<String, String> chatTemplateKwargs,
             @Setting(value = "0", min = 0, doc = "Maximum length of a row in tokens; the prompts of longer rows"
                     + " are truncated at their start. 0 = the model's maximum.")
             int maxLength,

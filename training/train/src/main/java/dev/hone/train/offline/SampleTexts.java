@@ -77,7 +77,7 @@ public final class SampleTexts {
         if (before.isEmpty()) { return; }
         String last = before.getLast().content();
         if (template.isPresent()) {
-            ChatTemplate.Options options = new ChatTemplate.Options(true, false, prompt.tools(), Map.of());
+            ChatTemplate.Options options = new ChatTemplate.Options(true, false, prompt.tools(), prompt.variables());
             add(last, tokenizer.encode(template.get().render(before, options).text()));
         } else {
             text(last);
