@@ -8,6 +8,8 @@ import dev.hone.config.Config;
 import dev.hone.eval.Evaluation;
 import dev.hone.eval.EvaluationSettings;
 import dev.hone.eval.judge.JudgeSettings;
+import dev.hone.text.data.file.DataFolder;
+import dev.hone.train.data.PromptText;
 import dev.hone.train.run.TrainingJob;
 import dev.hone.train.settings.ComparisonSettings;
 import dev.hone.train.settings.DataSettings;
@@ -22,6 +24,12 @@ public final class EvaluateCommand extends StageCommand {
     }
 
     @Override public void require(Config config) { evaluation(config); }
+
+    @Override public void requireData(Config config) {
+        DataSettings data = config.get(DataSettings.class);
+        PromptText.require(data);
+        PromptText.load(config.get(ModelSettings.class).model(), data.with(DataFolder.forEvaluation(data.inputs())));
+    }
 
     @Override public int run(Call call, Terminal terminal) {
         LoadedModel.requireFolder(call.get(ModelSettings.class).model());
