@@ -1,6 +1,7 @@
 package dev.hone.langchain4j;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
 import dev.hone.environment.Environment;
@@ -106,6 +107,55 @@ class ToolAnnotationsTest {
             assertThat(shop.call(new ToolCall("sell", SALE)).text()).isEqualTo("2");
             assertThat(shop.reward()).contains(Score.of(true));
             requireSale(tool(shop, "sell"), "Sells goods.");
+        }
+    }
+
+    @Test
+    void langChain4jFillsDefaultsFieldsAndIdsAndAwaitsFutures() throws Exception {
+        try (Environment post = open("Post", """
+                package shop;
+                import dev.langchain4j.agent.tool.*;
+                import java.util.concurrent.CompletableFuture;
+                public class Post {
+                    static class Address { private String town; private int code; }
+                    @Tool public CompletableFuture<String> send(Address to, @P(defaultValue = "2") int copies,
+                            @P(defaultValue = "air") String way, @P(required = false) boolean urgent,
+                            @ToolMemoryId java.util.UUID chat) {
+                        return CompletableFuture.supplyAsync(() -> {
+                            if (to.code < 0) { throw new IllegalArgumentException("no such code"); }
+                            return copies + " to " + to.town + " by " + way + ", " + urgent + ", " + chat.version();
+                        });
+                    }
+                    @Tool public Address echo(Address to) { return to; }
+                }
+                """)) {
+            Map<String, Object> to = Map.of("to", Map.of("town", "Ulm", "code", 7));
+            assertThat(tool(post, "send").parameters()).containsEntry("required", List.of("to"));
+            assertThat(post.call(new ToolCall("send", to)).text()).isEqualTo("2 to Ulm by air, false, 0");
+            assertThat(JSON.readTree(post.call(new ToolCall("echo", to)).text())).isEqualTo(JSON.valueToTree(to.get("to")));
+            assertThatThrownBy(() -> post.call(new ToolCall("send", Map.of("to", Map.of("code", -1)))))
+                    .hasMessage("no such code");
+        }
+    }
+
+    @Test
+    void springAiFindsToolsOnInterfacesAndHasOptionalParts() throws Exception {
+        try (Environment search = open("Search", """
+                package shop;
+                import com.fasterxml.jackson.annotation.JsonProperty;
+                import org.jspecify.annotations.Nullable;
+                import org.springframework.ai.tool.annotation.*;
+                record Query(String words, @ToolParam(required = false) int page, @Nullable String site,
+                        @JsonProperty(required = false) String language) {}
+                interface Finder { @Tool(description = "Finds") String find(Query query, @Nullable String order); }
+                public class Search implements Finder {
+                    public String find(Query query, String order) { return query + " " + order; }
+                }
+                """)) {
+            assertThat(JSON.<JsonNode>valueToTree(tool(search, "find").parameters()).findValues("required"))
+                    .map(JsonNode::toString).containsExactlyInAnyOrder("[\"query\"]", "[\"words\"]");
+            assertThat(search.call(new ToolCall("find", Map.of("query", Map.of("words", "nuts")))).text())
+                    .isEqualTo("Query[words=nuts, page=0, site=null, language=null] null");
         }
     }
 }
