@@ -2,6 +2,7 @@ package dev.hone.train.distillation;
 
 import module java.base;
 import dev.hone.config.Checks;
+import dev.hone.config.io.RowList;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubConfig;
 import dev.hone.model.ModelException;
@@ -188,7 +189,7 @@ public final class DistillationRecipe extends OfflineRecipe<Decoder> {
     @Override public Training prepare(Run run, Decoder student) {
         TrainingRows rows = rows(examples -> prompts.isEmpty()
                 ? examples
-                : examples.stream().map(AnswerWriter::lastReply).toList());
+                : RowList.map(examples, AnswerWriter::lastReply));
         served.ifPresent(run::own);
         boolean inAdvance = served.isPresent() || named.teacherTopK() > 0; // its probabilities are columns of the rows
         Optional<FollowingCopy> moving = inAdvance || named.teacherUpdateRate() == 0
