@@ -127,7 +127,13 @@ public final class Query {
 
         private ResultSet open() throws SQLException {
             Connection connection = connections.open();
-            if (ownsConnection) { resources.push(connection); }
+            if (ownsConnection) {
+                resources.push(connection);
+                if (connection.getAutoCommit()) { // PostgreSQL fetches in parts only inside a transaction
+                    connection.setAutoCommit(false);
+                    resources.push(() -> connection.setAutoCommit(true));
+                }
+            }
             PreparedStatement statement = connection.prepareStatement(sql);
             resources.push(statement); // also closes its rows
             statement.setFetchSize(FETCHED);

@@ -18,6 +18,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -105,6 +106,16 @@ class ProgramDataTest {
             assertThat(steps(1, Hone.ppo(MODEL), folder).maxCompletionLength(4).prompts(orders, Order::question)
                     .environment(Desk::new).run().metric("reward")).isEqualTo(7);
         }
+    }
+
+    @Test
+    void aConnectionOfADataSourceIsClosedEvenIfNotAllRowsAreRead() throws SQLException {
+        Connection database = database();
+        DataSource source = (DataSource) java.lang.reflect.Proxy.newProxyInstance(getClass().getClassLoader(),
+                new Class<?>[]{DataSource.class}, (proxy, method, arguments) -> database);
+        Stream<String> items = Query.of(source, "select item from orders order by id").map(row -> row.getString(1));
+        assertThat(items.limit(2).toList()).containsExactly("item 0", "item 1");
+        assertThat(database.isClosed()).isTrue();
     }
 
     @Test

@@ -90,7 +90,8 @@ class TrainingTest {
             Path out = Files.createTempDirectory("host");
             Trained sft = steps(-1, Hone.sft(MODEL), out.resolve("sft")).data(Tiny.demonstrations(8)).threads(2).run();
             Trained grpo = steps(1, Hone.grpo(sft), out.resolve("grpo")).prompts(Tiny.orders(2), Order::question)
-                    .maxCompletionLength(4).environment(ProgramDataTest.Desk::new).reward((order, reply) -> 1).run();
+                    .maxCompletionLength(4).environment(ProgramDataTest.Desk::new)
+                    .reward((order, reply) -> reply.raw().hashCode() % 100).run();
             Hone.evaluate(grpo).questions(Tiny.demonstrations(2).toList()).maxCompletionLength(4).run();
             try (LocalModel model = Hone.open(grpo)) { model.answer("Hi"); }
             List<Thread> added = Thread.getAllStackTraces().keySet().stream().filter(thread -> !before.contains(thread)

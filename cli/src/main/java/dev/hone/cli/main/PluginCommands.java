@@ -27,6 +27,8 @@ final class PluginCommands {
                 all.add(command);
             } catch (IllegalArgumentException invalid) {
                 throw Plugins.refuse(plugin, "has invalid settings: " + invalid.getMessage() + ".");
+            } catch (LinkageError missing) {
+                throw Plugins.refuse(plugin, "cannot be loaded: " + missing + ". Add the missing jar to HONE_CLASSPATH.");
             }
         }
         return new Commands(all);

@@ -3,6 +3,7 @@ package dev.hone.train.run;
 import module java.base;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
+import dev.hone.config.io.Log;
 import dev.hone.environment.EnvironmentFactory;
 import dev.hone.environment.EpisodeLimits;
 import dev.hone.environment.EpisodePlayer;
@@ -18,7 +19,8 @@ import dev.hone.train.settings.ModelSettings;
 import dev.hone.train.settings.RolloutSettings;
 
 /**
- * Trains a model from Java. The method follows from the data and settings, as with {@code hone train}.
+ * Trains a model with settings by key. The method follows from the data and settings, as with {@code hone train}. The
+ * class {@code dev.hone.Hone} has a typed builder for each method.
  *
  * <pre>{@code
  * Hone.train("models/base", "questions.jsonl", "runs/brief")
@@ -69,7 +71,7 @@ public record Hone(Map<String, Object> settings, List<NamedReward> rewards, List
      * @param model a model or adapter folder, a GGUF file, or a name on the hub
      */
     public static LocalModel open(String model) {
-        ModelSettings files = Models.names(System.err::println)
+        ModelSettings files = Models.names(Log::message)
                 .resolve(ConfigReader.of(List.of(ModelSettings.class)).bind(Map.of("model", model), ""))
                 .get(ModelSettings.class);
         return LocalModel.open(files.model(), () -> Models.decoder(files.model(), files.computed(), files.place()), "",
