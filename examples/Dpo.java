@@ -1,54 +1,27 @@
-import module java.base;
-import dev.hone.train.report.BeforeAfter;
-import dev.hone.train.settings.JobSettings;
-import dev.hone.train.run.Recipes;
-import dev.hone.train.settings.Methods;
-import dev.hone.train.run.RunSummary;
-import dev.hone.train.run.TrainingJob;
+import dev.hone.Hone;
+import dev.hone.Preference;
+import dev.hone.Trained;
 
 /**
- * Direct preference optimisation from Java. The model learns to prefer the better answer of each pair and stays close
- * to its reference model. The keys are the same as for {@code hone dpo}. Replace dpo by {@code simpo}, {@code orpo} or
- * {@code kto} to use that method and its keys.
+ * Direct preference optimisation on the program's own records: the model learns to prefer the capital of a country to
+ * another city. docs/java.md says how to run it.
  *
- * <p>Leaves out: a useful model, an evaluation, and the fine-tuning that usually comes first ({@code hone sft}). The
- * test model is untrained, and the DPO loss only separates the two answers of a pair. {@code rpo_alpha} therefore also
- * trains it on the better answers.
- *
- * <p>Run it (with JDK 25; ./hone doctor builds the classes):
- *
- * <pre>
- * ./hone doctor
- * java --add-modules jdk.incubator.vector --enable-native-access=ALL-UNNAMED -cp "$(cat cli/target/classpath)" \
- *     examples/Dpo.java testkit/src/main/resources/golden/runs/init examples/capital-pairs.jsonl runs/dpo
- * </pre>
- *
- * Last lines:
- *
- * <pre>
- * FINISHED after 200 steps, rewards/margins 6.09
- * What is the capital of France? → Paris, before: )))))))))))))))))))))))))))))))))))))))))))))))))
- * </pre>
+ * <p>Leaves out: the fine-tuning that usually comes first. The test model is untrained, and the DPO loss only separates
+ * the two answers of a pair. rpoAlpha therefore also trains it on the better answers.
  */
-public final class Dpo {
-    private Dpo() {}
+void main() {
+    List<Country> countries = List.of(new Country("France", "Paris", "Lyon"), new Country("Italy", "Rome", "Milan"),
+            new Country("Peru", "Lima", "Cusco"), new Country("Norway", "Oslo", "Bergen"));
 
-    public static void main(String[] args) {
-        if (args.length != 3) {
-            System.err.println("found " + args.length + " words, expected three: a model folder, a file of pairs, and"
-                    + " a folder for the run");
-            System.exit(2);
-        }
-        JobSettings settings = Methods.settings("dpo", Map.of("model", args[0], "data", List.of(args[1]), "out",
-                args[2], "chat_template", "chatml", "num_train_epochs", 100, "learning_rate", 5e-3,
-                "rpo_alpha", 1, "lr_scheduler_type", "cosine"));
-        RunSummary summary = Recipes.job(settings, TrainingJob.RunContext.program()).run();
-        System.out.printf("%s after %d steps, rewards/margins %.2f%n", summary.end(), summary.steps(),
-                summary.metrics().get("rewards/margins"));
-        for (BeforeAfter sample : summary.samples()) {
-            System.out.println(
-                    sample.prompt() + " → " + sample.after() + ", before: " + sample.before().replace('\n', ' '));
-        }
-        System.out.println("model in " + summary.model() + ", page about the run in " + summary.report());
-    }
+    Trained run = Hone.dpo("testkit/src/main/resources/golden/runs/init").chatTemplate("chatml")
+            .data(countries.stream().map(country -> Preference.of(country.question(), country.capital, country.city)))
+            .epochs(150).learningRate(5e-3).rpoAlpha(1)
+            .out(Path.of("runs/dpo")).overwrite(true).run();
+
+    IO.println("margin %.2f".formatted(run.metric("rewards/margins")));
+    run.samples().forEach(sample -> IO.println(sample.prompt() + " → " + sample.after()));
+}
+
+record Country(String name, String capital, String city) {
+    String question() { return "What is the capital of " + name + "?"; }
 }

@@ -1,68 +1,16 @@
-import module java.base;
-import dev.hone.model.hub.Models;
-import dev.hone.model.backbone.Decoder;
-import dev.hone.rollout.GenerationConfig;
-import dev.hone.rollout.GenerationDefaults;
-import dev.hone.rollout.PromptTokens;
-import dev.hone.rollout.Rollout;
-import dev.hone.rollout.RolloutEngine;
-import dev.hone.tensor.ComputeDType;
-import dev.hone.tensor.Device;
-import dev.hone.text.template.ChatTemplate;
-import dev.hone.text.tokenizer.Tokenizer;
-import dev.hone.text.Message;
-import dev.hone.text.tokenizer.StreamDecoder;
+import dev.hone.Hone;
+import dev.hone.rollout.chat.ChatRequest;
+import dev.hone.rollout.chat.LocalModel;
 
 /**
- * Asks a model one question and streams the answer. It shows tokenizer, chat template, weights and generation in a
- * dozen lines.
+ * Asks the model of Sft.java two questions, and streams the second answer. docs/java.md says how to run it.
  *
- * <p>Leaves out: further turns (keep the messages and render them again), stop strings (give the engine a function from
- * tokens to text), and batches (give the engine a longer list). {@code hone chat} and {@code hone generate} have all
- * three.
- *
- * <p>Run it with the model that Sft.java makes (with JDK 25; ./hone doctor builds the classes):
- *
- * <pre>
- * ./hone doctor
- * java --add-modules jdk.incubator.vector --enable-native-access=ALL-UNNAMED -cp "$(cat cli/target/classpath)" \
- *     examples/FirstChat.java runs/capitals/model 'What is the capital of Peru?'
- * </pre>
- *
- * Last lines:
- *
- * <pre>
- * Lima
- * (5 tokens, ended by END_TOKEN)
- * </pre>
+ * <p>Leaves out: further turns, tools and JSON answers. A ChatRequest has all three.
  */
-public final class FirstChat {
-    private static final int LONGEST_REPLY = 256;
-
-    private FirstChat() {}
-
-    public static void main(String[] args) {
-        if (args.length != 2) {
-            System.err.println("found " + args.length + " words, expected two: a model folder and a question");
-            System.exit(2);
-        }
-        Path folder = Path.of(args[0]);
-        Message question = Message.user(args[1]);
-        Tokenizer tokenizer = Tokenizer.load(folder);
-        String prompt = ChatTemplate.ofModelFolder(folder)
-                .map(template -> template.render(List.of(question), ChatTemplate.Options.PROMPT).text())
-                .orElse(question.content());
-        GenerationDefaults defaults = GenerationDefaults.read(folder);
-        GenerationConfig generation = new GenerationConfig(LONGEST_REPLY, 1, defaults.sampling(), defaults.stop());
-        try (Decoder model = Models.decoder(folder, ComputeDType.AUTO.on(Device.best()), Device.best())) {
-            StreamDecoder words = new StreamDecoder(tokenizer);
-            Rollout reply = new RolloutEngine(model).generate(
-                    List.of(new PromptTokens(0, tokenizer.encode(prompt))), generation, (number, sample, token) -> {
-                        System.out.print(words.next(token));
-                        System.out.flush();
-                    }).getFirst();
-            System.out.println(words.flush());
-            System.out.println("(" + reply.completionIds().length + " tokens, ended by " + reply.stop() + ")");
-        }
+void main() {
+    try (LocalModel model = Hone.open("runs/capitals/model")) {
+        IO.println(model.answer("What is the capital of France?"));
+        model.stream(ChatRequest.of("What is the capital of Peru?"), IO::print);
+        IO.println();
     }
 }

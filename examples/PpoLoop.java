@@ -27,32 +27,18 @@ import dev.hone.train.optim.Optimizer;
 
 /**
  * Proximal policy optimisation (arXiv 1707.06347), written out: rollout, reward, generalised advantages, clipped
- * surrogate, backward pass, optimizer step. {@code hone ppo} does the same with a trainer, jobs and settings.
+ * surrogate, backward pass, optimizer step. Hone.ppo does the same with a trainer. docs/java.md says how to run it.
  *
  * <p>Leaves out: the KL penalty (subtract kl_coef·(log π − log π_ref) from the reward of each token), mini-batches,
  * checkpoints and metrics. The reward is the share of vowels, which even a model with 25,000 parameters can raise.
- *
- * <p>Run it (with JDK 25; ./hone doctor builds the classes):
- *
- * <pre>
- * ./hone doctor
- * java --add-modules jdk.incubator.vector --enable-native-access=ALL-UNNAMED -cp "$(cat cli/target/classpath)" \
- *     examples/PpoLoop.java testkit/src/main/resources/golden/runs/init
- * </pre>
- *
- * Last lines:
- *
- * <pre>
- * step 20: reward 0.709
- * </pre>
  */
 public final class PpoLoop {
     private static final double CLIP = 0.2;
 
     private PpoLoop() {}
 
-    public static void main(String[] args) {
-        Path folder = Path.of(args.length > 0 ? args[0] : "testkit/src/main/resources/golden/runs/init");
+    public static void main() {
+        Path folder = Path.of("testkit/src/main/resources/golden/runs/init");
         Tokenizer tokenizer = Tokenizer.load(folder);
         List<PromptTokens> prompts = PromptTokens
                 .of(List.of(tokenizer.encode("A word: "), tokenizer.encode("A song: ")));

@@ -1,18 +1,25 @@
 import module java.base;
+import dev.hone.Demonstration;
+import dev.hone.Hone;
+import dev.hone.Trained;
 import dev.hone.environment.Arg;
 import dev.hone.environment.Reward;
 import dev.hone.environment.Tool;
 import dev.hone.model.HubConfig;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.hub.ModelFolder;
+import dev.hone.tensor.ComputeDType;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
+import dev.hone.text.Message;
+import dev.hone.text.Role;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.tokenizer.BpeSettings;
 import dev.hone.text.tokenizer.BpeTokenizer;
 import dev.hone.text.tokenizer.BpeTrainer;
+import dev.hone.train.optim.OptimizerKind;
+import dev.hone.train.optim.Schedule;
 import dev.hone.train.report.RunHistory;
-import dev.hone.train.run.Hone;
 
 /**
  * A model learns to use tools. "Where does the pet of the friend of Ada live?" needs three calls: the friend of Ada, the
@@ -27,22 +34,8 @@ import dev.hone.train.run.Hone;
  * answer.
  * </ol>
  *
- * <p>With a real model you need only the class {@code Village} and the last call of {@code Hone.train}.
- *
- * <p>Run it (with JDK 25; ./hone doctor builds the classes):
- *
- * <pre>
- * ./hone doctor
- * java --add-modules jdk.incubator.vector --enable-native-access=ALL-UNNAMED -cp "$(cat cli/target/classpath)" \
- *     examples/ToolUse.java runs/tools
- * </pre>
- *
- * Last lines (2 minutes on 2 cores):
- *
- * <pre>
- * right answers to unseen tasks: 3 % before, 85 % after
- * model in runs/tools/learned/model, episodes in runs/tools/learned/report.html
- * </pre>
+ * <p>With a real model you need only the class {@code Village} and the call of {@code Hone.grpo}. docs/java.md says how
+ * to run it.
  */
 public final class ToolUse {
     private static final List<String> PEOPLE = List.of("Ada", "Ben", "Cleo", "Dan", "Eve", "Finn", "Gus", "Hana", "Ida",
@@ -83,43 +76,42 @@ public final class ToolUse {
         public boolean right(String reply) { return reply.equals(row.get("home")); }
     }
 
-    public static void main(String[] args) throws IOException {
-        if (args.length < 1 || args.length > 2) {
-            System.err.println(
-                    "found " + args.length + " words, expected a folder for the runs and, if you like, a seed");
-            System.exit(2);
-        }
-        Path out = Path.of(args[0]);
-        Path learned = learn(out, args.length == 2 ? Long.parseLong(args[1]) : 1, 250, 60, 300);
-        double[] right = RunHistory.read(out.resolve("learned/metrics.jsonl")).curve("eval_reward").ys();
-        System.out.printf("right answers to unseen tasks: %.0f %% before, %.0f %% after%n", 100 * right[0],
-                100 * right[right.length - 1]);
-        System.out.println("model in " + learned + ", episodes in " + out.resolve("learned/report.html"));
+    public static void main() {
+        Trained learned = learn(Path.of("runs/tools"), 1, 250, 60, 300);
+        double[] right = RunHistory.read(learned.folder().resolve("metrics.jsonl")).curve("eval_reward").ys();
+        IO.println("right answers to unseen tasks: %.0f %% before, %.0f %% after".formatted(100 * right[0],
+                100 * right[right.length - 1]));
+        IO.println("model in " + learned.model() + ", episodes in " + learned.report());
     }
 
     /** @param unseen number of held-out tasks */
-    static Path learn(Path out, long seed, int demonstrationSteps, int steps, int unseen) throws IOException {
-        Path caller = prepare(out, seed, demonstrationSteps, unseen);
-        return Hone.train(caller.toString(), out.resolve("tasks.jsonl").toString(), out.resolve("learned").toString())
-                .environment(Village.class).with("eval_data", out.resolve("unseen.jsonl").toString())
-                .with("eval_steps", 20).with("eval_on_start", true).with("learning_rate", 2e-3).with("max_steps", steps)
-                .with("per_device_train_batch_size", 128).with("max_completion_length", 120).with("max_tool_calls", 5)
-                .with("seed", seed).with("dtype", "fp32").with("threads", 1).with("samples", 0).run().model();
+    static Trained learn(Path out, long seed, int demonstrationSteps, int steps, int unseen) {
+        Start start = prepare(out, seed, demonstrationSteps, unseen);
+        return Hone.grpo(start.caller()).prompts(start.tasks(), task -> task.get("prompt")).evalPrompts(start.unseen())
+                .environment(task -> new Village(facts(task))).maxToolCalls(5).maxCompletionLength(120)
+                .maxSteps(steps).batchSize(128).learningRate(2e-3).evalSteps(20).seed(seed)
+                .dtype(ComputeDType.FP32).threads(1).samples(0).out(out.resolve("learned")).overwrite(true).run();
     }
 
-    /** Writes the tasks, and makes a model that calls tools mostly at random. */
-    static Path prepare(Path out, long seed, int demonstrationSteps, int unseen) throws IOException {
+    /** A model that calls tools mostly at random, and its tasks. */
+    record Start(Trained caller, List<Map<String, String>> tasks, List<Map<String, String>> unseen) {}
+
+    static Start prepare(Path out, long seed, int demonstrationSteps, int unseen) {
         Random random = new Random(seed);
         List<String> texts = new ArrayList<>();
-        Path plays = write(out.resolve("plays.jsonl"), 4000, () -> play(random, texts));
-        write(out.resolve("tasks.jsonl"), 3000, () -> json(task(PEOPLE.subList(0, KNOWN), random)));
-        write(out.resolve("unseen.jsonl"), unseen, () -> json(task(PEOPLE.subList(KNOWN, PEOPLE.size()), random)));
-        return Hone.train(newModel(out.resolve("start"), texts, seed).toString(), plays.toString(),
-                out.resolve("shown").toString()).with("optim", "muon").with("learning_rate", 2e-2)
-                .with("adam_beta2", 0.98).with("lr_scheduler_type", "cosine").with("max_steps", demonstrationSteps)
-                .with("per_device_train_batch_size", 32).with("dtype", "fp32").with("threads", 1).with("samples", 0)
-                .run()
-                .model();
+        List<Demonstration> plays = Stream.generate(() -> play(random, texts)).limit(4000).toList();
+        Trained caller = Hone.sft(newModel(out.resolve("start"), texts, seed)).data(plays)
+                .optim(OptimizerKind.MUON).learningRate(2e-2).adamBeta2(0.98).lrSchedulerType(Schedule.Kind.COSINE)
+                .maxSteps(demonstrationSteps).batchSize(32)
+                .dtype(ComputeDType.FP32).threads(1).samples(0).out(out.resolve("shown")).overwrite(true).run();
+        return new Start(caller, Stream.generate(() -> task(PEOPLE.subList(0, KNOWN), random)).limit(3000).toList(),
+                Stream.generate(() -> task(PEOPLE.subList(KNOWN, PEOPLE.size()), random)).limit(unseen).toList());
+    }
+
+    private static Map<String, String> facts(Map<String, String> task) {
+        Map<String, String> facts = new HashMap<>(task);
+        facts.remove("prompt");
+        return facts;
     }
 
     /** A task with new facts. */
@@ -135,13 +127,13 @@ public final class ToolUse {
     }
 
     /** A conversation with one to four calls. The first one fits the question more often than by chance. */
-    private static String play(Random random, List<String> texts) {
+    private static Demonstration play(Random random, List<String> texts) {
         Map<String, String> row = task(PEOPLE, random);
         Village village = new Village(row);
         Map<String, UnaryOperator<String>> tools = new TreeMap<>(Map.of("friend", village::friend, "pet", village::pet,
                 "home", village::home));
         String question = row.get("prompt");
-        List<String> turns = new ArrayList<>(List.of(turn("user", question)));
+        List<Message> turns = new ArrayList<>(List.of(Message.user(question)));
         String name = row.get("person");
         texts.addAll(List.of(question, row.get("friend"), row.get("pet"), row.get("home")));
         for (int calls = 1 + random.nextInt(4); calls > 0; calls--) {
@@ -152,27 +144,13 @@ public final class ToolUse {
             String call = "<code>" + tool + "(of=\"" + name + "\")</code>"; // one of the forms that Hone reads
             name = tools.get(tool).apply(name);
             texts.add(call);
-            turns.addAll(List.of(turn("assistant", call), turn("tool", name)));
+            turns.addAll(List.of(Message.assistant(call), new Message(Role.TOOL, name)));
         }
-        turns.add(turn("assistant", name));
-        return "{\"messages\": [" + String.join(", ", turns) + "]}";
-    }
-
-    private static String turn(String role, String content) {
-        return "{\"role\": \"" + role + "\", \"content\": \"" + content.replace("\"", "\\\"") + "\"}";
-    }
-
-    private static String json(Map<String, String> row) {
-        return row.entrySet().stream().map(each -> "\"" + each.getKey() + "\": \"" + each.getValue() + "\"")
-                .collect(Collectors.joining(", ", "{", "}"));
+        turns.add(Message.assistant(name));
+        return new Demonstration(turns);
     }
 
     private static <T> T any(List<T> all, Random random) { return all.get(random.nextInt(all.size())); }
-
-    private static Path write(Path file, int rows, Supplier<String> row) throws IOException {
-        Files.createDirectories(file.getParent());
-        return Files.write(file, Stream.generate(row).limit(rows).toList());
-    }
 
     /** A tokenizer for these texts, and a model with random weights. */
     private static Path newModel(Path folder, List<String> texts, long seed) {

@@ -1,44 +1,35 @@
-import module java.base;
-import dev.hone.reward.Score;
-import dev.hone.train.run.Hone;
-import dev.hone.train.run.RunSummary;
+import dev.hone.Demonstration;
+import dev.hone.Hone;
+import dev.hone.Trained;
+import dev.hone.eval.Evaluation;
 
 /**
- * Trains with one call that chooses the method, like {@code hone train}. Here a lambda rewards short answers, so the
- * method is GRPO. Without a reward the data decides: DPO for pairs, KTO for labelled answers, ILQL for answers with
- * scores, and SFT for demonstrations.
+ * Three stages on the program's own records. SFT teaches the two possible answers, GRPO teaches which one fits an order,
+ * and an evaluation compares both models on new orders. docs/java.md says how to run it.
  *
- * <p>Leaves out: a useful model. To choose the method yourself, use {@code Methods.settings("dpo", …)} as in Dpo.java.
- *
- * <p>Run it (with JDK 25; ./hone doctor builds the classes):
- *
- * <pre>
- * ./hone doctor
- * java --add-modules jdk.incubator.vector --enable-native-access=ALL-UNNAMED -cp "$(cat cli/target/classpath)" \
- *     examples/Train.java testkit/src/main/resources/golden/runs/init examples/capitals.jsonl runs/brief
- * </pre>
- *
- * Last lines:
- *
- * <pre>
- * Mean reward rose from -31.1 to -28.7 in 21 s; answers are as long as before
- * model in runs/brief/model, page about the run in runs/brief/report.html
- * </pre>
+ * <p>Leaves out: a useful model. With one from the hub, drop the chat template and the high learning rates.
  */
-public final class Train {
-    private Train() {}
+void main() {
+    List<Order> orders = IntStream.range(0, 120).mapToObj(id -> new Order(id, id % 2 == 0)).toList();
+    List<Order> known = orders.subList(0, 100);
+    Random random = new Random(1);
 
-    public static void main(String[] args) {
-        if (args.length != 3) {
-            System.err.println("found " + args.length + " words, expected three: a model folder, a file of rows, and"
-                    + " a folder for the run");
-            System.exit(2);
-        }
-        RunSummary summary = Hone.train(args[0], args[1], args[2])
-                .reward("brief", input -> Score.of(-input.completion().length()))
-                .with("chat_template", "chatml").with("max_completion_length", 12).with("learning_rate", 1e-2)
-                .with("max_steps", 20).run();
-        System.out.println(summary.changed());
-        System.out.println("model in " + summary.model() + ", page about the run in " + summary.report());
-    }
+    Trained sft = Hone.sft("testkit/src/main/resources/golden/runs/init").chatTemplate("chatml")
+            .data(known.stream().map(order -> Demonstration.of(order.question(), random.nextBoolean() ? "yes" : "no")))
+            .epochs(5).learningRate(1e-2).out(Path.of("runs/orders/sft")).overwrite(true).run();
+
+    Trained tuned = Hone.grpo(sft).prompts(known, Order::question)
+            .reward((order, reply) -> reply.text().equals(order.answer()) ? 1 : 0)
+            .maxSteps(60).batchSize(64).maxCompletionLength(4).learningRate(3e-3)
+            .out(Path.of("runs/orders/grpo")).overwrite(true).run();
+
+    Evaluation.Result result = Hone.evaluate(tuned).against(sft).questions(orders.subList(100, 120), Order::question)
+            .expected(Order::answer).maxCompletionLength(4).run();
+    result.score("exact_match").lines().forEach(IO::println);
+}
+
+record Order(int id, boolean paid) {
+    String question() { return "Ship order " + id + "? It is " + (paid ? "paid" : "still open"); }
+
+    String answer() { return paid ? "yes" : "no"; }
 }

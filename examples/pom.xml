@@ -15,12 +15,13 @@
   <properties>
     <skipTests>${hone.inSuite}</skipTests>
     <maven.install.skip>true</maven.install.skip>
+    <maven.source.skip>true</maven.source.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <gpg.skip>true</gpg.skip>
   </properties>
 
   <dependencies>
-    <dependency><groupId>dev.hone</groupId><artifactId>hone-train</artifactId></dependency>
+    <dependency><groupId>dev.hone</groupId><artifactId>hone</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-testkit</artifactId><scope>test</scope></dependency>
   </dependencies>
 
@@ -43,6 +44,22 @@
         <configuration>
           <java><includes><include>*.java</include><include>src/test/java/**/*.java</include></includes></java>
         </configuration>
+      </plugin>
+      <plugin>
+        <!-- The class path with which a reader runs them. -->
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>class-path</id>
+            <phase>package</phase>
+            <goals><goal>build-classpath</goal></goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <outputFile>${project.build.directory}/classpath</outputFile>
+              <silent>true</silent>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

@@ -15,6 +15,7 @@
   <description>Trains the models of a project from src/main/model and packs them into its jar.</description>
 
   <properties>
+    <hone.module>dev.hone.maven</hone.module>
     <!-- Maven itself may run on Java 17; the training runs in a newer JVM. -->
     <maven.compiler.release>17</maven.compiler.release>
     <maven.version>3.9.9</maven.version>

@@ -43,11 +43,18 @@ class SnippetsTest {
     }
 
     private static String imports(String snippet) {
-        return TYPE.matcher(snippet).results().map(MatchResult::group).distinct()
-                .flatMap(type -> Project.MODULES.stream().flatMap(module -> Project.sources(module).stream())
-                        .filter(file -> file.endsWith(type + ".java")))
+        return TYPE.matcher(snippet).results().map(MatchResult::group).distinct().flatMap(SnippetsTest::sources)
                 .map(file -> Project.name(file).replaceFirst(".*/java/", "import ").replace(".java", ";").replace('/',
                         '.'))
                 .collect(Collectors.joining("\n"));
+    }
+
+    /** A class of the package {@code dev.hone} comes before a class of the same name in a module. */
+    private static Stream<Path> sources(String type) {
+        Path entry = Project.root().resolve("packaging/hone/src/main/java/dev/hone/" + type + ".java");
+        return Files.exists(entry)
+                ? Stream.of(entry)
+                : Project.MODULES.stream().flatMap(module -> Project.sources(module).stream())
+                        .filter(file -> file.endsWith(type + ".java"));
     }
 }

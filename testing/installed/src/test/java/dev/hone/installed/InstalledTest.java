@@ -82,6 +82,34 @@ class InstalledTest {
                 "org.codehaus.mojo:exec-maven-plugin:3.6.1:java", "-Dexec.mainClass=Train")));
     }
 
+    /** Trains from H2 with the typed builders. The command then finds the reward in the project's jar. */
+    @Test
+    void aProjectWithADatabaseAndAPlugIn() throws Exception {
+        copy(ROOT.resolve("testing/installed/projects/shop"), project);
+        assertThat(Files.readAllLines(project.resolve("src/main/java/shop/Shop.java"))).hasSizeLessThanOrEqualTo(30);
+        assertThat(run(project, command(MAVEN, "-Dhone.version=" + VERSION, "package",
+                "org.codehaus.mojo:exec-maven-plugin:3.6.1:java", "-Dexec.mainClass=shop.Shop")))
+                .contains("FINISHED after 2 steps").doesNotContain("will linger");
+        List<String> hone = List.of("env", "HONE_CLASSPATH=target/shop-1.jar", CLONE.resolve("hone").toString());
+        assertThat(run(project, command(hone, "help"))).contains("brief", "shop-1.jar");
+        run(project, command(hone, "grpo", "--model", "model", "--data", CLONE + "/examples/capitals.jsonl", "--reward",
+                "brief", "--chat_template", "chatml", "--max_completion_length", "8", "--max_steps", "1", "--out", "run"));
+        assertThat(project.resolve("run/rollouts.jsonl")).content().contains("\"brief\":");
+    }
+
+    @Test
+    void jarsHaveSourcesJavadocAndAModuleName() {
+        Map<String, String> modules = Map.of("hone", "dev.hone", "hone-train", "dev.hone.train", "hone-text",
+                "dev.hone.text", "hone-junit", "dev.hone.junit");
+        modules.forEach((artifact, module) -> {
+            Path folder = REPOSITORY.resolve("dev/hone", artifact, VERSION);
+            String name = artifact + "-" + VERSION;
+            assertThat(folder.resolve(name + "-sources.jar")).isNotEmptyFile();
+            assertThat(folder.resolve(name + "-javadoc.jar")).isNotEmptyFile();
+            assertThat(ModuleFinder.of(folder.resolve(name + ".jar")).find(module)).isPresent();
+        });
+    }
+
     /**
      * The example project, with the test model in place of the one from the hub. This model is too small to generalise,
      * so it trains on the questions themselves.
