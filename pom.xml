@@ -110,6 +110,10 @@
 
     <!-- Whether the module suite runs the tests of the other modules; see the profile of that name. -->
     <hone.inSuite>false</hone.inSuite>
+    <!-- The name of a jar on the module path. A module whose folder is not a Java name sets its own. -->
+    <hone.module>dev.hone.${project.file.parentFile.name}</hone.module>
+    <!-- When the jars with sources and Javadoc are made. They are slow, so package and verify leave them out. -->
+    <hone.attach>install</hone.attach>
     <hone.heap>2g</hone.heap>
     <!-- Each test process computes on one thread, so two of them use a small machine fully. -->
     <hone.forks>2</hone.forks>
@@ -202,7 +206,14 @@
         <plugin><groupId>org.codehaus.mojo</groupId><artifactId>versions-maven-plugin</artifactId><version>${versions-plugin.version}</version></plugin>
         <plugin><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version></plugin>
-        <plugin><artifactId>maven-jar-plugin</artifactId><version>3.4.2</version></plugin>
+        <plugin>
+          <artifactId>maven-jar-plugin</artifactId>
+          <version>3.4.2</version>
+          <configuration>
+            <archive><manifestEntries><Automatic-Module-Name>${hone.module}</Automatic-Module-Name></manifestEntries></archive>
+          </configuration>
+        </plugin>
+        <plugin><artifactId>maven-source-plugin</artifactId><version>${source-plugin.version}</version></plugin>
         <plugin><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
         <plugin><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>
         <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.8.1</version></plugin>
@@ -305,6 +316,29 @@
             <phase>verify</phase>
             <goals><goal>check</goal></goals>
           </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-source-plugin</artifactId>
+        <executions><execution><phase>${hone.attach}</phase><goals><goal>jar-no-fork</goal></goals></execution></executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <executions>
+          <execution>
+            <phase>${hone.attach}</phase>
+            <goals><goal>jar</goal></goals>
+            <!-- The build of the site checks the comments. -->
+            <configuration><doclint>none</doclint></configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <!-- The default execution would run before the two above. -->
+        <artifactId>maven-install-plugin</artifactId>
+        <executions>
+          <execution><id>default-install</id><phase>none</phase></execution>
+          <execution><id>with-sources</id><goals><goal>install</goal></goals></execution>
         </executions>
       </plugin>
     </plugins>
@@ -447,6 +481,7 @@
     <profile>
       <!-- What Maven Central asks for (CONTRIBUTING.md, "Release"). -->
       <id>release</id>
+      <properties><hone.attach>package</hone.attach></properties>
       <build>
         <plugins>
           <plugin>
@@ -463,15 +498,6 @@
                 </configuration>
               </execution>
             </executions>
-          </plugin>
-          <plugin>
-            <artifactId>maven-source-plugin</artifactId>
-            <version>${source-plugin.version}</version>
-            <executions><execution><goals><goal>jar-no-fork</goal></goals></execution></executions>
-          </plugin>
-          <plugin>
-            <artifactId>maven-javadoc-plugin</artifactId>
-            <executions><execution><goals><goal>jar</goal></goals></execution></executions>
           </plugin>
           <plugin>
             <groupId>org.cyclonedx</groupId>

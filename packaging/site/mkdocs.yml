@@ -20,6 +20,7 @@ nav:
   - Home: index.md
   - Start:
       - Install: install.md
+      - Java: java.md
       - Common questions: questions.md
       - Choose a method: choosing.md
       - Data: data.md

@@ -21,7 +21,7 @@
   </properties>
 
   <dependencies>
-    <dependency><groupId>dev.hone</groupId><artifactId>hone-cli</artifactId></dependency>
+    <dependency><groupId>dev.hone</groupId><artifactId>hone</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-testkit</artifactId><scope>test</scope></dependency>
   </dependencies>
