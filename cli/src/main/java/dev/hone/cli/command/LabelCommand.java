@@ -10,13 +10,14 @@ import dev.hone.config.SettingGroup;
 import dev.hone.reward.judge.chat.JudgeException;
 import dev.hone.reward.judge.chat.JudgeReward;
 import dev.hone.reward.judge.label.Labeller;
+import dev.hone.reward.judge.label.Rewording;
 import dev.hone.reward.judge.label.TaskWriter;
 import dev.hone.reward.registry.RewardRules;
 import dev.hone.text.data.Sample;
 import dev.hone.train.data.AnyData;
 import dev.hone.train.settings.ColumnSettings;
 
-/** {@code hone label}: a chat model scores or compares the answers in a data set, or writes similar dialogues. */
+/** {@code hone label}: a chat model scores or compares the answers in a data set, or writes similar rows. */
 public final class LabelCommand extends Command {
     @SettingGroup("Labels")
     record Settings(
@@ -32,8 +33,16 @@ public final class LabelCommand extends Command {
             int dialogues,
             @Setting(value = "1", min = 1, doc = "Number of user turns in each new dialogue.")
             int turns,
-            @Setting(value = "42", doc = "Seed for choosing the examples for new dialogues.")
+            @Setting(value = "0", min = 0, max = 100, doc = "Number of copies of each row to write instead of"
+                    + " labelling. In each copy, the model has reworded the first request.")
+            int reword,
+            @Setting(value = "42", doc = "Seed for new dialogues and wordings.")
             long seed) {
+        Settings {
+            new Checks().require(reword == 0 || dialogues == 0, "reword", reword, "no value together with dialogues")
+                    .done();
+        }
+
         /** Returns the settings of the judge. */
         JudgeReward.Settings model() {
             List<RewardRules.Chosen> chosen = RewardRules.parse(judge);
@@ -53,6 +62,10 @@ public final class LabelCommand extends Command {
                 Results results = new Results(settings.out(), terminal::result)) {
             if (settings.dialogues() > 0) {
                 write(settings, rows, judge, results, terminal);
+            } else if (settings.reword() > 0) {
+                Rewording rewording = new Rewording(judge, settings.reword(), settings.seed());
+                terminal.note(String.format(Locale.ROOT, "%,d rows written", rewording.write(rows, results::write)));
+                left(rewording.left(), terminal);
             } else {
                 label(rows, judge, results, terminal);
             }
