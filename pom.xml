@@ -220,7 +220,7 @@
         <plugin>
           <artifactId>maven-javadoc-plugin</artifactId>
           <version>${javadoc-plugin.version}</version>
-          <configuration><doclint>all,-missing</doclint><quiet>true</quiet></configuration>
+          <configuration><doclint>all,-missing</doclint><quiet>true</quiet><legacyMode>true</legacyMode></configuration>
         </plugin>
       </plugins>
     </pluginManagement>
