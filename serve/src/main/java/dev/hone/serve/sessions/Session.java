@@ -49,7 +49,8 @@ final class Session {
         this.sample = sample;
         this.rules = rules;
         this.limits = limits;
-        this.model = new SessionModel(rules, new dev.hone.rollout.DrawKey(task.index(), sample, 0), recording);
+        this.model = new SessionModel(rules.with(task.variables()),
+                new dev.hone.rollout.DrawKey(task.index(), sample, 0), recording);
     }
 
     private static String random() {

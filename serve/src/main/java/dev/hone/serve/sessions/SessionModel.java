@@ -52,6 +52,14 @@ final class SessionModel implements AutoCloseable {
                     generation);
         }
 
+        /** The rules for a row with its own variables of the chat template. */
+        Rules with(Map<String, Object> variables) {
+            return variables.isEmpty()
+                    ? this
+                    : of(new Policy(policy.engine(), policy.tokenizer(), policy.template().withVariables(variables)),
+                            generation);
+        }
+
         /** Decodes completions. An untrained policy can sample ids that the vocabulary does not have. */
         TokenText words() {
             int known = policy.tokenizer().vocabulary().size();

@@ -55,6 +55,7 @@ public final class HttpReward implements BatchReward, AutoCloseable {
         ArrayNode prompts = request.putArray("prompts");
         ArrayNode texts = request.putArray(scores ? "completions" : "query");
         ArrayNode facts = request.putArray(scores ? "facts" : "labels");
+        if (scores) { request.putPOJO("answers", inputs.stream().map(RewardInput::answer).toList()); }
         for (RewardInput input : inputs) {
             prompts.add(input.prompt());
             texts.add(scores ? input.completion() : input.prompt() + input.completion());
