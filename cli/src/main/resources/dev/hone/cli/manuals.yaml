@@ -400,6 +400,7 @@ label:
     two answers at a time, in both orders. Each row names the model that labelled it. If the data has labels, the
     summary reports how often the model agrees with them.
     With --dialogues N the model writes N new dialogues on tasks like those in the data.
+    With --reword N it writes N copies of each row, with the first request in other words.
     The settings of judge(…) are in docs/rewards.md: cache keeps replies on disk, token_budget limits the cost.
   examples:
     - hone label --data answers.jsonl --judge 'judge(url=http://localhost:8000/v1, mode=pairs)' --out pairs.jsonl
