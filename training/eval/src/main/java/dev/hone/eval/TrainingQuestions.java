@@ -21,8 +21,8 @@ public final class TrainingQuestions implements QuestionEvaluators {
                 settings.run().out().toString(), "data", questions.evalQuestions(), "reward",
                 plain ? List.of("exact_match") : questions.evalReward(), "metrics", questions.evalMetrics(),
                 "max_completion_length", questions.evalMaxCompletionLength(), "train_data", settings.data().inputs()));
-        all.putAll(Map.of("chat_template", settings.data().chatTemplate(), "system_prompt",
-                settings.data().systemPrompt(), "max_length", settings.data().maxLength()));
+        all.putAll(Map.of("chat_template", settings.data().chatTemplate(), "chat_template_kwargs",
+                settings.data().chatTemplateKwargs(), "system_prompt", settings.data().systemPrompt(), "max_length", settings.data().maxLength()));
         try {
             return new Evaluate(all, List.of()).evaluator(messages);
         } catch (ConfigException wrong) {

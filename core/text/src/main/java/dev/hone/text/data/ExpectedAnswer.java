@@ -7,6 +7,7 @@ import dev.hone.text.data.file.BadRowException;
 import dev.hone.text.data.file.DataFiles;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.text.data.file.Row;
+import dev.hone.text.template.ReplyFormat;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
@@ -30,7 +31,6 @@ public final class ExpectedAnswer {
             .flatMap(List::stream).distinct().toList();
     /** The place of the answer in the data sets of verl. */
     private static final String NESTED = "reward_model.ground_truth";
-    private static final Pattern REASONING = Pattern.compile("\\A\\s*<think>.*?</think>\\s*", Pattern.DOTALL);
     private static final Pattern BESIDE_TEXT = Pattern.compile("text|id|answer_\\w+");
 
     private final Row row;
@@ -124,7 +124,7 @@ public final class ExpectedAnswer {
                 .filter(JsonNode::isArray).findFirst().orElseGet(JsonText.MAPPER::createArrayNode);
     }
 
-    private static String withoutReasoning(String reply) { return REASONING.matcher(reply).replaceFirst(""); }
+    private static String withoutReasoning(String reply) { return ReplyFormat.DEFAULT.read(reply).answer(); }
 
     private static String text(JsonNode value) {
         return value.isMissingNode() || value.isNull() ? "" : value.isString() ? value.stringValue() : value.toString();

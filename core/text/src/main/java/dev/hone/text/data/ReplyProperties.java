@@ -93,7 +93,7 @@ public record ReplyProperties(List<String> names, double dropout, boolean apart)
             kept.forEach(name -> wanted.put(name, Objects.requireNonNull(values.get(name))));
             turns.set(i, asked(turns.get(i), wanted, apart));
         }
-        return new Sample(new Passage.Dialogue(turns.subList(0, before), prompt.tools()), before == turns.size()
+        return new Sample(prompt.with(turns.subList(0, before)), before == turns.size()
                 ? List.of()
                 : List.of(new Passage.Dialogue(turns.subList(before, turns.size()))), sample.numbers(), sample.fields(),
                 sample.origin(), sample.expected());

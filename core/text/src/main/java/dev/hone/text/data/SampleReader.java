@@ -3,7 +3,10 @@ package dev.hone.text.data;
 import module java.base;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
+import dev.hone.text.TemplateException;
+import dev.hone.text.data.file.JsonText;
 import dev.hone.text.data.file.Row;
+import dev.hone.text.template.TemplateVariables;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -16,7 +19,35 @@ public final class SampleReader extends PassageReader {
      * tree.
      */
     public static List<Sample> read(Row row, Schema schema) {
-        return new SampleReader(row, schema).samples().stream().map(sample -> sample.at(row.origin())).toList();
+        Map<String, Object> variables = variables(row);
+        return new SampleReader(row, schema).samples().stream()
+                .map(sample -> with(variables, sample).at(row.origin())).toList();
+    }
+
+    /** The row's variables of the chat template: an object, or its JSON text in a cell. */
+    public static Map<String, Object> variables(Row row) {
+        String field = TemplateVariables.NAME;
+        String expected = "an object such as {\"enable_thinking\": false}";
+        JsonNode cell = row.fields().path(field);
+        if (cell.isMissingNode() || cell.isNull() || cell.isString() && cell.stringValue().isBlank()) {
+            return Map.of();
+        }
+        JsonNode object = cell.isString() ? row.json(cell.stringValue(), field, expected) : cell;
+        if (!object.isObject()) { throw row.unexpected(field, object, expected); }
+        Map<String, Object> variables = new LinkedHashMap<>();
+        object.properties().stream().filter(each -> !each.getValue().isNull()) // Arrow gives all rows the same keys
+                .forEach(each -> variables.put(each.getKey(), JsonText.plain(each.getValue())));
+        try {
+            return TemplateVariables.checked(variables);
+        } catch (TemplateException reserved) {
+            throw row.bad(field, String.valueOf(reserved.getMessage()));
+        }
+    }
+
+    private static Sample with(Map<String, Object> variables, Sample sample) {
+        return !variables.isEmpty() && sample.prompt() instanceof Passage.Dialogue prompt
+                ? sample.withPrompt(new Passage.Dialogue(prompt.messages(), prompt.tools(), variables))
+                : sample;
     }
 
     private List<Sample> samples() {

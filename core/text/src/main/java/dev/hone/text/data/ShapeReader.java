@@ -2,6 +2,7 @@ package dev.hone.text.data;
 
 import module java.base;
 import dev.hone.text.DataException;
+import dev.hone.text.template.TemplateVariables;
 import tools.jackson.databind.JsonNode;
 
 /** Finds the parts of a shape among the columns of some rows. */
@@ -84,6 +85,7 @@ final class ShapeReader {
         if (!prompt.isEmpty()) { optional("history", Part.HISTORY, JsonNode::isArray); }
         List<String> unused = new ArrayList<>(columns.all());
         unused.removeAll(prompt);
+        unused.remove(TemplateVariables.NAME); // every row can have it, see SampleReader
         fields.values().forEach(column -> unused
                 .remove(columns.all().contains(column) ? column : column.substring(0, column.lastIndexOf('.'))));
         unused.removeIf(column -> named.values().stream().anyMatch(name -> name.startsWith(column + ".")));

@@ -96,13 +96,18 @@ public final class Benchmark {
         Suite suite = questions.suite();
         List<Item> items = questions.items();
         notes.accept(Hub.named(folder.toString()) + " answers");
-        ModelText text = ModelText.open(folder, settings.chatTemplate());
+        ModelText text = ModelText.open(folder, settings.chatTemplate(), settings.chatTemplateKwargs());
         Tokenizer tokenizer = text.tokenizer();
         Optional<ChatTemplate> template = text.template();
-        boolean chat = settings.chat().orElse(suite == Suite.IFEVAL && template.isPresent());
+        boolean variables = !settings.chatTemplateKwargs().isEmpty();
+        boolean chat = settings.chat().orElse(variables || suite == Suite.IFEVAL && template.isPresent());
         new Checks().require(!chat || template.isPresent(), "chat", true, "false for " + folder,
-                "The model has no chat template; choose one with chat_template.").done();
-        Prompts prompts = new Prompts(template.filter(each -> chat), descriptions(suite, items), questions.shots());
+                "The model has no chat template; choose one with chat_template.")
+                .require(chat || !variables, "chat", false, "true with chat_template_kwargs",
+                        "Only the chat template reads these variables.")
+                .done();
+        Prompts prompts = new Prompts(template.filter(each -> chat), descriptions(suite, items), questions.shots(),
+                questions.variables());
         Marks marks = new Marks(new LinkedHashMap<>(), new LinkedHashMap<>(), new ArrayList<>(),
                 new ArrayList<>(), new PositionLoss(), new BitSet());
         try (Decoder policy = Models.decoder(folder, model.computed(), model.place())) {
@@ -125,13 +130,14 @@ public final class Benchmark {
     }
 
     /** Formats questions as plain text or as a conversation. */
-    private record Prompts(Optional<ChatTemplate> template, List<String> descriptions, List<String> shots) {
+    private record Prompts(Optional<ChatTemplate> template, List<String> descriptions, List<String> shots,
+            List<Map<String, Object>> variables) {
         String of(int item, String question) {
             if (template.isEmpty()) { return descriptions.get(item) + shots.get(item) + question; }
             List<Message> messages = new ArrayList<>();
             if (!descriptions.get(item).isBlank()) { messages.add(Message.system(descriptions.get(item).strip())); }
             messages.add(Message.user(shots.get(item) + question));
-            return template.get().render(messages, ChatTemplate.Options.PROMPT).text();
+            return template.get().withVariables(variables.get(item)).render(messages, ChatTemplate.Options.PROMPT).text();
         }
 
         /** The separator between question and answer; empty in a conversation. */

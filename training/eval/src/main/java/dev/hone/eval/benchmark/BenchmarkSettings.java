@@ -29,11 +29,13 @@ public record BenchmarkSettings(
         String description,
         @Setting(names = Setting.Names.MODEL, doc = "Folder of another model that is compared on the same questions.")
         Optional<Path> before,
-        @Setting(doc = "Use the chat template. Default: only for IFEval, if the model has one.")
+        @Setting(doc = "Use the chat template. Default: with chat_template_kwargs, and for IFEval if the model has one.")
         Optional<Boolean> chat,
         @Setting(files = true, doc = "Chat template: a built-in name, a .jinja file, or none for plain text; empty ="
                 + " the model's template.")
         String chatTemplate,
+        @Setting(doc = "Variables of the chat template, such as enable_thinking=false.")
+        Map<String, String> chatTemplateKwargs,
         @Setting(min = 1, aliases = "max_new_tokens", doc = "Maximum length of a generated answer in tokens."
                 + " Default: 256, 1,280 for IFEval, 1,024 for HumanEval, 2,048 for MMLU-Pro.")
         Optional<Integer> maxCompletionLength,

@@ -2,6 +2,7 @@ package dev.hone.eval.benchmark;
 
 import module java.base;
 import dev.hone.config.Checks;
+import dev.hone.text.data.SampleReader;
 import dev.hone.text.data.file.BadRowException;
 import dev.hone.text.data.file.DataFolder;
 import dev.hone.text.data.file.Row;
@@ -11,8 +12,10 @@ import dev.hone.text.data.file.Row;
  *
  * @param seconds the second set of choices of each question, as in TruthfulQA; otherwise empty
  * @param shots the few-shot examples before each question, as one text
+ * @param variables of the chat template for each question
  */
-record Questions(Suite suite, List<Item> items, List<Item> seconds, List<String> shots) {
+record Questions(Suite suite, List<Item> items, List<Item> seconds, List<String> shots,
+        List<Map<String, Object>> variables) {
     /** The number of rows that decide the benchmark. */
     private static final int FIRST_ROWS = 20;
     private static final Pattern DECOMPOSED = Pattern.compile("[a-zA-Z][\\u0300-\\u0328]");
@@ -35,11 +38,13 @@ record Questions(Suite suite, List<Item> items, List<Item> seconds, List<String>
                         + " a model reads as other characters; if the published file has none, save it as NFC"));
         List<Item> items = new ArrayList<>();
         List<Optional<Item>> seconds = new ArrayList<>();
+        List<Map<String, Object>> variables = new ArrayList<>();
         for (Row row : suite == Suite.MBPP ? mbppTest(rows, notes) : rows) {
             if (settings.maxSamples() > 0 && items.size() == settings.maxSamples()) { break; }
             List<Item> sets = items(suite, row, files);
             if (!sets.isEmpty()) {
                 items.add(sets.getFirst());
+                variables.add(SampleReader.variables(row));
                 seconds.add(sets.stream().skip(1).findFirst());
             }
         }
@@ -48,7 +53,8 @@ record Questions(Suite suite, List<Item> items, List<Item> seconds, List<String>
         files.warning().ifPresent(warning -> notes.accept("warning: " + warning));
         boolean two = seconds.stream().anyMatch(Optional::isPresent);
         return new Questions(suite, List.copyOf(items), IntStream.range(0, two ? items.size() : 0)
-                .mapToObj(i -> seconds.get(i).orElseGet(() -> unanswered((Item.Choice) items.get(i)))).toList(), shots);
+                .mapToObj(i -> seconds.get(i).orElseGet(() -> unanswered((Item.Choice) items.get(i)))).toList(), shots,
+                variables);
     }
 
     /** A second set of choices that gets no score. */

@@ -53,9 +53,8 @@ final class CallArguments {
 
     private static Passage changed(Passage passage) {
         return passage instanceof Passage.Dialogue dialogue
-                ? new Passage.Dialogue(dialogue.messages().stream().map(turn -> turn.hasToolCalls()
-                        ? turn.withArgumentsAsText(CallArguments::text)
-                        : turn).toList(), dialogue.tools())
+                ? dialogue.with(
+                        dialogue.messages().stream().map(turn -> turn.withArgumentsAsText(CallArguments::text)).toList())
                 : passage;
     }
 

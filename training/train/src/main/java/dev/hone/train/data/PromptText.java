@@ -29,7 +29,7 @@ public record PromptText(ModelText modelText, List<PromptRow> training,
         List<PromptRow> evaluation, Optional<Mixture> mixture, List<String> warnings) {
     /** Reads and encodes the prompts. */
     public static PromptText load(Path model, DataSettings data) {
-        ModelText modelText = ModelText.open(model, data.chatTemplate());
+        ModelText modelText = ModelText.open(model, data.chatTemplate(), data.chatTemplateKwargs());
         Tokenizer tokenizer = modelText.tokenizer();
         Optional<ChatTemplate> template = modelText.template();
         ExampleEncoder encoder = ExampleEncoder.of(tokenizer, template,

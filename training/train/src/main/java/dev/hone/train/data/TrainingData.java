@@ -14,8 +14,8 @@ import dev.hone.text.data.Sample;
 import dev.hone.text.encode.DataReport;
 import dev.hone.text.encode.EncodeOptions;
 import dev.hone.text.encode.EncodedDataset;
-import dev.hone.text.encode.ExampleEncoder;
 import dev.hone.text.encode.Example;
+import dev.hone.text.encode.ExampleEncoder;
 import dev.hone.text.encode.LossMode;
 import dev.hone.text.encode.Packer;
 import dev.hone.text.template.ChatTemplate;
@@ -87,7 +87,7 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
         labelled.requireFor(kind, data);
         new Checks().require(data.promptTokens() == 0, "prompt_tokens", data.promptTokens(), "0",
                 "It applies where the model generates completions: in RL methods and in hone evaluate.").done();
-        ModelText modelText = ModelText.open(model, data.chatTemplate());
+        ModelText modelText = ModelText.open(model, data.chatTemplate(), data.chatTemplateKwargs());
         Tokenizer tokenizer = modelText.tokenizer();
         Optional<ChatTemplate> template = modelText.template();
         boolean demonstrations = kind == DataKind.DEMONSTRATIONS;

@@ -11,8 +11,8 @@ import dev.hone.text.data.Columns;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.DialogueFormat;
-import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Passage;
+import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.ReplyProperties;
 import dev.hone.text.encode.Truncation;
 import dev.hone.text.template.ChatTemplate;
@@ -48,6 +48,9 @@ public record DataSettings(
         @Setting(files = true, aliases = "chat_template_path", doc = "Chat template: a built-in name, a .jinja"
                 + " file, or none for plain text; empty = the model's template.")
         String chatTemplate,
+        @Setting(doc = "Variables of the chat template, such as enable_thinking=false. A column with the same"
+                + " name overrides them.")
+        Map<String, String> chatTemplateKwargs,
         @Setting(doc = "System message for dialogues and prompts that have none.")
         String systemPrompt,
         @Setting(value = "1024", min = 2, aliases = "max_seq_length", doc = "Maximum tokens per row; longer rows are"
@@ -138,8 +141,8 @@ public record DataSettings(
         Message first = Message.system(systemPrompt);
         return new Dataset(RowList.map(given.samples(), sample -> sample.prompt() instanceof Passage.Dialogue prompt
                 && prompt.messages().stream().noneMatch(turn -> turn.role() == Role.SYSTEM)
-                        ? sample.withPrompt(new Passage.Dialogue(
-                                Stream.concat(Stream.of(first), prompt.messages().stream()).toList(), prompt.tools()))
+                        ? sample.withPrompt(
+                                prompt.with(Stream.concat(Stream.of(first), prompt.messages().stream()).toList()))
                         : sample),
                 given.schema(), given.skipped());
     }
@@ -169,7 +172,7 @@ public record DataSettings(
 
     private DataSettings with(List<String> files, String completionField) {
         return new DataSettings(files, evalData, evalSplit, datasetTextField, messagesField, promptField,
-                completionField, promptTokens, dialogueFormat, skipBadRows, chatTemplate, systemPrompt, maxLength, truncationMode,
+                completionField, promptTokens, dialogueFormat, skipBadRows, chatTemplate, chatTemplateKwargs, systemPrompt, maxLength, truncationMode,
                 completionOnlyLoss, assistantOnlyLoss, packing, packingStrategy, shuffleDataset, properties,
                 propertyDropout);
     }
@@ -179,7 +182,7 @@ public record DataSettings(
      * maximum length.
      */
     public DataSettings demonstrations(List<String> files) {
-        return new DataSettings(files, List.of(), 0, "", "", "", "", 0, dialogueFormat, skipBadRows, chatTemplate,
+        return new DataSettings(files, List.of(), 0, "", "", "", "", 0, dialogueFormat, skipBadRows, chatTemplate, chatTemplateKwargs,
                 systemPrompt, maxLength,
                 Truncation.KEEP_START, Optional.empty(), Optional.empty(), false, packingStrategy, shuffleDataset,
                 List.of(), 0);

@@ -77,7 +77,6 @@ train_sampling_strategy:
   group_by_length: {}
   else: Write shuffle_dataset, true or false.
 group_by_length: {else: {}}
-chat_template_kwargs: {else: "Write the values into a .jinja file and name it as chat_template."}
 train_on_last_step_only: {false: {}, else: "Every step that has a label is learned; leave the other labels out of the data."}
 data_seed: {else: "One seed controls the row order and all other randomness: set seed."}
 dataloader_drop_last: {false: {}, note: "The last rows of an epoch make a smaller step, whose loss is the mean over its own tokens."}
