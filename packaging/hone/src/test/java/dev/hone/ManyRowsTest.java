@@ -6,15 +6,17 @@ import module java.base;
 import dev.hone.testkit.ChildJvm;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * More rows than the heap can hold. By default the test is small; for the documented size, set
+ * More rows than the heap can hold. By default the test is small; for a million rows, set
  * {@code -Dhone.rows=1000000 -Dhone.rowHeap=512m}. {@code -Dhone.rowMethod} is sft, dpo or grpo.
  */
 @Tag("slow")
 class ManyRowsTest {
     @Test
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void aStreamTrainsAlikeInASmallAndInALargeHeap(@TempDir Path folder) throws Exception {
         int rows = Integer.getInteger("hone.rows", 8_000);
         List<String> command = ChildJvm.command(Program.class, "-Xmx" + System.getProperty("hone.rowHeap", "32m"),
