@@ -36,7 +36,10 @@ public final class ThreeWays {
         Path work = Path.of(args[0], "seed-" + args[1]);
         Path caller = work.resolve("shown/model");
         if (!Files.exists(caller)) {
-            ToolUse.prepare(work, Long.parseLong(args[1]), 250, 600);
+            ToolUse.Start start = ToolUse.prepare(work, Long.parseLong(args[1]), 250, 600);
+            JsonMapper json = new JsonMapper();
+            Files.write(work.resolve("tasks.jsonl"), start.tasks().stream().map(json::writeValueAsString).toList());
+            Files.write(work.resolve("unseen.jsonl"), start.unseen().stream().map(json::writeValueAsString).toList());
             for (String name : List.of("tasks.jsonl", "unseen.jsonl")) { // questions that need two calls
                 Path file = work.resolve(name);
                 Files.write(file, Files.readAllLines(file).stream().filter(row -> !row.contains("the friend of"))

@@ -12,7 +12,7 @@
 set -euo pipefail
 if [ $# -lt 4 ]; then sed -n '2,11s/^# \{0,1\}//p' "$0" >&2; exit 2; fi
 here="$(cd "$(dirname "$0")" && pwd)" root="$(dirname "$(dirname "$here")")"
-path="${HONE_CLASSPATH:-$(cat "$root/cli/target/classpath")}"
+path="$(cat "$root/examples/target/classpath")"
 classes="$(mktemp -d)"
 trap 'rm -rf "$classes"' EXIT
 "${JAVA:-java}c" -proc:none -nowarn -d "$classes" -cp "$path" "$root/examples/ToolUse.java" "$here"/*.java
