@@ -72,7 +72,7 @@ def measured(work, stage, *kinds):
         model = f"stage {stage['name']}"
         yield {"command": "evaluate", "name": name + "right", "model": model, "data": rows,
                "reward": "numeric_match(fact=result)"}
-        yield {"command": "sft", "name": name + "loss", "model": model, "data": rows, "eval_data": rows, "learning_rate": 1e-30, "max_steps": 1, "eval_on_start": False}
+        yield {"command": "sft", "name": name + "loss", "model": model, "data": rows, "eval_data": rows, "learning_rate": 1e-60, "max_steps": 1, "eval_on_start": False}
 
 
 def pipelines(folder, *seeds):

@@ -78,7 +78,7 @@ public final class Results implements AutoCloseable {
         try {
             try {
                 writer.get().close();
-                if (replaces && (complete || !empty)) { install(); }
+                if (replaces && complete) { install(); }
             } finally {
                 if (replaces || !existed && empty && !complete) { Files.deleteIfExists(written); }
             }

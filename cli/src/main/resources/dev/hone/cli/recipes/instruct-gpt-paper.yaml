@@ -1,6 +1,7 @@
 # InstructGPT's three stages: demonstrations, a reward model from rankings, PPO with pre-training data.
 # The settings follow arXiv 2203.02155, appendix C. Its models and data are not public. LLaMA 7B, which HAI-Chat
 # trains, takes the place of the 6B model; Alpaca, Open-Assistant's rankings and WikiText that of the data.
+# The residual dropout of 0.2 in its SFT needs resid_pdrop in the model's config.json.
 out: runs/instruct-gpt-paper
 model: huggyllama/llama-7b
 devices: 8                        # A100 with 80 GB

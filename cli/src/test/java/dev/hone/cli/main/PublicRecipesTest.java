@@ -53,6 +53,9 @@ class PublicRecipesTest {
             expected.put("lora_target_modules", reader.bind(with(Map.of("use_peft", true)), "").toMap()
                     .get("lora_target_modules"));
         }
+        if (recipe.tool() == null) { // TRL's adapters have the rate of full training
+            expected.putIfAbsent("learning_rate", reader.bind(with(Map.of()), "").toMap().get("learning_rate"));
+        }
         assertThat(read.toMap()).isEqualTo(reader.bind(expected, "").toMap());
     }
 

@@ -34,6 +34,10 @@ class TrlRecipesTest {
                     .replace("DATA", data.toString()).replace("OUT", folder.resolve("out").toString()));
         }
         Cli cli = Cli.run(command, "--config", folder.resolve("recipe.yaml").toString());
+        if (command.equals("grpo")) { // random weights earn none of its rewards
+            assertThat(cli.err()).contains("step 2/2", "no weight has changed in 2 steps", "the same reward");
+            return;
+        }
         assertThat(cli.code()).as(cli.err()).isZero();
         assertThat(folder.resolve("out/model")).isNotEmptyDirectory();
     }
@@ -52,6 +56,7 @@ class TrlRecipesTest {
 
     private static Map<String, Object> read(String command, String keys) {
         Map<String, Object> values = new LinkedHashMap<>(Map.of("model", "m", "data", "d", "out", "o"));
+        values.put("learning_rate", 1e-5); // its default is higher only with Hone's keys for an adapter
         if (keys.matches(".*(datasets|dataset_mixer|dataset_name):.*")) { values.remove("data"); }
         for (String key : keys.split("; ")) {
             values.putAll(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
 import dev.hone.config.ConfigException;
+import dev.hone.model.HubFolder;
 import dev.hone.train.loop.RecipeRuns;
 import dev.hone.train.run.SftJobTest;
 import org.junit.jupiter.api.Test;
@@ -70,7 +71,8 @@ class TrainingChoicesTest {
     void frozenLayersKeepTheirWeights() {
         RecipeRuns runs = RecipeRuns.in(folder);
         Path data = runs.data("dpo");
-        runs.run("dpo", "none", RecipeRuns.POLICY, data, "--max_steps", "1", "--learning_rate", "1e-30");
+        HubFolder.create(folder.resolve("none/model"));
+        HubFolder.copy(RecipeRuns.POLICY, folder.resolve("none/model"), "model.safetensors");
         runs.run("dpo", "top", RecipeRuns.POLICY, data, "--max_steps", "2", "--learning_rate", "1e-2",
                 "--num_layers_unfrozen", "1");
         Map<String, List<Float>> begun = weights("none");

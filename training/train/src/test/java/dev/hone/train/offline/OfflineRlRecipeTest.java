@@ -232,7 +232,8 @@ class OfflineRlRecipeTest {
         Path data = runs.data("ilql");
         RunSummary first = runs.run("ilql", "first", RecipeRuns.POLICY, data, "--max_steps", "3", "--learning_rate",
                 "1e-2");
-        RunSummary still = runs.run("ilql", "still", first.model(), data, "--max_steps", "1", "--learning_rate", "1e-30");
+        RunSummary still = runs.run("ilql", "still", first.model(), data, "--max_steps", "1", "--learning_rate",
+                "1e-60"); // too small for float32
         assertThat(heads(still.model())).isEqualTo(heads(first.model()));
         assertThatThrownBy(() -> runs.run("ilql", "one", first.model(), data, "--max_steps", "1", "--two_qs", "false"))
                 .isInstanceOf(ModelException.class).hasMessageContainingAll("2 Q heads", "expected 1", "two_qs true");

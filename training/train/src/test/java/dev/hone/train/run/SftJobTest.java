@@ -101,7 +101,7 @@ public class SftJobTest {
     void checkpointsEvaluationsAndRowsComeWhenTheyAreAskedFor(String settings, String saved, @Nullable String evaluated,
             String logged) throws IOException {
         run(out("r"), () -> false, append(settings.split(" "), "--max_steps", "6", "--eval_split", "0.34",
-                "--learning_rate", "1e-30", "--save_total_limit", "9"));
+                "--learning_rate", "1e-60", "--save_total_limit", "9"));
         RunHistory history = RunHistory.read(out("r").resolve("metrics.jsonl"));
         assertThat(steps(history.curve("loss").xs())).isEqualTo(logged);
         assertThat(steps(history.curve("eval_loss").xs())).isEqualTo(evaluated == null ? "" : evaluated);
