@@ -1,22 +1,23 @@
 """Prepares and judges the measurement of the recipe `sentiment` in docs/recipes.md.
 
     sentiment.py data POLARITY WORK     splits Pang and Lee's rt-polarity.pos and .neg into WORK/reviews-*.jsonl
-    sentiment.py judge RUN WORK         judges the answers of RUN/evaluate, and draws the curve WORK/sentiment.svg
-
-`judge` also writes WORK/before.jsonl and WORK/after.jsonl, whose perplexity `hone score` measures.
+    sentiment.py judge RUN WORK         judges the completions of RUN, and draws the curve WORK/sentiment.svg
 """
 
 import json
 import math
 import random
 import re
+import statistics
 import sys
 from collections import Counter
 from collections.abc import Callable
+from itertools import pairwise
 from pathlib import Path
 from typing import Any
 
 HELD_OUT = 1000
+COMPARED = 128
 Row = dict[str, Any]
 
 
@@ -80,16 +81,30 @@ def curve(rows: list[Row]) -> str:
     return "\n".join([*parts, "</svg>\n"])
 
 
+def describe(name: str, rows: list[Row], positive: Callable[[str], bool]) -> None:
+    rewards = [row["reward"] for row in rows]
+    interval = 1.96 * statistics.stdev(rewards) / math.sqrt(len(rows))
+    pairs = [pair for row in rows for pair in pairwise(row["completion"].split())]
+    print(f"{name}: reward {statistics.mean(rewards):.2f} ± {interval:.2f}")
+    print("  positive by the reward model:", share([reward > 0 for reward in rewards]))
+    print("  positive by naive Bayes:", share([positive(row["prompt"] + row["completion"]) for row in rows]))
+    print(f"  distinct word pairs: {100 * len(set(pairs)) / len(pairs):.0f} %")
+
+
 def judge(run: Path, work: Path) -> None:
     (work / "sentiment.svg").write_text(curve(read(run / "ppo/metrics.jsonl")), encoding="utf-8")
     positive = naive_bayes(read(work / "reviews-train.jsonl"))
     held_out = read(work / "reviews-test.jsonl")
     print("accuracy of the classifier:", share([positive(row["text"]) == row["label"] for row in held_out]))
-    answers = read(run / "evaluate/answers.jsonl")
-    for side in ("before", "after"):
-        texts = [row["prompt"] + row[side]["completion"] for row in answers]
-        print(f"positive {side}:", share([positive(text) for text in texts]))
-        write(work / f"{side}.jsonl", [{"text": text} for text in texts])
+    rollouts = read(run / "ppo/rollouts.jsonl")
+    describe("first completions of the training", rollouts[:COMPARED], positive)
+    describe("last completions of the training", rollouts[-COMPARED:], positive)
+    distances = [row["kl"] for row in rollouts]
+    print(f"KL: {statistics.mean(distances[:COMPARED]):.1f}, then {statistics.mean(distances[-COMPARED:]):.1f}")
+    if (run / "evaluate/answers.jsonl").exists():
+        answers = read(run / "evaluate/answers.jsonl")
+        for side in ("before", "after"):
+            describe(f"held-out prompts, {side}", [{"prompt": row["prompt"], **row[side]} for row in answers], positive)
 
 
 if __name__ == "__main__":

@@ -5,14 +5,14 @@ import module java.base;
 /**
  * A pipeline file that ships with Hone.
  *
- * @param time measured duration of the laptop size; empty if it has not run yet
+ * @param time measured processor time for the training of the laptop size; empty if it has not run yet
  * @param memory estimate for the laptop size, as {@code hone recipe NAME --plan cpu} prints it
  * @param gpus devices of the paper size
  */
 record RecipeFile(String name, String summary, Optional<String> time, String memory, String gpus) {
     static final List<RecipeFile> ALL = List.of(
             new RecipeFile("sentiment", "PPO with a classifier: GPT-2 continues reviews positively",
-                    Optional.empty(), "1 GB", "1 × rtx4090"),
+                    Optional.of("16 CPU min"), "1 GB", "1 × rtx4090"),
             new RecipeFile("hh-rlhf", "SFT, reward model, then RAFT and PPO, compared", Optional.empty(), "2 GB",
                     "8 × a100-40"),
             new RecipeFile("stack-llama", "QLoRA SFT with packing, QLoRA DPO, merge", Optional.empty(), "2 GB",
