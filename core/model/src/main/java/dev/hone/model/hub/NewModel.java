@@ -6,12 +6,14 @@ import dev.hone.model.HubFolder;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.family.Families;
 import dev.hone.model.family.TensorNames;
+import dev.hone.model.layer.ExpertTensors;
 import dev.hone.model.layer.QuantisedFormat;
 import dev.hone.model.layer.StoredTensors;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
+import dev.hone.tensor.safetensors.SafetensorsEntry;
 import dev.hone.tensor.safetensors.SafetensorsWriter;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -146,12 +148,14 @@ public final class NewModel {
                 .anyMatch(table -> names.stored().find(table, name::equals).isPresent());
         try (StoredTensors file = StoredTensors.ofModel(model)) {
             HubFolder.create(out);
-            SafetensorsWriter.writeModel(out, file.names().stream().map(file::info).map(info -> {
+            List<SafetensorsEntry> entries = file.names().stream().map(file::info).map(info -> {
                 long[] shape = info.shape();
                 if (ofTokens.test(info.name())) { shape[0] = rows; }
                 return HubFolder.entry(info.name(), format.dtype(), shape,
                         () -> grown(file.read(info.name()), shape[0]));
-            }).toList(), format.shardBytes());
+            }).toList();
+            SafetensorsWriter.writeModel(out, ExpertTensors.stacked(entries, names.stored().experts()),
+                    format.shardBytes());
         }
         ObjectNode changed = config.json();
         changed.put("vocab_size", rows).remove(QuantisedFormat.KEY);

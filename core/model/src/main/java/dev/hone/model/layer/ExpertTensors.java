@@ -94,9 +94,14 @@ public final class ExpertTensors {
         }
     }
 
-    /** Replaces the tensors of single experts, in their order, with those that the family's files have. */
+    /**
+     * Replaces the tensors of single experts, in their order, with those that the family's files have. Tensors with a
+     * separate gate come from a file and stay as they are.
+     */
     public static List<SafetensorsEntry> stacked(List<SafetensorsEntry> entries, ExpertLayout layout) {
-        if (layout == ExpertLayout.SEPARATE) { return entries; }
+        if (layout == ExpertLayout.SEPARATE || entries.stream().anyMatch(entry -> GATE.matcher(entry.name()).matches())) {
+            return entries;
+        }
         List<SafetensorsEntry> all = new ArrayList<>();
         Map<String, List<SafetensorsEntry>> stacks = new LinkedHashMap<>();
         for (SafetensorsEntry entry : entries) {
