@@ -18,16 +18,12 @@ import dev.hone.model.head.RewardModel;
 import dev.hone.model.head.ScoreConfig;
 import dev.hone.model.head.ScoreMeaning;
 import dev.hone.model.hub.Models;
+import dev.hone.model.layer.CheckpointSource;
 import dev.hone.model.layer.Quantisation;
+import dev.hone.model.layer.QuantisedFormat;
+import dev.hone.tensor.CLibrary;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
-import dev.hone.tensor.CLibrary;
-import dev.hone.tensor.Scope;
-import dev.hone.tensor.Tensor;
-import dev.hone.tensor.Tensors;
-import dev.hone.tensor.autograd.Parameter;
-import dev.hone.tensor.safetensors.SafetensorsFile;
-import dev.hone.tensor.safetensors.TensorInfo;
 import dev.hone.text.encode.Example;
 import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.train.checkpoint.FolderDigests;
@@ -128,7 +124,19 @@ public record ModelOpening(ModelSettings model, AdapterSettings adapter, long se
      * @param rows training data
      */
     Decoder policy(DType dtype, Device device, Tokenizer tokenizer, List<Example> rows) {
-        return adapted(frozen(weights(), dtype, device), tokenizer, rows);
+        return adapted(trainable(() -> frozen(weights(), dtype, device)), tokenizer, rows);
+    }
+
+    /** Opens a model to train. Without an adapter, the matrices of a quantised folder must become dense. */
+    private <M> M trainable(Supplier<M> open) {
+        return adapter.trainMode().adapts() ? open.get() : CheckpointSource.dequantising(open);
+    }
+
+    /** A message for the user if full training converts the weights of a quantised folder. */
+    public Optional<String> conversion() {
+        return QuantisedFormat.of(weights()).filter(format -> !adapter.trainMode().adapts())
+                .map(format -> "the model is quantised (" + format.method() + "): full training converts it to dense"
+                        + " weights, and saves these. With --train_mode lora it stays quantised");
     }
 
     /**
@@ -140,7 +148,7 @@ public record ModelOpening(ModelSettings model, AdapterSettings adapter, long se
                 .filter(spec -> spec instanceof LoraSpec lora && lora.start() instanceof LoraSpec.Pissa).isPresent();
         boolean shares = policy.adapter().isPresent() ? !changesBase : frozenForGood;
         return shares
-                ? adapted(Decoder.sharing(weights(), policy), tokenizer, List.of())
+                ? adapted(trainable(() -> Decoder.sharing(weights(), policy)), tokenizer, List.of())
                 : policy(policy.dtype(), policy.device(), tokenizer);
     }
 
@@ -221,8 +229,8 @@ public record ModelOpening(ModelSettings model, AdapterSettings adapter, long se
         Optional<Pooling> pooling = options.pooling().or(() -> former.flatMap(ScoreConfig::pooling));
         HeadOptions head = new HeadOptions(options.labels(), pooling, options.padToken(), options.meaning(),
                 options.seed(), options.roleEmbeddings() || former.filter(ScoreConfig::roleEmbeddings).isPresent());
-        return withAdapter(RewardModel.start(weights, head, dtype, device, adapter.codes()), weights, saved,
-                spec -> spec);
+        return withAdapter(trainable(() -> RewardModel.start(weights, head, dtype, device, adapter.codes())), weights,
+                saved, spec -> spec);
     }
 
     /** @param fitted adjusts the specification of a new adapter */
@@ -244,28 +252,8 @@ public record ModelOpening(ModelSettings model, AdapterSettings adapter, long se
     /** Gives the optimizer the saved adapter weights in float32 if the model rounds them. */
     public void masters(Model base, Optimizer optimizer) {
         if (base.dtype() == DType.FLOAT32 || former().isEmpty() || base.adapter().isEmpty()) { return; }
-        try (SafetensorsFile file = SafetensorsFile.open(former().get().resolve(AdapterFolder.WEIGHTS))) {
-            for (Parameter parameter : base.adapter().get().parameters()) {
-                if (parameter.value().dtype() == DType.FLOAT32) {
-                    continue; // already in float32
-                }
-                try (Scope scope = Scope.open()) {
-                    assign(parameter, file, optimizer);
-                }
-            }
-        }
-    }
-
-    private static void assign(Parameter parameter, SafetensorsFile file, Optimizer optimizer) {
-        Tensor wide = parameter.value().to(DType.FLOAT32).copy();
-        for (Parameter.Slice slice : parameter.slices()) {
-            TensorInfo info = file.info(slice.name());
-            Tensor place = parameter.part(wide, slice);
-            if (!Arrays.equals(info.shape(), place.shape())) {
-                return; // saved in another form that includes the initial weights
-            }
-            place.copyFrom(Tensors.copyOf(file.data(slice.name()), info.dtype(), info.shape()));
-        }
-        optimizer.assign(parameter, wide);
+        Adapter.of(base).orElseThrow().readUnrounded(former().get(), (parameter, values) -> {
+            if (parameter.value().dtype() != DType.FLOAT32) { optimizer.assign(parameter, values); }
+        });
     }
 }
