@@ -15,6 +15,8 @@ import dev.hone.reward.RewardInput;
 import dev.hone.reward.RewardScores;
 import dev.hone.reward.Rewards;
 import dev.hone.reward.Score;
+import dev.hone.reward.judge.chat.JudgeException;
+import dev.hone.reward.judge.chat.JudgeReward;
 import dev.hone.reward.registry.RewardRules;
 import dev.hone.rollout.DrawKey;
 import dev.hone.rollout.GenerationListener;
@@ -167,6 +169,8 @@ public final class GenerateCommand extends Command {
             Sample prompt = prompts.get(rollout.prompt());
             return RewardInput.of(prompt.prompt(), rollout, prompt.facts(), replies);
         }).toList());
+        rewards.stream().filter(reward -> reward.function() instanceof JudgeReward)
+                .forEach(judge -> JudgeException.requireScore(scores.byName().getOrDefault(judge.name(), List.of())));
         if (!scores.unusable().isEmpty()) { writer.terminal.note("unusable rewards: " + scores.unusable()); }
         List<Score> totals = scores.totals();
         Map<Integer, Integer> best = new TreeMap<>();
