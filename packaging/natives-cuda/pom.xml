@@ -15,6 +15,7 @@
   <description>libtorch for NVIDIA GPUs and the CUDA libraries that it loads: Linux on x86-64. An addition to hone-natives.</description>
 
   <properties>
+    <hone.module>dev.hone.natives.cuda</hone.module>
     <natives.cuda>linux-x86_64</natives.cuda>
   </properties>
 
