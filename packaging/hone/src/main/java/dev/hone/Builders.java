@@ -25,7 +25,8 @@ public final class Builders {
             ObjectiveOptions.Sdft<Sdft>, MethodOptions.Teacher<Sdft>, MethodOptions.TeacherServer<Sdft>,
             MethodOptions.Questions<Sdft> {
         Sdft() { super("sdft"); }
-        /** Peak learning rate. A number between 0 and 1000. Default: 5.0E-5. Key: {@code learning_rate}. */
+        /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
+            and 1000. Default: 5.0E-5. Key: {@code learning_rate}. */
         @Override public Sdft learningRate(double value) { return with("learning_rate", value); }
         /** Maximum tokens per generated completion. A whole number of at least 1. Default: 256. Key:
             {@code max_new_tokens}. */
@@ -37,7 +38,8 @@ public final class Builders {
             ObjectiveOptions.Opd<Opd>, MethodOptions.Teacher<Opd>, MethodOptions.TeacherServer<Opd>,
             MethodOptions.Questions<Opd> {
         Opd() { super("opd"); }
-        /** Peak learning rate. A number between 0 and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
+        /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
+            and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
         @Override public Opd learningRate(double value) { return with("learning_rate", value); }
         /** Maximum tokens per generated completion. A whole number of at least 1. Default: 512. Key:
             {@code max_new_tokens}. */
@@ -48,7 +50,8 @@ public final class Builders {
     public static final class Minillm extends OfflineBuilder<Minillm, Demonstration> implements
             MethodOptions.Teacher<Minillm>, MethodOptions.TeacherServer<Minillm>, MethodOptions.Questions<Minillm> {
         Minillm() { super("minillm"); }
-        /** Peak learning rate. A number between 0 and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
+        /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
+            and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
         @Override public Minillm learningRate(double value) { return with("learning_rate", value); }
     }
 
@@ -57,7 +60,8 @@ public final class Builders {
             ObjectiveOptions.Gold<Gold>, MethodOptions.Teacher<Gold>, MethodOptions.TeacherServer<Gold>,
             MethodOptions.Questions<Gold> {
         Gold() { super("gold"); }
-        /** Peak learning rate. A number between 0 and 1000. Default: 1.0E-7. Key: {@code learning_rate}. */
+        /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
+            and 1000. Default: 1.0E-7. Key: {@code learning_rate}. */
         @Override public Gold learningRate(double value) { return with("learning_rate", value); }
     }
 
@@ -66,7 +70,8 @@ public final class Builders {
             MethodOptions.Labelled<Dpo>, ObjectiveOptions.Dpo<Dpo>, MethodOptions.Reference<Dpo>,
             ObjectiveOptions.ReferenceSync<Dpo>, MethodOptions.Questions<Dpo> {
         Dpo() { super("dpo"); }
-        /** Peak learning rate. A number between 0 and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
+        /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
+            and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
         @Override public Dpo learningRate(double value) { return with("learning_rate", value); }
     }
 
@@ -75,7 +80,8 @@ public final class Builders {
             MethodOptions.Labelled<Cpo>, ObjectiveOptions.Cpo<Cpo>, MethodOptions.Reference<Cpo>,
             ObjectiveOptions.ReferenceSync<Cpo>, MethodOptions.Questions<Cpo> {
         Cpo() { super("cpo"); }
-        /** Peak learning rate. A number between 0 and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
+        /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
+            and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
         @Override public Cpo learningRate(double value) { return with("learning_rate", value); }
     }
 
@@ -84,7 +90,8 @@ public final class Builders {
             MethodOptions.Labelled<Simpo>, ObjectiveOptions.Simpo<Simpo>, MethodOptions.Reference<Simpo>,
             ObjectiveOptions.ReferenceSync<Simpo>, MethodOptions.Questions<Simpo> {
         Simpo() { super("simpo"); }
-        /** Peak learning rate. A number between 0 and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
+        /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
+            and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
         @Override public Simpo learningRate(double value) { return with("learning_rate", value); }
     }
 
@@ -93,7 +100,8 @@ public final class Builders {
             MethodOptions.Labelled<CpoSimpo>, ObjectiveOptions.CpoSimpo<CpoSimpo>, MethodOptions.Reference<CpoSimpo>,
             ObjectiveOptions.ReferenceSync<CpoSimpo>, MethodOptions.Questions<CpoSimpo> {
         CpoSimpo() { super("cpo-simpo"); }
-        /** Peak learning rate. A number between 0 and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
+        /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
+            and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
         @Override public CpoSimpo learningRate(double value) { return with("learning_rate", value); }
     }
 
@@ -102,7 +110,8 @@ public final class Builders {
             MethodOptions.Labelled<Orpo>, ObjectiveOptions.Orpo<Orpo>, MethodOptions.Reference<Orpo>,
             ObjectiveOptions.ReferenceSync<Orpo>, MethodOptions.Questions<Orpo> {
         Orpo() { super("orpo"); }
-        /** Peak learning rate. A number between 0 and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
+        /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
+            and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
         @Override public Orpo learningRate(double value) { return with("learning_rate", value); }
     }
 
@@ -111,7 +120,8 @@ public final class Builders {
             MethodOptions.Labelled<Kto>, ObjectiveOptions.Kto<Kto>, MethodOptions.Reference<Kto>,
             MethodOptions.Questions<Kto> {
         Kto() { super("kto"); }
-        /** Peak learning rate. A number between 0 and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
+        /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
+            and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
         @Override public Kto learningRate(double value) { return with("learning_rate", value); }
     }
 
@@ -120,7 +130,8 @@ public final class Builders {
             MethodOptions.Labelled<Bco>, ObjectiveOptions.Bco<Bco>, MethodOptions.Reference<Bco>,
             MethodOptions.Questions<Bco> {
         Bco() { super("bco"); }
-        /** Peak learning rate. A number between 0 and 1000. Default: 5.0E-7. Key: {@code learning_rate}. */
+        /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
+            and 1000. Default: 5.0E-7. Key: {@code learning_rate}. */
         @Override public Bco learningRate(double value) { return with("learning_rate", value); }
     }
 
@@ -129,7 +140,8 @@ public final class Builders {
             ObjectiveOptions.Tpo<Tpo>, MethodOptions.Reference<Tpo>, ObjectiveOptions.ReferenceSync<Tpo>,
             MethodOptions.Questions<Tpo> {
         Tpo() { super("tpo"); }
-        /** Peak learning rate. A number between 0 and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
+        /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
+            and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
         @Override public Tpo learningRate(double value) { return with("learning_rate", value); }
     }
 
@@ -143,7 +155,8 @@ public final class Builders {
     public static final class Reward extends OfflineBuilder<Reward, Preference> implements
             MethodOptions.Labelled<Reward>, ObjectiveOptions.PairwiseReward<Reward>, MethodOptions.Score<Reward> {
         Reward() { super("reward"); }
-        /** Peak learning rate. A number between 0 and 1000. Default: 1.0E-4. Key: {@code learning_rate}. */
+        /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
+            and 1000. Default: 1.0E-4. Key: {@code learning_rate}. */
         @Override public Reward learningRate(double value) { return with("learning_rate", value); }
     }
 
@@ -152,7 +165,8 @@ public final class Builders {
             MethodOptions.Labelled<RewardTokens>, ObjectiveOptions.TokenwiseReward<RewardTokens>,
             MethodOptions.Score<RewardTokens> {
         RewardTokens() { super("reward-tokens"); }
-        /** Peak learning rate. A number between 0 and 1000. Default: 1.0E-4. Key: {@code learning_rate}. */
+        /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
+            and 1000. Default: 1.0E-4. Key: {@code learning_rate}. */
         @Override public RewardTokens learningRate(double value) { return with("learning_rate", value); }
     }
 
@@ -161,7 +175,8 @@ public final class Builders {
             MethodOptions.Labelled<RewardRanked>, ObjectiveOptions.RankedReward<RewardRanked>,
             MethodOptions.Score<RewardRanked> {
         RewardRanked() { super("reward-ranked"); }
-        /** Peak learning rate. A number between 0 and 1000. Default: 1.0E-4. Key: {@code learning_rate}. */
+        /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
+            and 1000. Default: 1.0E-4. Key: {@code learning_rate}. */
         @Override public RewardRanked learningRate(double value) { return with("learning_rate", value); }
     }
 
@@ -169,7 +184,8 @@ public final class Builders {
     public static final class RewardRegression extends OfflineBuilder<RewardRegression, ScoredAnswer> implements
             MethodOptions.Labelled<RewardRegression>, MethodOptions.Score<RewardRegression> {
         RewardRegression() { super("reward-regression"); }
-        /** Peak learning rate. A number between 0 and 1000. Default: 1.0E-4. Key: {@code learning_rate}. */
+        /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
+            and 1000. Default: 1.0E-4. Key: {@code learning_rate}. */
         @Override public RewardRegression learningRate(double value) { return with("learning_rate", value); }
     }
 
@@ -178,7 +194,8 @@ public final class Builders {
             MethodOptions.Labelled<RewardBins>, ObjectiveOptions.BinnedReward<RewardBins>,
             MethodOptions.Score<RewardBins> {
         RewardBins() { super("reward-bins"); }
-        /** Peak learning rate. A number between 0 and 1000. Default: 1.0E-4. Key: {@code learning_rate}. */
+        /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
+            and 1000. Default: 1.0E-4. Key: {@code learning_rate}. */
         @Override public RewardBins learningRate(double value) { return with("learning_rate", value); }
     }
 
@@ -186,7 +203,8 @@ public final class Builders {
     public static final class Cost extends OfflineBuilder<Cost, Record> implements MethodOptions.Labelled<Cost>,
             ObjectiveOptions.CostModel<Cost>, MethodOptions.Score<Cost> {
         Cost() { super("cost"); }
-        /** Peak learning rate. A number between 0 and 1000. Default: 1.0E-4. Key: {@code learning_rate}. */
+        /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
+            and 1000. Default: 1.0E-4. Key: {@code learning_rate}. */
         @Override public Cost learningRate(double value) { return with("learning_rate", value); }
     }
 
@@ -194,7 +212,8 @@ public final class Builders {
     public static final class Prm extends OfflineBuilder<Prm, ScoredAnswer> implements
             MethodOptions.Labelled<Prm>, MethodOptions.Score<Prm> {
         Prm() { super("prm"); }
-        /** Peak learning rate. A number between 0 and 1000. Default: 1.0E-5. Key: {@code learning_rate}. */
+        /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
+            and 1000. Default: 1.0E-5. Key: {@code learning_rate}. */
         @Override public Prm learningRate(double value) { return with("learning_rate", value); }
     }
 
@@ -212,7 +231,8 @@ public final class Builders {
         public <U> Ppo<U> prompts(Stream<? extends U> rows, Function<? super U, String> prompt) {
             return prompts(RowSource.<U>of(rows), prompt);
         }
-        /** Peak learning rate. A number between 0 and 1000. Default: 3.0E-6. Key: {@code learning_rate}. */
+        /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
+            and 1000. Default: 3.0E-6. Key: {@code learning_rate}. */
         @Override public Ppo<T> learningRate(double value) { return with("learning_rate", value); }
         /** Maximum tokens per completion. A whole number of at least 1. Default: 512. Key:
             {@code max_completion_length}. */
@@ -237,7 +257,8 @@ public final class Builders {
         }
         /** Adds a cost of your own; above 0 means unsafe. */
         public PpoLag<T> cost(String name, RowReward<? super T> cost) { return addCost(name, cost); }
-        /** Peak learning rate. A number between 0 and 1000. Default: 3.0E-6. Key: {@code learning_rate}. */
+        /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
+            and 1000. Default: 3.0E-6. Key: {@code learning_rate}. */
         @Override public PpoLag<T> learningRate(double value) { return with("learning_rate", value); }
         /** Maximum tokens per completion. A whole number of at least 1. Default: 512. Key:
             {@code max_completion_length}. */
@@ -259,7 +280,8 @@ public final class Builders {
         public <U> Nlpo<U> prompts(Stream<? extends U> rows, Function<? super U, String> prompt) {
             return prompts(RowSource.<U>of(rows), prompt);
         }
-        /** Peak learning rate. A number between 0 and 1000. Default: 3.0E-6. Key: {@code learning_rate}. */
+        /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
+            and 1000. Default: 3.0E-6. Key: {@code learning_rate}. */
         @Override public Nlpo<T> learningRate(double value) { return with("learning_rate", value); }
         /** Maximum tokens per completion. A whole number of at least 1. Default: 512. Key:
             {@code max_completion_length}. */
@@ -280,7 +302,8 @@ public final class Builders {
         public <U> Grpo<U> prompts(Stream<? extends U> rows, Function<? super U, String> prompt) {
             return prompts(RowSource.<U>of(rows), prompt);
         }
-        /** Peak learning rate. A number between 0 and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
+        /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
+            and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
         @Override public Grpo<T> learningRate(double value) { return with("learning_rate", value); }
         /** Maximum tokens per completion. A whole number of at least 1. Default: 512. Key:
             {@code max_completion_length}. */
@@ -301,7 +324,8 @@ public final class Builders {
         public <U> Sdpo<U> prompts(Stream<? extends U> rows, Function<? super U, String> prompt) {
             return prompts(RowSource.<U>of(rows), prompt);
         }
-        /** Peak learning rate. A number between 0 and 1000. Default: 5.0E-5. Key: {@code learning_rate}. */
+        /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
+            and 1000. Default: 5.0E-5. Key: {@code learning_rate}. */
         @Override public Sdpo<T> learningRate(double value) { return with("learning_rate", value); }
     }
 
@@ -319,7 +343,8 @@ public final class Builders {
         public <U> TargetPo<U> prompts(Stream<? extends U> rows, Function<? super U, String> prompt) {
             return prompts(RowSource.<U>of(rows), prompt);
         }
-        /** Peak learning rate. A number between 0 and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
+        /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
+            and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
         @Override public TargetPo<T> learningRate(double value) { return with("learning_rate", value); }
         /** Maximum tokens per completion. A whole number of at least 1. Default: 512. Key:
             {@code max_completion_length}. */
@@ -340,7 +365,8 @@ public final class Builders {
         public <U> Flowrl<U> prompts(Stream<? extends U> rows, Function<? super U, String> prompt) {
             return prompts(RowSource.<U>of(rows), prompt);
         }
-        /** Peak learning rate. A number between 0 and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
+        /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
+            and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
         @Override public Flowrl<T> learningRate(double value) { return with("learning_rate", value); }
         /** Maximum tokens per completion. A whole number of at least 1. Default: 512. Key:
             {@code max_completion_length}. */
@@ -361,7 +387,8 @@ public final class Builders {
         public <U> A2po<U> prompts(Stream<? extends U> rows, Function<? super U, String> prompt) {
             return prompts(RowSource.<U>of(rows), prompt);
         }
-        /** Peak learning rate. A number between 0 and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
+        /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
+            and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
         @Override public A2po<T> learningRate(double value) { return with("learning_rate", value); }
         /** Maximum tokens per completion. A whole number of at least 1. Default: 512. Key:
             {@code max_completion_length}. */
@@ -382,7 +409,8 @@ public final class Builders {
         public <U> Gmpo<U> prompts(Stream<? extends U> rows, Function<? super U, String> prompt) {
             return prompts(RowSource.<U>of(rows), prompt);
         }
-        /** Peak learning rate. A number between 0 and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
+        /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
+            and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
         @Override public Gmpo<T> learningRate(double value) { return with("learning_rate", value); }
         /** Maximum tokens per completion. A whole number of at least 1. Default: 512. Key:
             {@code max_completion_length}. */
@@ -403,7 +431,8 @@ public final class Builders {
         public <U> Rloo<U> prompts(Stream<? extends U> rows, Function<? super U, String> prompt) {
             return prompts(RowSource.<U>of(rows), prompt);
         }
-        /** Peak learning rate. A number between 0 and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
+        /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
+            and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
         @Override public Rloo<T> learningRate(double value) { return with("learning_rate", value); }
         /** Maximum tokens per completion. A whole number of at least 1. Default: 512. Key:
             {@code max_completion_length}. */
@@ -425,7 +454,8 @@ public final class Builders {
         public <U> Reinforce<U> prompts(Stream<? extends U> rows, Function<? super U, String> prompt) {
             return prompts(RowSource.<U>of(rows), prompt);
         }
-        /** Peak learning rate. A number between 0 and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
+        /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
+            and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
         @Override public Reinforce<T> learningRate(double value) { return with("learning_rate", value); }
         /** Maximum tokens per completion. A whole number of at least 1. Default: 512. Key:
             {@code max_completion_length}. */
@@ -449,7 +479,8 @@ public final class Builders {
         public <U> ReinforcePlusPlus<U> prompts(Stream<? extends U> rows, Function<? super U, String> prompt) {
             return prompts(RowSource.<U>of(rows), prompt);
         }
-        /** Peak learning rate. A number between 0 and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
+        /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
+            and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
         @Override public ReinforcePlusPlus<T> learningRate(double value) { return with("learning_rate", value); }
         /** Maximum tokens per completion. A whole number of at least 1. Default: 512. Key:
             {@code max_completion_length}. */
@@ -472,7 +503,8 @@ public final class Builders {
         public <U> A2c<U> prompts(Stream<? extends U> rows, Function<? super U, String> prompt) {
             return prompts(RowSource.<U>of(rows), prompt);
         }
-        /** Peak learning rate. A number between 0 and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
+        /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
+            and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
         @Override public A2c<T> learningRate(double value) { return with("learning_rate", value); }
         /** Maximum tokens per completion. A whole number of at least 1. Default: 512. Key:
             {@code max_completion_length}. */
@@ -494,7 +526,8 @@ public final class Builders {
         public <U> Trpo<U> prompts(Stream<? extends U> rows, Function<? super U, String> prompt) {
             return prompts(RowSource.<U>of(rows), prompt);
         }
-        /** Peak learning rate. A number between 0 and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
+        /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
+            and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
         @Override public Trpo<T> learningRate(double value) { return with("learning_rate", value); }
         /** Maximum tokens per completion. A whole number of at least 1. Default: 512. Key:
             {@code max_completion_length}. */
@@ -542,7 +575,8 @@ public final class Builders {
         public <U> OnlineDpo<U> prompts(Stream<? extends U> rows, Function<? super U, String> prompt) {
             return prompts(RowSource.<U>of(rows), prompt);
         }
-        /** Peak learning rate. A number between 0 and 1000. Default: 5.0E-7. Key: {@code learning_rate}. */
+        /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
+            and 1000. Default: 5.0E-7. Key: {@code learning_rate}. */
         @Override public OnlineDpo<T> learningRate(double value) { return with("learning_rate", value); }
         /** Maximum tokens per completion. A whole number of at least 1. Default: 64. Key:
             {@code max_completion_length}. */
@@ -562,7 +596,8 @@ public final class Builders {
         public <U> Xpo<U> prompts(Stream<? extends U> rows, Function<? super U, String> prompt) {
             return prompts(RowSource.<U>of(rows), prompt);
         }
-        /** Peak learning rate. A number between 0 and 1000. Default: 5.0E-7. Key: {@code learning_rate}. */
+        /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
+            and 1000. Default: 5.0E-7. Key: {@code learning_rate}. */
         @Override public Xpo<T> learningRate(double value) { return with("learning_rate", value); }
         /** Maximum tokens per completion. A whole number of at least 1. Default: 64. Key:
             {@code max_completion_length}. */
@@ -583,7 +618,8 @@ public final class Builders {
         public <U> NashMd<U> prompts(Stream<? extends U> rows, Function<? super U, String> prompt) {
             return prompts(RowSource.<U>of(rows), prompt);
         }
-        /** Peak learning rate. A number between 0 and 1000. Default: 5.0E-7. Key: {@code learning_rate}. */
+        /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
+            and 1000. Default: 5.0E-7. Key: {@code learning_rate}. */
         @Override public NashMd<T> learningRate(double value) { return with("learning_rate", value); }
         /** Maximum tokens per completion. A whole number of at least 1. Default: 64. Key:
             {@code max_completion_length}. */

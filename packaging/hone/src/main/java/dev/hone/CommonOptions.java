@@ -165,7 +165,8 @@ public final class CommonOptions {
 
     /** The settings of {@link dev.hone.train.optim.LearningSettings}. */
     public interface Learning<B> extends Configurable<B> {
-        /** Peak learning rate. A number between 0 and 1000. Default: 2e-5. Key: {@code learning_rate}. */
+        /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
+            and 1000. Default: 2e-5. Key: {@code learning_rate}. */
         default B learningRate(double value) { return with("learning_rate", value); }
         /** Optimizer: adamw (also adamw_torch, adamw_torch_fused), adamw_8bit (also adamw_bnb_8bit,
             paged_adamw_8bit), schedule_free_adamw, muon, adam, sgd, adafactor, lion, rmsprop or adagrad. Default:
@@ -327,6 +328,9 @@ public final class CommonOptions {
             schedule is unchanged; continue with --resume and another stop_at. A number of at least 0. Default: 0.
             Key: {@code stop_at}. */
         default B stopAt(double value) { return with("stop_at", value); }
+        /** End the training after this time, such as 90s, 30m, 1h30m or 2d, and save the model. The current step is
+            completed. --resume continues for the same time again. Optional. Key: {@code max_time}. */
+        default B maxTime(String value) { return with("max_time", value); }
         /** When to write checkpoints: every save_steps, after each epoch, or only at the end and on Ctrl-C (no). The
             best checkpoint is always written. One of no, steps or epoch. Default: steps. Key: {@code save_strategy}. */
         default B saveStrategy(dev.hone.train.settings.RunSettings.Rhythm value) {
