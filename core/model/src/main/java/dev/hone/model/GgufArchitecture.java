@@ -18,7 +18,10 @@ public enum GgufArchitecture {
     QWEN3("qwen3", "qwen3"),
     GEMMA2("gemma2", "gemma2"),
     GEMMA3("gemma3", "gemma3_text"),
-    PHI3("phi3", "phi3");
+    PHI3("phi3", "phi3"),
+    QWEN35("qwen35", "qwen3_5_text"),
+    LFM2("lfm2", "lfm2"),
+    GEMMA4("gemma4", "gemma4_text", "gemma4_unified_text");
 
     private static final JsonMapper JSON = new JsonMapper();
     private static final String NAME = "general.architecture";
@@ -72,7 +75,24 @@ public enum GgufArchitecture {
         return own.getOrDefault(part, LAYER.getOrDefault(part, part));
     }
 
-    private boolean isGemma() { return title.startsWith("gemma"); }
+    private boolean isGemma() { return this == GEMMA2 || this == GEMMA3; }
+
+    private Optional<MixedGguf> mixed() {
+        return Stream.of(MixedGguf.values()).filter(each -> each.name().equals(name())).findFirst();
+    }
+
+    /** The shape in a GGUF file of a tensor with this Hugging Face name and shape. */
+    public static long[] shapeInFile(String name, long[] shape) {
+        return MixedGguf.isConvolution(name) ? new long[]{shape[0], shape[shape.length - 1]} : shape;
+    }
+
+    /** The reverse of {@link #shapeInFile}. */
+    public static long[] shapeInFolder(String name, long[] shape) {
+        return MixedGguf.isConvolution(name) && shape.length == 2 ? new long[]{shape[0], 1, shape[1]} : shape;
+    }
+
+    /** Whether {@link #fromFile} only moves whole rows of a matrix, so that it also works on quantised blocks. */
+    public boolean keepsRows(String name) { return this != QWEN35 || !name.contains(".linear_attn.out_proj."); }
 
     /** @throws ModelException if the file's architecture is not supported */
     public static GgufArchitecture of(GgufFile file) {
@@ -99,6 +119,8 @@ public enum GgufArchitecture {
 
     /** The Hugging Face name of a GGUF tensor; empty for tensors that belong to the configuration. */
     public Optional<String> inFolder(String name) {
+        Optional<String> own = mixed().flatMap(each -> each.inFolder(name));
+        if (own.isPresent()) { return own; }
         Matcher part = OF_LAYER.matcher(name);
         if (!part.matches()) {
             return name.startsWith("rope_") ? Optional.empty() : Optional.of(OUTER.getOrDefault(name, name));
@@ -122,6 +144,7 @@ public enum GgufArchitecture {
     }
 
     private Tensor changed(String name, Tensor values, HubConfig config, boolean toFile) {
+        if (mixed().isPresent()) { return Scope.tidy(() -> mixed().get().changed(name, values, config, toFile)); }
         if (isGemma() && name.endsWith("norm.weight")) { return values.add(toFile ? 1 : -1); }
         boolean keys = name.contains(".k_proj.");
         if (this != LLAMA || !keys && !name.contains(".q_proj.")) { return values; }
@@ -178,6 +201,9 @@ public enum GgufArchitecture {
             JsonNode id = keys.path("tokenizer.ggml." + role + "_token_id");
             if (!id.isMissingNode()) { config.set(role + "_token_id", id); }
         }
+        mixed().ifPresent(own -> own.config(config, key -> keys.path(title + "." + key), shapes.keySet(),
+                () -> factors.apply(ONE_ROPE)));
+        if (this == GEMMA4) { return config; } // has its own rotary positions for each kind of layer
         HubConfig known = HubConfig.parse(config.toString());
         int size = known.count("head_dim",
                 Math.max(1, known.count("hidden_size") / known.count("num_attention_heads")));
@@ -225,6 +251,8 @@ public enum GgufArchitecture {
 
     /** The GGUF name of a Hugging Face tensor; empty if this architecture has no such tensor. */
     public Optional<String> inFile(String name) {
+        Optional<String> own = mixed().flatMap(each -> each.inFile(name));
+        if (own.isPresent()) { return own; }
         Matcher part = OF_FOLDER.matcher(name);
         return part.matches()
                 ? Stream.concat(LAYER.keySet().stream(), Stream.concat(OF_GEMMA.keySet().stream(),
@@ -275,6 +303,7 @@ public enum GgufArchitecture {
             put.accept("rope.freq_base", (float) rope.base());
             scaling(rope.scaling(), put).ifPresent(type -> keys.put(title + ".rope.scaling.type", type));
         });
+        mixed().ifPresent(own -> own.keys(spec, (key, value) -> keys.set(title + "." + key, JSON.valueToTree(value))));
         return keys;
     }
 
@@ -314,6 +343,8 @@ public enum GgufArchitecture {
                 double[] scaled = rope.orElseThrow().frequencies(1);
                 yield Map.of(ONE_ROPE, IntStream.range(0, plain.length).mapToObj(i -> plain[i] / scaled[i]).toList());
             }
+            case RopeSpec.Proportional own -> Map.of(ONE_ROPE, IntStream.range(0, rope.orElseThrow().columns() / 2)
+                    .mapToObj(pair -> pair < own.pairs() ? own.factor() : MixedGguf.UNROTATED).toList());
             case RopeSpec.LongRope known when known.within().equals(known.beyond()) ->
                 Map.of(ONE_ROPE, known.within());
             case RopeSpec.LongRope known ->

@@ -36,6 +36,9 @@ public final class GgufTokenizer {
     private static final String DIGIT = "\\p{N}";
     private static final String LLAMA3 = BpeTrainer.SPLIT.replace(" ?\\p{N}|", "\\p{N}{1,3}|");
     private static final String QWEN2 = BpeTrainer.SPLIT.replace(" ?\\p{N}|", "\\p{N}|");
+    /** Counts combining marks as letters. */
+    private static final String QWEN35 = QWEN2.replace("?\\p{L}+", "?[\\p{L}\\p{M}]+").replace("[^\\s\\p{L}",
+            "[^\\s\\p{L}\\p{M}");
     private static final String TEKKEN = "[^\\r\\n\\p{L}\\p{N}]?[\\p{Lu}\\p{Lt}\\p{Lm}\\p{Lo}\\p{M}]*[\\p{Ll}\\p{Lm}\\p{Lo}\\p{M}]+"
             + "|[^\\r\\n\\p{L}\\p{N}]?[\\p{Lu}\\p{Lt}\\p{Lm}\\p{Lo}\\p{M}]+[\\p{Ll}\\p{Lm}\\p{Lo}\\p{M}]*|\\p{N}"
             + "| ?[^\\s\\p{L}\\p{N}]+[\\r\\n/]*|\\s*[\\r\\n]+|\\s+(?!\\S)|\\s+";
@@ -44,6 +47,7 @@ public final class GgufTokenizer {
             new Cut("gpt-2|phi-2|exaone4|mpt|olmo|jais|trillion|gigachat|mellum", false, GPT2),
             new Cut("smollm|starcoder|refact|command-r|codeshell|exaone|minerva-7b", false, DIGIT, GPT2),
             new Cut("llama-bpe|llama3|llama-v3|falcon3|lfm2", true, LLAMA3),
+            new Cut("qwen35", false, QWEN35),
             new Cut("dbrx|smaug-bpe|glm4|chatglm-bpe", false, LLAMA3),
             new Cut("qwen2|deepseek-r1-qwen|stablelm2|megrez|hunyuan", false, QWEN2),
             new Cut("tekken|pixtral", true, TEKKEN), new Cut("qwen2", false, BpeTrainer.SPLIT));

@@ -74,11 +74,11 @@ public final class GgufExport {
         }
 
         /**
-         * The type of one tensor. Vectors are stored in float32. If the row length is not a multiple of the block size,
+         * The type of one tensor. Vectors and convolutions are in float32. If the row length is not a multiple of the block size,
          * the next larger type with a fitting block size is used.
          */
         GgmlType of(String name, long[] shape) {
-            if (shape.length < 2) { return GgmlType.F32; }
+            if (shape.length != 2) { return GgmlType.F32; }
             boolean decides = name.equals(WORDS) || name.equals(HEAD);
             return Stream.of(type, GgmlType.Q8_0, GgmlType.F16).filter(each -> !decides || each != GgmlType.Q4_K)
                     .filter(each -> shape[shape.length - 1] % each.count() == 0).findFirst().orElseThrow();
@@ -161,8 +161,8 @@ public final class GgufExport {
         for (SafetensorsEntry tensor : tensors) {
             String name = architecture.inFile(tensor.name()).orElseThrow(() -> new ModelException(tensor.name()
                     + " cannot be stored in a GGUF file: expected the tensors of a plain " + config.modelType()));
-            entries.add(new GgufWriter.Entry(kind.of(name, tensor.shape()), new SafetensorsEntry(name, DType.FLOAT32,
-                    tensor.shape(), reader -> tensor.source().lend(memory -> {
+            entries.add(new GgufWriter.Entry(kind.of(name, tensor.shape()),
+                    new SafetensorsEntry(name, DType.FLOAT32, GgufArchitecture.shapeInFile(tensor.name(), tensor.shape()), reader -> tensor.source().lend(memory -> {
                         try (Scope scope = Scope.open()) {
                             reader.accept(architecture.toFile(tensor.name(),
                                     Tensors.view(memory, DType.FLOAT32, tensor.shape()), config).memory());

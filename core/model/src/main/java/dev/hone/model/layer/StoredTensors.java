@@ -105,7 +105,8 @@ public interface StoredTensors extends AutoCloseable {
 
         @Override public TensorInfo info(String name) {
             GgufFile.Entry entry = Objects.requireNonNull(entries.get(name), name);
-            return new TensorInfo(name, DType.FLOAT32, entry.shape(), entry.begin(), entry.begin() + entry.bytes());
+            return new TensorInfo(name, DType.FLOAT32, GgufArchitecture.shapeInFolder(name, entry.shape()),
+                    entry.begin(), entry.begin() + entry.bytes());
         }
 
         @Override public Tensor read(String name) {
@@ -115,7 +116,9 @@ public interface StoredTensors extends AutoCloseable {
 
         @Override public Optional<QuantisedMatrix> blocks(String name, Device device) {
             GgufFile.Entry entry = Objects.requireNonNull(entries.get(name), name);
-            if (!entry.type().isQuantised() || !device.isCpu()) { return Optional.empty(); }
+            if (!entry.type().isQuantised() || !device.isCpu() || !architecture.keepsRows(name)) {
+                return Optional.empty();
+            }
             return Optional.of(new BlockMatrix(entry.type(), Scope.owned(() -> architecture.fromFile(name,
                     file.blocks(entry.name()), config))));
         }

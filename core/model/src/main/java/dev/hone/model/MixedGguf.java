@@ -1,0 +1,207 @@
+package dev.hone.model;
+
+import module java.base;
+import dev.hone.tensor.Tensor;
+import dev.hone.tensor.Tensors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** What the GGUF files of mixed stacks have beyond the keys and tensors that all architectures share. */
+enum MixedGguf {
+    QWEN35("attn_qkv.weight=linear_attn.in_proj_qkv.weight attn_gate.weight=linear_attn.in_proj_z.weight"
+            + " ssm_beta.weight=linear_attn.in_proj_b.weight ssm_alpha.weight=linear_attn.in_proj_a.weight"
+            + " ssm_conv1d.weight=linear_attn.conv1d.weight ssm_a=linear_attn.A_log ssm_dt.bias=linear_attn.dt_bias"
+            + " ssm_norm.weight=linear_attn.norm.weight ssm_out.weight=linear_attn.out_proj.weight"
+            + " post_attention_norm.weight=post_attention_layernorm.weight"),
+    LFM2("token_embd_norm.weight=model.embedding_norm.weight attn_norm.weight=operator_norm.weight"
+            + " ffn_norm.weight=ffn_norm.weight shortconv.conv.weight=conv.conv.weight"
+            + " shortconv.in_proj.weight=conv.in_proj.weight shortconv.out_proj.weight=conv.out_proj.weight"
+            + " attn_q_norm.weight=self_attn.q_layernorm.weight attn_k_norm.weight=self_attn.k_layernorm.weight"
+            + " attn_output.weight=self_attn.out_proj.weight ffn_gate.weight=feed_forward.w1.weight"
+            + " ffn_up.weight=feed_forward.w3.weight ffn_down.weight=feed_forward.w2.weight"),
+    GEMMA4("per_layer_token_embd.weight=model.embed_tokens_per_layer.weight"
+            + " per_layer_model_proj.weight=model.per_layer_model_projection.weight"
+            + " per_layer_proj_norm.weight=model.per_layer_projection_norm.weight"
+            + " ffn_norm.weight=pre_feedforward_layernorm.weight post_ffw_norm.weight=post_feedforward_layernorm.weight"
+            + " post_attention_norm.weight=post_attention_layernorm.weight layer_output_scale.weight=layer_scalar"
+            + " inp_gate.weight=per_layer_input_gate.weight proj.weight=per_layer_projection.weight"
+            + " post_norm.weight=post_per_layer_input_norm.weight");
+
+    /** The divisor of the frequency of a pair that is not rotated. */
+    static final double UNROTATED = 1e30;
+    private static final Pattern OF_FILE = Pattern.compile("blk\\.(\\d+)\\.(.+)");
+    private static final Pattern OF_FOLDER = Pattern.compile("model\\.layers\\.(\\d+)\\.(.+)");
+    private static final String KEY_HEADS = "attention.head_count_kv";
+    private static final String FULL = "full_attention";
+
+    @SuppressWarnings("ImmutableEnumChecker") // unmodifiable
+    private final Map<String, String> names;
+
+    /** @param pairs GGUF's and Hugging Face's names; those of a layer's tensors without their prefix */
+    MixedGguf(String pairs) {
+        this.names = Stream.of(pairs.split(" ", -1)).map(pair -> pair.split("=", -1))
+                .collect(Collectors.toUnmodifiableMap(pair -> pair[0], pair -> pair[1]));
+    }
+
+    /** The Hugging Face name of a tensor; empty if it has the usual one. */
+    Optional<String> inFolder(String name) {
+        Matcher layer = OF_FILE.matcher(name);
+        return layer.matches()
+                ? Optional.ofNullable(names.get(layer.group(2))).map(own -> "model.layers." + layer.group(1) + "." + own)
+                : Optional.ofNullable(names.get(name));
+    }
+
+    /** The reverse of {@link #inFolder}. */
+    Optional<String> inFile(String name) {
+        Matcher layer = OF_FOLDER.matcher(name);
+        String prefix = layer.matches() ? "blk." + layer.group(1) + "." : "";
+        String own = layer.matches() ? layer.group(2) : name;
+        return names.entrySet().stream().filter(pair -> pair.getValue().equals(own)).findFirst()
+                .map(pair -> prefix + pair.getKey());
+    }
+
+    /** Whether a Hugging Face tensor is the weight [C, 1, W] of a convolution, which GGUF stores as [C, W]. */
+    static boolean isConvolution(String name) { return name.endsWith(".conv1d.weight") || name.endsWith(".conv.weight"); }
+
+    /** Converts the values of a tensor with its Hugging Face name. */
+    Tensor changed(String name, Tensor values, HubConfig config, boolean toFile) {
+        Tensor own = this == QWEN35 ? qwen(name, values, config, toFile) : values;
+        if (!isConvolution(name)) { return own; }
+        return toFile ? own.squeeze(1) : own.unsqueeze(1);
+    }
+
+    /** GGUF stores the norms' factors and −exp(A), and orders the value heads so that the key heads repeat. */
+    private static Tensor qwen(String name, Tensor values, HubConfig config, boolean toFile) {
+        if (name.endsWith("norm.weight")) { return name.contains(".linear_attn.") ? values : values.add(toFile ? 1 : -1); }
+        if (!name.contains(".linear_attn.")) { return values; }
+        long keyHeads = config.count("linear_num_key_heads");
+        long each = config.count("linear_num_value_heads") / keyHeads;
+        boolean joined = name.contains("in_proj_qkv") || isConvolution(name);
+        long first = joined ? 2 * keyHeads * config.count("linear_key_head_dim") : 0;
+        int axis = name.contains("out_proj") ? 1 : 0;
+        Tensor rows = values.transpose(0, axis);
+        Tensor heads = rows.narrow(0, first, rows.size(0) - first);
+        Tensor moved = heads.reshape(toFile ? keyHeads : each, toFile ? each : keyHeads, -1).transpose(0, 1)
+                .reshape(heads.shape());
+        Tensor all = Tensors.cat(List.of(rows.narrow(0, 0, first), moved), 0).transpose(0, axis).contiguous();
+        if (!name.endsWith("A_log")) { return all; }
+        return toFile ? all.exp().neg() : all.neg().log();
+    }
+
+    /** Adds the keys of this architecture, without its prefix. */
+    void keys(ModelSpec spec, BiConsumer<String, Object> put) {
+        ModelSpec.Architecture.Mixed mixed = (ModelSpec.Architecture.Mixed) spec.architecture();
+        List<LayerSpec.Mixer> mixers = mixed.layers().stream().map(layer -> layer.mixer().orElseThrow()).toList();
+        List<Integer> keyHeads = mixers.stream()
+                .map(mixer -> mixer instanceof LayerSpec.SelfAttention own ? own.keyHeads() : 0).toList();
+        if (spec.feedForward().experts().isPresent() || keyHeads.stream().allMatch(heads -> heads == 0)) {
+            throw new ModelException("Hone does not export a model with experts or without attention as GGUF: convert"
+                    + " its folder with convert_hf_to_gguf.py of llama.cpp");
+        }
+        for (LayerSpec.Mixer mixer : mixers) {
+            if (mixer instanceof LayerSpec.GatedConvolution own) { put.accept("shortconv.l_cache", own.taps()); }
+            if (mixer instanceof LayerSpec.DeltaRule own) { deltaKeys(own, put); }
+        }
+        if (this == QWEN35) {
+            int pairs = spec.attention().ropes().getFirst().orElseThrow().columns() / 2;
+            put.accept("full_attention_interval", keyHeads.indexOf(spec.attention().keyHeads()) + 1);
+            put.accept("rope.dimension_sections", List.of((pairs + 2) / 3, (pairs + 1) / 3, pairs / 3, 0));
+        } else {
+            put.accept(KEY_HEADS, keyHeads);
+        }
+        if (this == GEMMA4) { gemmaKeys(spec, mixed, put); }
+    }
+
+    private static void deltaKeys(LayerSpec.DeltaRule rule, BiConsumer<String, Object> put) {
+        if (rule.keySize() != rule.valueSize()) {
+            throw new ModelException("linear_key_head_dim is " + rule.keySize() + ", expected linear_value_head_dim "
+                    + rule.valueSize() + ": llama.cpp requires this");
+        }
+        put.accept("ssm.conv_kernel", rule.taps());
+        put.accept("ssm.state_size", rule.keySize());
+        put.accept("ssm.group_count", rule.keyHeads());
+        put.accept("ssm.time_step_rank", rule.heads());
+        put.accept("ssm.inner_size", rule.heads() * rule.valueSize());
+    }
+
+    private static void gemmaKeys(ModelSpec spec, ModelSpec.Architecture.Mixed mixed, BiConsumer<String, Object> put) {
+        List<Integer> windows = spec.attention().windows();
+        int shared = 0;
+        for (int layer = 0; layer < windows.size(); layer++) {
+            LayerSpec.SelfAttention own = (LayerSpec.SelfAttention) mixed.layers().get(layer).mixer().orElseThrow();
+            String ending = windows.get(layer) == 0 ? "" : "_swa";
+            for (String key : List.of("attention.key_length", "attention.value_length", "rope.dimension_count")) {
+                put.accept(key + ending, own.headSize());
+            }
+            put.accept("rope.freq_base" + ending, (float) spec.attention().ropes().get(layer).orElseThrow().base());
+            shared += own.source() == layer ? 0 : 1;
+        }
+        put.accept("feed_forward_length", mixed.layers().stream().map(LayerSpec::width).toList());
+        put.accept("attention.sliding_window_pattern", windows.stream().map(window -> window > 0).toList());
+        put.accept("attention.shared_kv_layers", shared);
+        put.accept("embedding_length_per_layer_input", mixed.inputs().map(ModelSpec.LayerInputs::size).orElse(0));
+    }
+
+    /**
+     * Completes a configuration that has the keys of all architectures.
+     *
+     * @param key returns a GGUF key by its name without the prefix
+     * @param divisors reads the divisors of the rotary frequencies
+     */
+    void config(ObjectNode config, Function<String, JsonNode> key, Set<String> tensors,
+            Supplier<List<Double>> divisors) {
+        switch (this) {
+            case QWEN35 -> {
+                int heads = Math.max(1, key.apply("ssm.time_step_rank").asInt(1));
+                config.put("linear_conv_kernel_dim", key.apply("ssm.conv_kernel").asInt(0))
+                        .put("linear_key_head_dim", key.apply("ssm.state_size").asInt(0))
+                        .put("linear_num_key_heads", key.apply("ssm.group_count").asInt(0))
+                        .put("linear_num_value_heads", heads)
+                        .put("linear_value_head_dim", key.apply("ssm.inner_size").asInt(0) / heads)
+                        .put("full_attention_interval", key.apply("full_attention_interval").asInt(4))
+                        .put("partial_rotary_factor", 1.0);
+            }
+            case LFM2 -> {
+                ArrayNode kinds = config.putArray("layer_types");
+                key.apply(KEY_HEADS).forEach(heads -> kinds.add(heads.asInt(0) == 0 ? "conv" : FULL));
+                config.put("num_key_value_heads",
+                        key.apply(KEY_HEADS).valueStream().mapToInt(heads -> heads.asInt(0)).max().orElse(0))
+                        .put("conv_L_cache", key.apply("shortconv.l_cache").asInt(3))
+                        .put("block_auto_adjust_ff_dim", false).set("norm_eps", config.get("rms_norm_eps"));
+            }
+            case GEMMA4 -> gemmaConfig(config, key, tensors, divisors.get());
+        }
+    }
+
+    private static void gemmaConfig(ObjectNode config, Function<String, JsonNode> key, Set<String> tensors,
+            List<Double> divisors) {
+        List<Boolean> slides = key.apply("attention.sliding_window_pattern").valueStream()
+                .map(each -> each.asBoolean(false)).toList();
+        ArrayNode kinds = config.putArray("layer_types");
+        slides.forEach(own -> kinds.add(own ? "sliding_attention" : FULL));
+        int full = slides.indexOf(false);
+        JsonNode widths = key.apply("feed_forward_length");
+        config.put("global_head_dim", key.apply("attention.key_length").asInt(0))
+                .put("head_dim", key.apply("attention.key_length_swa").asInt(0))
+                .put("num_key_value_heads", ofLayer(key.apply(KEY_HEADS), slides.indexOf(true)))
+                .put("num_global_key_value_heads", ofLayer(key.apply(KEY_HEADS), full))
+                .put("attention_k_eq_v", !tensors.contains("blk." + full + ".attn_v.weight"))
+                .put("intermediate_size", ofLayer(widths, 0))
+                .put("use_double_wide_mlp", ofLayer(widths, slides.size() - 1) != ofLayer(widths, 0))
+                .put("num_kv_shared_layers", key.apply("attention.shared_kv_layers").asInt(0))
+                .put("hidden_size_per_layer_input", key.apply("embedding_length_per_layer_input").asInt(0))
+                .put("vocab_size_per_layer_input", config.path("vocab_size").asInt(0));
+        double rotated = divisors.stream().filter(divisor -> divisor < Math.sqrt(UNROTATED)).count();
+        ObjectNode ropes = config.putObject("rope_parameters");
+        ropes.putObject(FULL).put("rope_type", "proportional").put("partial_rotary_factor", rotated / divisors.size())
+                .set("rope_theta", config.remove("rope_theta"));
+        ropes.putObject("sliding_attention").put("rope_type", "default").set("rope_theta",
+                config.remove("rope_local_base_freq"));
+    }
+
+    /** A key has one number, or one for each layer. */
+    private static int ofLayer(JsonNode value, int layer) {
+        return (value.isArray() ? value.path(layer) : value).asInt(0);
+    }
+}
