@@ -199,7 +199,7 @@ public record ModelSpec(Architecture architecture, Size size, Attention attentio
             /** The routed experts work on shorter rows, between two projections (Nemotron 3). */
             record Latent(int size) implements Form {}
 
-            /** Experts compute (u + 1)·g·σ(alpha·g), with g ≤ limit and |u| ≤ limit; the router has a bias (gpt-oss). */
+            /** Experts compute (u + 1)·g·σ(alpha·g), with g and |u| up to a limit; the router has a bias (gpt-oss). */
             record Clamped(double limit, double alpha) implements Form {}
 
             /** The experts run beside the dense network, each with its own norms (Gemma 4). */

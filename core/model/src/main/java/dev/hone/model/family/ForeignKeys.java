@@ -14,7 +14,7 @@ final class ForeignKeys {
     private static final List<String> OFF = List.of("add_cross_attention", "altup_num_inputs",
             "apply_residual_connection_post_layernorm", "attention_chunk_size", "attention_k_eq_v",
             "attention_multiplier", "attn_logit_softcapping", "attn_output_gate", "attn_temperature_tuning", "clip_qkv",
-            "dual_chunk_attention_config", "enable_moe_block", "final_logit_softcapping", "hidden_size_per_layer_input",
+             "enable_moe_block", "final_logit_softcapping", "hidden_size_per_layer_input",
             "index_topk", "logits_soft_cap", "moe_latent_size", "no_rope_layer_interval", "num_kv_shared_layers",
             "per_layer_config", "qk_layernorm", "rope_interleaved", "scale_attn_by_inverse_layer_idx", "scale_depth",
             "sparse_config", "swiglu_limit", "use_bidirectional_attention", "use_double_wide_mlp", "use_dynamic_ntk",
