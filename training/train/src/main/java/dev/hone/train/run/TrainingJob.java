@@ -22,9 +22,9 @@ import dev.hone.train.data.BatchSource;
 import dev.hone.train.data.ModelPlacement;
 import dev.hone.train.loop.Checkpointing;
 import dev.hone.train.loop.DryRun;
-import dev.hone.train.loop.ModelEvaluation;
 import dev.hone.train.loop.Evaluations;
 import dev.hone.train.loop.Evaluator;
+import dev.hone.train.loop.ModelEvaluation;
 import dev.hone.train.loop.QuestionEvaluators;
 import dev.hone.train.loop.Recipe;
 import dev.hone.train.loop.Resources;
@@ -190,6 +190,7 @@ public final class TrainingJob<M extends Model> {
                 Resumption resumption = Resumption.open(settings, store)) {
             RunArithmetic arithmetic = RunArithmetic.of(settings, resumption.former());
             arithmetic.note().ifPresent(listener::message);
+            ModelOpening.of(settings).conversion().ifPresent(listener::message);
             settings = settings.in(arithmetic.dtype());
             RunModels models = new RunModels(sharding(), context.ranks(), placement);
             try (M policy = models.open(
