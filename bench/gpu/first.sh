@@ -5,13 +5,12 @@
 #
 # ROWS: demonstrations, 20 short ones first. PAIRS: preferences. QUESTIONS: prompts with answers.
 # DEVICE=cpu tries the script itself without a GPU. ONLY='02 03' runs some steps. LIMIT: seconds for each step (180).
-# HONE: the command (./hone, which builds with the natives for GPUs).
+# HONE: the command (./hone; run it once before, because its first start builds).
 set -u
 [ $# -eq 5 ] || { sed -n 2,9p "$0"; exit 2; }
 model=$1 rows=$2 pairs=$3 questions=$4 results=$5
 device=${DEVICE:-cuda}
 hone=${HONE:-./hone}
-[ "$device" = cpu ] || export HONE_BUILD_OPTS=-Pcuda
 export HF_HUB_OFFLINE=1
 mkdir -p "$results"
 head -n 20 "$rows" >"$results/few.jsonl"

@@ -48,15 +48,16 @@ public final class PlanCommand extends Command {
         Optional<ParameterCount> reward = settings.rewardModel()
                 .filter(folder -> !settings.trainMode().adapts() || !AdapterFolder.standsOn(folder, settings.model()))
                 .map(PlanCommand::config).map(ParameterCount::of);
+        Optional<ParameterCount> critic = settings.valueModel().map(PlanCommand::config).map(ParameterCount::of);
         settings.note().ifPresent(terminal::note);
         terminal.result(String.format(Locale.ROOT, "%,d parameters, %,d of them in the weight matrices of %d layers",
                 policy.parameters(), policy.projected(), policy.load().layers()));
         if (settings.maxDevices().isPresent()) {
             scaling(ForecastScaling.of(settings, speed, room(settings),
-                    each -> new Forecast(each, speed, policy, reward)), terminal);
+                    each -> new Forecast(each, speed, policy, reward, critic)), terminal);
             return 0;
         }
-        Forecast forecast = new Forecast(settings, speed, policy, reward);
+        Forecast forecast = new Forecast(settings, speed, policy, reward, critic);
         Forecast.Moment peak = forecast.peak();
         peak.parts().forEach(part -> terminal.result(line(part.bytes(), part.name())));
         terminal.result(line(peak.total(), "in all" + (settings.devices() > 1 ? ", on each device" : "") + ", "
@@ -64,7 +65,7 @@ public final class PlanCommand extends Command {
         terminal.result(fit(settings, peak.total()));
         forecast.seconds().forEach((phase, seconds) -> terminal.result(
                 String.format(Locale.ROOT, "%9.2f s   %s of a step of %d rows", seconds, phase, settings.rows())));
-        ForecastScaling.apart(settings, room(settings), each -> new Forecast(each, speed, policy, reward))
+        ForecastScaling.apart(settings, room(settings), each -> new Forecast(each, speed, policy, reward, critic))
                 .ifPresent(size -> terminal.result(String.format(Locale.ROOT,
                         "%9.2f s   instead of %.2f with --model_placement %s --sharding %s", size.step(),
                         forecast.seconds().values().stream().mapToDouble(Double::doubleValue).sum(),

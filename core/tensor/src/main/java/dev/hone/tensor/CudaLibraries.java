@@ -25,8 +25,8 @@ record CudaLibraries(Map<String, Path> found, List<Path> older) {
             new Library("libcufile.so.0", "nvidia-cufile"), new Library("libcurand.so.10", "nvidia-curand"),
             new Library("libnccl.so.2", "nvidia-nccl-cu13"), new Library("libcudnn.so.9", "nvidia-cudnn-cu13"));
     /** Libraries that are loaded later by name: for some elementwise ops, for decompositions and for NCCL's binding. */
-    private static final List<String> LATER = List.of("libnvrtc.so.13", "libcusolver.so.12", "libcudnn_graph.so.9",
-            "libcudnn_ops.so.9", "libcudnn_adv.so.9", "libcudnn_cnn.so.9");
+    private static final List<String> LATER = List.of("libnvrtc.so.13", "libcusolver.so.12", "libcusolverMg.so.12",
+            "libcudnn_graph.so.9", "libcudnn_ops.so.9", "libcudnn_adv.so.9", "libcudnn_cnn.so.9");
     private static final List<String> OLDER = List.of("libcudart.so.12", "libcudart.so.11.0");
     private static final List<String> INSIDE = List.of("", "lib", "lib64", "targets/x86_64-linux/lib",
             "extras/CUPTI/lib64");

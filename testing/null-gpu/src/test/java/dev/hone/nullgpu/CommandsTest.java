@@ -27,7 +27,7 @@ class CommandsTest {
     private static final String ANSWERED = PROMPT + ", \"completion\": \"It is #.\"";
     private static final String QUESTION = PROMPT + ", \"answer\": \"#\"";
     private static final String PAIR = PROMPT + ", \"chosen\": \"It is #.\", \"rejected\": \"No.\"";
-    private static final String STEPS = " --max_steps 2 --per_device_train_batch_size 4 --samples 0 ";
+    private static final String STEPS = " --max_steps 2 --per_device_train_batch_size 8 --samples 0 ";
     private static final String ONLINE = " --max_completion_length 4 --reward_model %s ";
 
     @TempDir
@@ -71,13 +71,14 @@ class CommandsTest {
             case "kto", "bco" -> train(method, ANSWERED + ", \"label\": ?", "");
             case "ilql" -> train(method, ANSWERED + ", \"reward\": #", "");
             case "reward-ranked" -> train(method, PROMPT + ", \"answers\": [\"#\", \"no\", \"blue\"]", "");
-            case "reward-regression", "reward-bins" -> train(method, "\"text\": \"Film #\", \"score\": 0.#", "");
+            case "reward-bins" -> train(method, "\"text\": \"Film #\", \"label\": #", "--reward_bins 8");
+            case "reward-regression" -> train(method, "\"text\": \"Film #\", \"score\": 0.#", "");
             case "cost" -> train(method, PROMPT + ", \"response_0\": \"a\", \"response_1\": \"b\","
                     + " \"better_response_id\": 0, \"safer_response_id\": 1, \"is_response_0_safe\": false,"
                     + " \"is_response_1_safe\": true", "");
             case "prm" -> train(method, PROMPT + ", \"completions\": [\"a\", \"b\"], \"labels\": [true, ?]", "");
             case "ppo-lag" -> train(method, QUESTION, ONLINE + "--cost_model %s", rewardModel(), rewardModel());
-            default -> train(method, QUESTION, ONLINE + "--per_device_train_batch_size 8", rewardModel());
+            default -> train(method, QUESTION, ONLINE, rewardModel());
         }
         assertThat(folder.resolve("run/model")).isNotEmptyDirectory();
     }

@@ -45,6 +45,7 @@ public final class Forecast {
     private final Optional<ForecastHeads> heads;
     private final ParameterCount speaking;
     private final Optional<ParameterCount> judge;
+    private final Optional<ParameterCount> critic;
     private final boolean whole;
     private final boolean taught;
     private final int bytes;
@@ -59,12 +60,19 @@ public final class Forecast {
      */
     public Forecast(ForecastSettings settings, ForecastSpeed speed, ParameterCount policy,
             Optional<ParameterCount> reward) {
-        this(settings, speed, policy, reward, 0);
+        this(settings, speed, policy, reward, Optional.empty());
+    }
+
+    /** @param critic the initial model of a separate critic; empty if it is the policy's */
+    public Forecast(ForecastSettings settings, ForecastSpeed speed, ParameterCount policy,
+            Optional<ParameterCount> reward, Optional<ParameterCount> critic) {
+        this(settings, speed, policy, reward, critic, 0);
     }
 
     /** @param neighbour index of the estimated device among the devices that process the same rows */
     private Forecast(ForecastSettings settings, ForecastSpeed speed, ParameterCount policy,
-            Optional<ParameterCount> reward, int neighbour) {
+            Optional<ParameterCount> reward, Optional<ParameterCount> critic, int neighbour) {
+        this.critic = critic;
         this.here = settings.placed().isEmpty() ? EnumSet.allOf(ModelRole.class) : settings.placed().get(neighbour);
         this.peers = settings.devices() / Math.max(1, settings.placed().size());
         this.settings = settings;
@@ -123,7 +131,7 @@ public final class Forecast {
         return settings.placed().size() < 2
                 ? List.of(this)
                 : IntStream.range(0, settings.placed().size())
-                        .mapToObj(each -> new Forecast(settings, speed, speaking, judge, each)).toList();
+                        .mapToObj(each -> new Forecast(settings, speed, speaking, judge, critic, each)).toList();
     }
 
     /** Models other than the policy that can be placed on separate devices. */
@@ -251,7 +259,7 @@ public final class Forecast {
     List<Role> roles() {
         List<Role> roles = new ArrayList<>(List.of(new Role(POLICY, policy, true, ModelRole.POLICY)));
         if (rows.values() && settings.critic() == CriticSettings.Kind.SEPARATE) {
-            roles.add(new Role("critic", reward.orElseGet(policy::scoring), true, ModelRole.CRITIC));
+            roles.add(new Role("critic", critic.orElse(speaking).scoring(), true, ModelRole.CRITIC));
         }
         if (rows.values() && settings.numValueLayersUnfrozen() > 0) {
             roles.add(new Role(BRANCH, policy, true, ModelRole.POLICY));

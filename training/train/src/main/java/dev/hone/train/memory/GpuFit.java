@@ -82,7 +82,7 @@ public record GpuFit(JobSettings settings, int bytes, int ranks) {
         Optional<CriticSettings> critic = settings.find(CriticSettings.class)
                 .filter(own -> own.critic() == CriticSettings.Kind.SEPARATE && needs.contains(Need.VALUES));
         if (critic.isPresent()) {
-            ParameterCount values = scorer(critic.get().valueModel()).or(() -> reward).orElse(policy.scoring());
+            ParameterCount values = scorer(critic.get().valueModel()).orElse(policy.scoring());
             sum += trained(values, layers < 0 ? values.parameters() : 0, choice);
         }
         return MARGIN * (sum + reward.map(model -> weights(model, bytes)).orElse(0.0));

@@ -105,8 +105,14 @@ record StepMemory(TokenCost load, Adapting adapter, int bytes, Sequences sequenc
          */
         long gaps(long start) { return (long) (GAPS * (start + kept())); }
 
-        /** Memory at the end of the forward pass: stored activations of all models, and the head or one layer. */
-        long ahead(long head) { return kept() + Math.max(head, working()); }
+        /**
+         * Memory at the end of the forward pass: stored activations of all models, and the head or one layer. The
+         * allocator of a GPU keeps the blocks of both, because their sizes differ.
+         */
+        long ahead(long head) {
+            boolean onGpu = models.stream().anyMatch(model -> model.sequences().fused());
+            return kept() + (onGpu ? head + working() : Math.max(head, working()));
+        }
 
         /** Memory when the backward pass is at the last layer that it reaches. */
         long behind() {
@@ -127,8 +133,13 @@ record StepMemory(TokenCost load, Adapting adapter, int bytes, Sequences sequenc
     /** Temporary memory of the current layer in backward, including the output of the last layer and its gradient. */
     long working(long tokens, Keeping keeping) {
         long again = keeping.again() > 0 ? layer(tokens) : keeping.inner() ? inner(tokens) : 0;
-        return again + (load.working() * bytes + adapter.passing()) * sequences.through(tokens) + adapter.scratch()
+        return again + (load.working() * bytes + adapter.passing()) * sequences.through(tokens) + scratch()
                 + 2 * input(tokens);
+    }
+
+    /** A GPU dequantises a whole matrix at once, through int32 codes and two float32 copies. */
+    private long scratch() {
+        return adapter.scratch() > 0 && sequences.fused() ? 12 * load.widest() * load.hidden() : adapter.scratch();
     }
 
     private long input(long tokens) { return (long) load.hidden() * bytes * sequences.through(tokens); }

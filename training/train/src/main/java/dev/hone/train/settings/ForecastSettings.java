@@ -64,6 +64,9 @@ public record ForecastSettings(
         Optional<Path> rewardModel,
         @Setting(value = "separate", doc = "Critic of ppo and a2c.")
         CriticSettings.Kind critic,
+        @Setting(names = Setting.Names.CONFIG, doc = "Folder or config.json of a separate critic's initial model."
+                + " Default: the policy's model, as in the training commands.")
+        Optional<Path> valueModel,
         @Setting(value = "0", min = 0, doc = "Number of the policy's top layers that a shared critic copies.")
         int numValueLayersUnfrozen,
         @Setting(doc = "Whether an RL method uses a reference model. Default: as the method does.")

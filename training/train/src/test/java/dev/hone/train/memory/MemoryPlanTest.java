@@ -76,9 +76,16 @@ class MemoryPlanTest {
     @Test
     void whatLiesOnAGpuIsTakenOffOnce() {
         long fixed = 80_000_000_000L;
-        assertThat(MemoryPlan.onGpu(149_000_000_000L - fixed, fixed, 1)).isCloseTo(24_300_000_000L, within(10L));
+        assertThat(MemoryPlan.onGpu(149_000_000_000L - fixed, fixed, 1)).isCloseTo(49_630_000_000L, within(10L));
         assertThat(MemoryPlan.onGpu(149_000_000_000L - 2 * 20_000_000_000L, 20_000_000_000L, 2))
-                .isCloseTo(32_150_000_000L, within(10L));
+                .isCloseTo(44_815_000_000L, within(10L));
+    }
+
+    /** Full training of 1.5 B has 21.6 GB of weights and state. The run plans with 85 to 90 % of the GPU. */
+    @Test
+    void aGpuOf40GibibytesIsFilled() {
+        long fixed = 21_600_000_000L;
+        assertThat(MemoryPlan.onGpu((40L << 30) - fixed, fixed, 1)).isBetween(14_900_000_000L, 17_100_000_000L);
     }
 
     @Test
