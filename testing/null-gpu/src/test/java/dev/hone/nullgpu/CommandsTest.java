@@ -159,7 +159,7 @@ class CommandsTest {
     void anEncoderTrainsAndScores() throws IOException {
         Path encoder = Files.createDirectory(folder.resolve("encoder"));
         for (String name : List.of("config.json", "model.safetensors")) {
-            Files.copy(Golden.path("models", "bert_seqcls", name), encoder.resolve(name));
+            Files.copy(Golden.path("models", "distilbert_seqcls", name), encoder.resolve(name));
         }
         Files.writeString(encoder.resolve("tokenizer.json"), """
                 {"version": "1.0", "added_tokens": [], "pre_tokenizer": {"type": "Whitespace"}, "model": {

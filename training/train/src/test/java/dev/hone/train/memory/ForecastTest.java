@@ -281,6 +281,30 @@ class ForecastTest {
                 .parts();
     }
 
+    private static ParameterCount large() {
+        return ParameterCount.of(HubConfig.parse("""
+                {"model_type": "llama", "vocab_size": 32000, "hidden_size": 4096, "intermediate_size": 11008,
+                 "num_hidden_layers": 32, "num_attention_heads": 32}"""));
+    }
+
+    @Test
+    void aSeparateCriticStartsFromThePolicyUnlessAValueModelIsGiven() {
+        Function<Optional<ParameterCount>, Double> weights = critic -> part(
+                new Forecast(settings("ppo"), SPEED, census(), Optional.of(large()), critic), "critic: weights");
+        assertThat(weights.apply(Optional.empty())).isEqualTo(2.0 * census().scoring().parameters());
+        assertThat(weights.apply(Optional.of(large()))).isEqualTo(2.0 * large().scoring().parameters());
+    }
+
+    @Test
+    void onAGpuMicroBatchesFillTheMemoryAndLongRowsAreRecomputed() {
+        BiFunction<String, String, Double> peak = (device, length) -> new Forecast(settings("sft", "--device", device,
+                "--train_mode", "lora", "--max_length", length, "--rows", "64"), SPEED, large(), Optional.empty())
+                .peak().total();
+        assertThat(peak.apply("a100-40", "256")).isBetween(35e9, 40e9);
+        assertThat(peak.apply("a100-80", "256")).isBetween(72e9, 80e9);
+        assertThat(peak.apply("rtx4090", "4096")).isBetween(20e9, 24e9);
+    }
+
     @Test
     void eachMethodHasItsModels() {
         assertThat(names("ppo")).containsExactly("policy", "critic", "reference");
