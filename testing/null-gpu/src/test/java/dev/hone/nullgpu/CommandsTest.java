@@ -77,6 +77,7 @@ class CommandsTest {
                     + " \"better_response_id\": 0, \"safer_response_id\": 1, \"is_response_0_safe\": false,"
                     + " \"is_response_1_safe\": true", "");
             case "prm" -> train(method, PROMPT + ", \"completions\": [\"a\", \"b\"], \"labels\": [true, ?]", "");
+            case "a2po" -> train(method, QUESTION, "--max_completion_length 4 --reward regex(pattern=^)");
             case "ppo-lag" -> train(method, QUESTION, ONLINE + "--cost_model %s", rewardModel(), rewardModel());
             default -> train(method, QUESTION, ONLINE, rewardModel());
         }

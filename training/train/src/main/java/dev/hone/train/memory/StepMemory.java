@@ -161,7 +161,10 @@ record StepMemory(TokenCost load, Adapting adapter, int bytes, Sequences sequenc
     }
 
     /** Memory of one layer in a forward pass without backward. */
-    long reading(long tokens) { return layer(tokens) + working(tokens, Keeping.ALL); }
+    long reading(long tokens) {
+        long unstored = sequences.fused() ? scores(sequences.through(tokens)) * bytes : 0;
+        return layer(tokens) - unstored + working(tokens, Keeping.ALL);
+    }
 
     /**
      * Memory of the heads over the vocabulary: {@link Table#peak} of the current one, and the stored activations of the

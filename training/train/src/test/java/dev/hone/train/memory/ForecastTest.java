@@ -300,8 +300,8 @@ class ForecastTest {
         BiFunction<String, String, Double> peak = (device, length) -> new Forecast(settings("sft", "--device", device,
                 "--train_mode", "lora", "--max_length", length, "--rows", "64"), SPEED, large(), Optional.empty())
                 .peak().total();
-        assertThat(peak.apply("a100-40", "256")).isBetween(35e9, 40e9);
-        assertThat(peak.apply("a100-80", "256")).isBetween(72e9, 80e9);
+        assertThat(peak.apply("a100-40", "300")).isBetween(34e9, 40e9);
+        assertThat(peak.apply("a100-80", "300")).isBetween(72e9, 80e9);
         assertThat(peak.apply("rtx4090", "4096")).isBetween(20e9, 24e9);
     }
 
