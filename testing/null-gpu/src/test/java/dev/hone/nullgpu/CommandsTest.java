@@ -78,6 +78,9 @@ class CommandsTest {
                     + " \"is_response_1_safe\": true", "");
             case "prm" -> train(method, PROMPT + ", \"completions\": [\"a\", \"b\"], \"labels\": [true, ?]", "");
             case "a2po" -> train(method, QUESTION, "--max_completion_length 4 --reward regex(pattern=^)");
+            // these compare completions, which on this device differ only in their length
+            case "raft", "rft", "online-dpo", "xpo" -> train(method, QUESTION,
+                    "--max_completion_length 8 --shortest_limit 1 --reward length(target=100)");
             case "ppo-lag" -> train(method, QUESTION, ONLINE + "--cost_model %s", rewardModel(), rewardModel());
             default -> train(method, QUESTION, ONLINE, rewardModel());
         }
