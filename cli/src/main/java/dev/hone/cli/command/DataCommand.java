@@ -56,6 +56,7 @@ public final class DataCommand extends Command {
 
     /** Demonstrations if the rows fit; otherwise the kind of labelled data that they resemble. */
     private static DataKind detected(DataSettings data, LabelledSettings labelled, Terminal terminal) {
+        if (data.hasStreams()) { return DataKind.DEMONSTRATIONS; }
         List<DataKind> demonstrations = SchemaDetector.kinds(data.inputs(), data.readOptions());
         if (demonstrations.contains(DataKind.DEMONSTRATIONS) && labelled.columns().isEmpty()) {
             List<DataKind> others = demonstrations.stream().filter(kind -> kind != DataKind.DEMONSTRATIONS).toList();

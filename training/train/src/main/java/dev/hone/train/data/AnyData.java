@@ -1,6 +1,7 @@
 package dev.hone.train.data;
 
 import module java.base;
+import dev.hone.config.Checks;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.DataFolder;
@@ -20,6 +21,8 @@ public final class AnyData {
      */
     public static List<Sample> read(String key, List<String> entries, ColumnSettings columns, Consumer<String> notes) {
         List<DataPart> parts = DataPart.all(key, entries);
+        new Checks().require(parts.stream().noneMatch(DataPart::isStream), key, entries, "rows",
+                "Only hone sft reads binidx files and streams.").done();
         List<String> inputs = parts.stream().map(DataPart::path).toList();
         DataFolder.notes(inputs).forEach(notes);
         Dataset read = Dataset.readAny(DataFolder.forTraining(inputs), columns.readOptions());

@@ -16,11 +16,11 @@ import dev.hone.train.settings.DataSettings;
  */
 record DataSplit(Dataset training, Optional<Dataset> evaluation) {
     /** Holds out the last samples. */
-    static DataSplit byRow(DataSettings settings, ReadOptions options) {
-        Dataset whole = Dataset.read(DataFolder.forTraining(settings.inputs()), options);
+    static DataSplit byRow(DataSettings settings, Function<List<String>, Dataset> reader) {
+        Dataset whole = reader.apply(DataFolder.forTraining(settings.inputs()));
         boolean[] out = new boolean[whole.size()];
         Arrays.fill(out, whole.size() - held(settings, whole.size()), whole.size(), true);
-        return of(whole, out, settings, options);
+        return of(whole, out, settings, reader);
     }
 
     /**
@@ -31,7 +31,8 @@ record DataSplit(Dataset training, Optional<Dataset> evaluation) {
     static DataSplit byPrompt(DataSettings settings, ReadOptions options) {
         Dataset whole = Dataset.read(DataFolder.forTraining(settings.inputs()), options);
         int held = held(settings, whole.size());
-        return of(whole, held == 0 ? new boolean[whole.size()] : groupsOut(whole, held, settings), settings, options);
+        return of(whole, held == 0 ? new boolean[whole.size()] : groupsOut(whole, held, settings), settings,
+                files -> Dataset.read(files, options));
     }
 
     private static boolean[] groupsOut(Dataset whole, int held, DataSettings settings) {
@@ -69,9 +70,10 @@ record DataSplit(Dataset training, Optional<Dataset> evaluation) {
         return held;
     }
 
-    private static DataSplit of(Dataset whole, boolean[] out, DataSettings settings, ReadOptions options) {
+    private static DataSplit of(Dataset whole, boolean[] out, DataSettings settings,
+            Function<List<String>, Dataset> reader) {
         if (!settings.evalData().isEmpty()) {
-            Dataset other = Dataset.read(DataFolder.forEvaluation(settings.evalInputs()), options);
+            Dataset other = reader.apply(DataFolder.forEvaluation(settings.evalInputs()));
             return new DataSplit(whole,
                     Optional.of(other.part(Mixture.heldOut(settings.evalParts(), other.samples()))));
         }

@@ -81,7 +81,9 @@ public record PromptText(ModelText modelText, List<PromptRow> training,
     /** @throws dev.hone.config.ConfigException if a setting does not apply to prompts */
     public static void require(DataSettings data) {
         String answers = "The policy generates the completions.";
-        new Checks().require(!data.packing(), "packing", true, "false", answers)
+        new Checks().require(!data.hasStreams(), "data", data.data(), "rows with prompts",
+                "Only hone sft reads binidx files and streams.")
+                .require(!data.packing(), "packing", true, "false", answers)
                 .require(data.truncationMode() == Truncation.KEEP_START, "truncation_mode", data.truncationMode(),
                         "nothing", "Prompts are not truncated.")
                 .require(data.completionOnlyLoss().isEmpty(), "completion_only_loss", data.completionOnlyLoss(),

@@ -91,11 +91,12 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
         Tokenizer tokenizer = modelText.tokenizer();
         Optional<ChatTemplate> template = modelText.template();
         boolean demonstrations = kind == DataKind.DEMONSTRATIONS;
+        if (demonstrations && data.hasStreams()) { return streams(modelText, model, data, reads); }
         ReadOptions reading = DataSettings.marked(
                 demonstrations ? data.readOptions() : labelled.readOptions(data, kind), template)
                 .withFields(data.fields()).withCharacters(characters);
         DataSplit split = demonstrations || kind == DataKind.PROMPTS
-                ? DataSplit.byRow(data, reading)
+                ? DataSplit.byRow(data, files -> Dataset.read(files, reading))
                 : DataSplit.byPrompt(data, reading);
         if (!demonstrations) { requireColumns(split.training(), reading); }
         int window = Families.window(model, data.maxLength());
@@ -121,6 +122,19 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
         return new TrainingData(kind, modelText, encoded.rows(), encoded.order(),
                 held.map(samples -> held(() -> encoder.encode(samples, kind))), report,
                 held.orElse(training).samples(), demonstrations ? lossMode(data, split.training()) : LossMode.ALL);
+    }
+
+    private static TrainingData streams(ModelText text, Path model, DataSettings data, SampleOrder.Reads reads) {
+        int window = Families.window(model, data.maxLength());
+        TokenStreams streams = new TokenStreams(data, text.tokenizer(), window);
+        DataSplit split = DataSplit.byRow(data, streams::read);
+        SampleOrder.Encoded encoded = SampleOrder.encode(split.training(), data.parts(),
+                data.packing() ? SampleOrder.Reads.ALL : reads, streams::encode);
+        DataReport report = DataReport.of(split.training(), encoded.rows(), DataKind.DEMONSTRATIONS, text.tokenizer(),
+                EncodeOptions.of(LossMode.ALL, window));
+        return new TrainingData(DataKind.DEMONSTRATIONS, text, encoded.rows(), encoded.order(),
+                split.evaluation().map(streams::encode), report,
+                split.evaluation().orElse(split.training()).samples(), LossMode.ALL);
     }
 
     /** Converts samples from other formats to the kind. */

@@ -100,7 +100,7 @@ public final class MethodChoice {
 
     /** @param alone whether there is no other supervision, so that the rows can be plain demonstrations */
     private static List<DataKind> kinds(DataSettings data, LabelledSettings labelled, boolean alone) {
-        if (alone && !(data.datasetTextField() + data.messagesField()).isEmpty()) {
+        if (data.hasStreams() || alone && !(data.datasetTextField() + data.messagesField()).isEmpty()) {
             return List.of(DataKind.DEMONSTRATIONS);
         }
         List<DataKind> kinds = new ArrayList<>(

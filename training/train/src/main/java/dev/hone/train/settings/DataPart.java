@@ -7,6 +7,7 @@ import dev.hone.config.ConfigReader;
 import dev.hone.config.Described;
 import dev.hone.config.Problem;
 import dev.hone.config.Setting;
+import dev.hone.text.data.file.DataFiles;
 
 /**
  * A data set with its options for an epoch, such as {@code rows.jsonl(share=0.2, size=1000)}.
@@ -18,6 +19,7 @@ import dev.hone.config.Setting;
  *         interleave_datasets in Hugging Face's datasets library. The epoch ends when the first data set is used up.
  * @param priority column with a number for each row: a row with 2 is sampled twice as often as a row with 1
  * @param priorityScale exponent of the priority; 0 = equal priorities (arXiv 1511.05952, eq. 1, α)
+ * @param stream whether each file is one running text
  */
 public record DataPart(
         @Setting(required = true, doc = "File, folder or glob.")
@@ -31,7 +33,9 @@ public record DataPart(
         @Setting(doc = "Column with the relative sampling frequency of each row.")
         String priority,
         @Setting(value = "1", min = 0, doc = "Exponent of the priority.")
-        double priorityScale) {
+        double priorityScale,
+        @Setting(value = "false", doc = "Read each file as one running text, which is cut into rows of max_length tokens.")
+        boolean stream) {
     public DataPart {
         new Checks().require(priorityScale == 1 || !priority.isEmpty(), "priority_scale", priorityScale,
                 "a priority column as well", "Name the column: priority=COLUMN.").done();
@@ -61,6 +65,9 @@ public record DataPart(
         if (!problems.isEmpty()) { throw new ConfigException(problems); }
         return List.copyOf(parts);
     }
+
+    /** Whether the files are running sequences of tokens instead of rows. */
+    public boolean isStream() { return stream || DataFiles.isTokens(path); }
 
     /** Whether an epoch differs from reading each row once. */
     public boolean draws() { return share != 1 || size > 0 || weight.isPresent() || !priority.isEmpty(); }

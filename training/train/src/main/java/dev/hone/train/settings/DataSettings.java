@@ -98,6 +98,11 @@ public record DataSettings(
 
     public List<String> evalInputs() { return evalParts().stream().map(DataPart::path).toList(); }
 
+    /** Whether a data set is a running sequence of tokens, which only demonstrations can be. */
+    public boolean hasStreams() {
+        return Stream.of(parts(), evalParts()).flatMap(List::stream).anyMatch(DataPart::isStream);
+    }
+
     /** Checks that prompt and completion columns are named together. */
     void requirePartners() {
         new Checks().require(promptField.isEmpty() == completionField.isEmpty(),

@@ -47,7 +47,7 @@ public final class DataFiles {
                         + Path.of("").toAbsolutePath());
             }
         }
-        files.forEach(DataFiles::name);
+        files.stream().filter(file -> !isTokens(file.toString())).forEach(DataFiles::name);
         return files;
     }
 
@@ -116,6 +116,10 @@ public final class DataFiles {
      * @param ranked whether lines of a .tsv file without a header are ranked lists
      */
     public static RowReader open(Path file, boolean ranked) {
+        if (isTokens(file.toString())) {
+            throw new DataException(file + " is named like a binidx file with tokens, which only hone sft reads: expected"
+                    + " a name ending in " + KNOWN);
+        }
         Matcher name = name(file);
         if (name.group(1) != null) { return new ParquetRows(file); }
         String kind = name.group(2);
@@ -137,6 +141,21 @@ public final class DataFiles {
         return ranked && kind.equals("tsv") && !TableForm.hasHeader(first)
                 ? LineRows.rankings(file, lines)
                 : new CsvRows(file, lines, separator);
+    }
+
+    /** Whether a name is that of a binidx file, which has tokens instead of rows. */
+    public static boolean isTokens(String name) { return name.endsWith(".bin") || name.endsWith(".idx"); }
+
+    /** The whole text of a file, with its line breaks. */
+    public static String text(Path file) {
+        try (InputStream in = new TextFile(file, String.valueOf(name(file).group(3))).open()) {
+            return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(in.readAllBytes())).toString();
+        } catch (CharacterCodingException other) {
+            throw new DataException(file + " is not UTF-8 text: convert it, or remove the other bytes with iconv -c -f"
+                    + " UTF-8 -t UTF-8", other);
+        } catch (IOException e) {
+            throw RowReader.unreadable(file, e);
+        }
     }
 
     /** Whether the name of a file is that of a table, whose cells are all text. */
