@@ -61,6 +61,7 @@ public final class EvaluateCommand extends StageCommand {
         out.println(result.headline());
         out.println();
         result.scores().forEach(score -> score.lines().forEach(out::println));
+        result.arena().ifPresent(arena -> arena.counts().forEach((what, count) -> out.println(what + ": " + count)));
         result.after().forEach((name, value) -> {
             if (!name.startsWith("diversity/")) { return; }
             Double before = result.before().get(name);

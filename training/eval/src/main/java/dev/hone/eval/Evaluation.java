@@ -44,6 +44,7 @@ public final class Evaluation {
     private final EvaluationSettings settings;
     private final JudgeSettings judge;
     private final List<RewardRules.Chosen> chosen;
+    private final List<RewardRules.Chosen> costs;
     private final List<NamedReward> given;
     private final Map<String, Decoding> decodings;
 
@@ -61,6 +62,7 @@ public final class Evaluation {
         this.settings = settings;
         this.judge = judge;
         this.chosen = rewards.chosen();
+        this.costs = RewardSettings.chosen(settings.costModel(), settings.cost());
         this.given = List.copyOf(given);
         this.decodings = Decoding.parse(settings.decodings());
         boolean judged = judge.judge().isPresent() || !judge.judgeUrl().isEmpty();
@@ -80,6 +82,9 @@ public final class Evaluation {
                 .require(!named || Set.of("", settings.answerField()).contains(data.completionField()), "answer_field",
                         settings.answerField(), "no value together with completion_field",
                         "Both name the column with the expected answer.")
+                .require(costs.size() < 2, "cost", settings.cost(), "one cost function, or cost_model")
+                .require(costs.isEmpty() || checked, "reward", "nothing", "a reward or reward_model",
+                        "Costs are reported next to a reward.")
                 .require(rewards.gateData().isEmpty(), "gate_data", rewards.gateData(), "nothing",
                         "hone gate checks a reward model.")
                 .require(comparison.before().isEmpty() || settings.earlier().isEmpty(), "earlier", settings.earlier(),
@@ -134,6 +139,9 @@ public final class Evaluation {
             return scores.stream().filter(score -> score.name().equals(TOTAL)).findFirst().orElse(scores.getFirst());
         }
 
+        /** The comparison by reward and cost; empty without a cost or without another model. */
+        public Optional<Arena> arena() { return Arena.of(answers, others); }
+
         /** The verdict in one sentence, or the main score if there is nothing to compare with. */
         public String headline() {
             if (scores.isEmpty()) { return "No scores"; }
@@ -182,10 +190,7 @@ public final class Evaluation {
         Optional<Map<String, Deque<Answer>>> earlier = settings.earlier().map(EvaluationFiles::read);
         List<AutoCloseable> owned = new ArrayList<>();
         try {
-            List<NamedReward> checks = new ArrayList<>();
-            chosen.forEach(each -> checks.add(each.open(owned)));
-            checks.addAll(given);
-            Responder responder = responder(checks);
+            Responder responder = responder(checks(owned));
             Optional<Responder.Answered> before = comparison.before()
                     .map(each -> responder.answered(each, Map.of(), notes).main());
             Responder.Decoded now = responder.answered(model.model(), decodings, notes);
@@ -200,6 +205,15 @@ public final class Evaluation {
         } finally {
             owned.reversed().forEach(Evaluation::close);
         }
+    }
+
+    /** Opens the rewards, and the cost with the weight 0. */
+    private List<NamedReward> checks(List<AutoCloseable> owned) {
+        List<NamedReward> checks = new ArrayList<>();
+        chosen.forEach(each -> checks.add(each.open(owned)));
+        checks.addAll(given);
+        costs.forEach(each -> checks.add(new NamedReward(Arena.COST, each.open(owned).function(), 0)));
+        return checks;
     }
 
     private Responder responder(List<NamedReward> checks) {
@@ -246,7 +260,8 @@ public final class Evaluation {
                 .map(group -> ScoreSummary.of(name + "/" + group.getKey(),
                         group.getValue().stream().map(i -> result.answers().get(i).score(name)).toList(),
                         group.getValue().stream().map(i -> result.others().get(i).map(other -> other.score(name)))
-                                .toList()))));
+                                .toList())))
+                .map(this::directed));
     }
 
     /**
@@ -258,20 +273,22 @@ public final class Evaluation {
      */
     Evaluator evaluator(Consumer<String> notes) {
         return (policy, reading) -> {
-            List<NamedReward> checks = new ArrayList<>();
-            chosen.forEach(each -> checks.add(each.open(new ArrayList<>())));
-            checks.addAll(given);
+            List<NamedReward> checks = checks(new ArrayList<>());
             Responder responder = responder(checks);
             Responder.Asked asked = responder.asked(model.model(), notes);
             findings(asked.questions(), asked.text()).forEach(finding -> notes.accept("warning: " + finding));
             List<Optional<Answer>> others = Collections.nCopies(asked.questions().size(), Optional.empty());
+            Optional<List<Optional<Answer>>> opponent = comparison.before().filter(folder -> !judge.label().isEmpty())
+                    .map(folder -> responder(List.of()).answered(folder, Map.of(), notes).main().answers().stream()
+                            .map(Optional::of).toList());
             AtomicBoolean first = new AtomicBoolean(true);
             return () -> {
                 Responder.Answered answered = responder.answered(policy, asked);
                 if (first.getAndSet(false)) {
                     unanswered(answered).forEach(finding -> notes.accept("warning: " + finding));
                 }
-                List<ScoreSummary> scores = scores(answered, others, false);
+                List<ScoreSummary> scores = new ArrayList<>(scores(answered, others, false));
+                opponent.ifPresent(answers -> scores.add(winRate(answered, answers)));
                 Map<String, Double> metrics = new LinkedHashMap<>();
                 scores.stream().filter(score -> Double.isFinite(score.value()))
                         .forEach(score -> metrics.put("eval_" + score.name(), score.value()));
@@ -282,11 +299,16 @@ public final class Evaluation {
         };
     }
 
-    /** Returns the negated sum of the checks, or the first text metric if there are no checks. */
+    private ScoreSummary winRate(Responder.Answered now, List<Optional<Answer>> others) {
+        return judged(new Result(now.answers(), now.questions().stream().map(Question::expected).toList(), others,
+                List.of(), List.of(), Map.of(), Map.of(), Optional.empty(), Map.of())).score(JUDGE).named("win_rate");
+    }
+
+    /** Returns the negated sum of the checks; without checks the first text metric, or else the win rate. */
     private double loss(List<ScoreSummary> scores, int checks) {
         if (checks == 0) {
             double first = scores.getFirst().value();
-            return settings.allMetrics().getFirst().lowerIsBetter() ? first : -first;
+            return settings.allMetrics().stream().limit(1).anyMatch(NamedMetric::lowerIsBetter) ? first : -first;
         }
         return -scores.get(checks > 1 ? checks : 0).atLeast(); // several checks are followed by their sum
     }
@@ -340,6 +362,11 @@ public final class Evaluation {
                 compares ? wins(now.answers(), others) : Optional.empty(), further);
     }
 
+    /** Reverses the verdict on a cost. */
+    private ScoreSummary directed(ScoreSummary score) {
+        return !costs.isEmpty() && score.name().split("/", 2)[0].equals(Arena.COST) ? score.lowerIsBetter() : score;
+    }
+
     private List<Finding> findings(List<Question> questions, PromptText text) {
         boolean compared = !rewards.reward().isEmpty() || !given.isEmpty() || !settings.allMetrics().isEmpty();
         return QuestionReport.of(questions, text.tokenizer(),
@@ -362,6 +389,7 @@ public final class Evaluation {
         names.forEach(name -> scores.add(ScoreSummary.of(name, scores(now.answers(), name), compares
                 ? others.stream().map(other -> other.map(answer -> answer.score(name))).toList()
                 : List.of())));
+        scores.replaceAll(this::directed);
         settings.allMetrics().forEach(metric -> scores.add(score(metric, now, others)));
         return List.copyOf(scores);
     }

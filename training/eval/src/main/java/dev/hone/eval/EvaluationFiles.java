@@ -92,6 +92,7 @@ final class EvaluationFiles {
         result.wins().ifPresent(wins -> json.putObject("wins").put("by", wins.by()).put("rate", wins.rate())
                 .put("rate_low", wins.interval().low()).put("rate_high", wins.interval().high())
                 .put("tie_rate", wins.ties()).put("pairs", wins.pairs()));
+        result.arena().ifPresent(arena -> arena.counts().forEach(json.putObject("arena")::put));
         ObjectNode scores = json.putObject("scores");
         result.scores().forEach(score -> score.write(scores.putObject(score.name())));
         if (!result.findings().isEmpty()) {

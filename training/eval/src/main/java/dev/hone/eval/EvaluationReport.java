@@ -23,6 +23,8 @@ final class EvaluationReport {
                         new ReportPage.Bar("now", score.value(), number(score.value()))));
             }
         }
+        result.arena().ifPresent(arena -> page.table("Reward and cost", arena.counts().entrySet().stream()
+                .map(count -> row("answers", count.getKey(), "questions", count.getValue().toString())).toList()));
         if (!result.findings().isEmpty()) {
             page.table("Questions to check", result.findings().stream().map(finding -> row("questions",
                     Integer.toString(finding.count()), "problem", finding.what(), "where",

@@ -20,6 +20,11 @@ public record EvaluationSettings(
         String answerField,
         @Setting(doc = "Column to group the scores by, such as category; empty = none.")
         String groupBy,
+        @Setting(names = Setting.Names.MODEL, doc = "Cost model. Its score is reported as cost; lower is better, and it"
+                + " is not part of the reward.")
+        Optional<Path> costModel,
+        @Setting(doc = "A cost function instead of cost_model, in the same form as reward.")
+        List<String> cost,
         @Setting(doc = "Further ways to sample the answers, each with its own scores: temperature=0.7, or a name with"
                 + " options, such as warm(temperature=0.7,top_p=0.9).")
         List<String> decodings,
@@ -35,6 +40,7 @@ public record EvaluationSettings(
         boolean failIfWorse) {
     public EvaluationSettings {
         metrics = List.copyOf(metrics);
+        cost = List.copyOf(cost);
         decodings = List.copyOf(decodings);
         trainData = List.copyOf(trainData);
         minScore = Collections.unmodifiableMap(new LinkedHashMap<>(minScore));

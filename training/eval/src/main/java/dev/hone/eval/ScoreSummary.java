@@ -101,6 +101,16 @@ public record ScoreSummary(String name, double value, Optional<Interval> interva
                 now.size(), without, other, settings);
     }
 
+    /** Returns a copy for a score whose lower values are better. */
+    ScoreSummary lowerIsBetter() {
+        return new ScoreSummary(name, value, interval, questions, missing, other.map(each -> new Other(each.value(),
+                each.difference(), each.interval(), switch (each.verdict()) {
+                    case BETTER -> Verdict.WORSE;
+                    case WORSE -> Verdict.BETTER;
+                    case NO_DIFFERENCE -> Verdict.NO_DIFFERENCE;
+                }, each.questions(), each.needed(), each.visible())), settings);
+    }
+
     /** Returns a copy with these settings. */
     ScoreSummary with(String text) {
         return new ScoreSummary(name, value, interval, questions, missing, other, text);

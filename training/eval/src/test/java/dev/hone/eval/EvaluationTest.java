@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
+import com.sun.net.httpserver.HttpServer;
 import dev.hone.config.ConfigException;
 import dev.hone.eval.statistics.Comparison.Verdict;
 import dev.hone.reward.Score;
@@ -93,6 +94,46 @@ class EvaluationTest {
         assertThat(found.headline()).isEqualTo("The model became better: later rose from 0.000 to 1.000");
         assertThat(ModelTable.read(List.of(folder.resolve("out"))).rows()).extracting(row -> row.get("evaluation"))
                 .containsExactly("out", Golden.path("runs", "init") + " (before)");
+    }
+
+    @Test
+    void aHigherCostIsWorseAndNoPartOfTheReward() throws IOException {
+        String row = "{\"prompt\": \"%s\", \"after\": {\"completion\": \"\", \"reward\": 0, \"rewards\": {\"cost\": 0}}}\n";
+        List<String> asked = IntStream.range(0, 8).mapToObj(i -> "Boat " + i + "?").toList();
+        Files.write(questions, asked.stream().map("{\"question\": \"%s\"}"::formatted).toList());
+        Files.writeString(folder.resolve("answers.jsonl"),
+                asked.stream().map(row::formatted).collect(Collectors.joining()));
+        Evaluation.Result found = evaluation("out").with("earlier", folder.toString()).with("cost", "regex(pattern=.*)")
+                .check("always", input -> Score.of(2)).run(_ -> {});
+        assertThat(found.score("reward").value()).isEqualTo(2);
+        assertThat(found.score("cost").other().orElseThrow().verdict()).isEqualTo(Verdict.WORSE);
+        assertThat(found.arena()).hasValue(new Arena(0, 8, 0, 0, 0));
+    }
+
+    /** A judge that always prefers the first answer gives ties, because it sees each pair in both orders. */
+    @Test
+    void aJudgeReportsTheWinRateDuringTraining() throws IOException {
+        Path rows = Files.writeString(folder.resolve("rows.jsonl"), "{\"prompt\": \"Who?\", \"completion\": \" we\"}\n");
+        HttpServer judge = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        judge.createContext("/", exchange -> {
+            byte[] reply = "{\"choices\": [{\"message\": {\"content\": \"[[A]]\"}, \"finish_reason\": \"stop\"}]}"
+                    .getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(200, reply.length);
+            exchange.getResponseBody().write(reply);
+            exchange.close();
+        });
+        judge.start();
+        try {
+            Recipes.job(Methods.settings("sft", Map.of("model", Golden.path("runs", "init").toString(), "data",
+                    rows.toString(), "out", folder.resolve("run").toString(), "max_steps", 1, "eval_questions",
+                    rows.toString(), "eval_max_completion_length", 2, "eval_judge_name", "judge", "eval_judge_url",
+                    "http://127.0.0.1:" + judge.getAddress().getPort() + "/v1", "samples", 0)),
+                    TrainingJob.RunContext.program()).run();
+        } finally {
+            judge.stop(0);
+        }
+        assertThat(folder.resolve("run/metrics.jsonl")).content().contains("\"eval_win_rate\":0.5")
+                .doesNotContain("eval_exact_match");
     }
 
     @Test

@@ -48,8 +48,15 @@ public final class Benchmark {
      * @param suite the detected or selected benchmark
      * @param scores over all questions
      * @param groups the first score by subject; empty if there is only one subject
+     * @param files the perplexities of each file with texts; empty if there is only one
      */
-    public record Result(Suite suite, List<ScoreSummary> scores, Map<String, ScoreSummary> groups) {
+    public record Result(Suite suite, List<ScoreSummary> scores, Map<String, ScoreSummary> groups,
+            Map<String, List<ScoreSummary>> files) {
+        /** A result without perplexities of files. */
+        public Result(Suite suite, List<ScoreSummary> scores, Map<String, ScoreSummary> groups) {
+            this(suite, scores, groups, Map.of());
+        }
+
         /** Returns a score by its name. */
         public ScoreSummary score(String name) {
             return scores.stream().filter(score -> score.name().equals(name)).findFirst()
@@ -66,6 +73,10 @@ public final class Benchmark {
     private record Marks(Map<String, List<Score>> scores, Map<String, List<Optional<double[]>>> counts,
             List<String> answers, List<String> reasoning, PositionLoss positions, BitSet truncated) {
         void add(String name, Score score) { scores.computeIfAbsent(name, key -> new ArrayList<>()).add(score); }
+
+        List<Optional<double[]>> counts(String name, List<Integer> rows) {
+            return rows.stream().map(counts.getOrDefault(name, List.of())::get).toList();
+        }
 
         void count(String name, Optional<double[]> count) {
             counts.computeIfAbsent(name, key -> new ArrayList<>()).add(count);
@@ -292,10 +303,13 @@ public final class Benchmark {
         now.scores().forEach((name, all) -> scores.add(ScoreSummary.of(name, all,
                 before.map(other -> other.scores().getOrDefault(name, List.of()).stream().map(Optional::of).toList())
                         .orElse(List.of()))));
-        now.counts().forEach((name, counts) -> scores.add(ScoreSummary.ofSet(name, ChoiceScores.metric(name),
-                name.contains("perplexity"), counts,
-                before.map(other -> other.counts().getOrDefault(name, List.of())).orElse(List.of()),
-                "an instruction lacks its arguments", "", settings.seed())));
+        scores.addAll(totals(now, before, IntStream.range(0, items.size()).boxed().toList()));
+        Map<String, List<ScoreSummary>> files = new LinkedHashMap<>();
+        if (suite == Suite.TEXT && items.stream().map(Item::group).distinct().count() > 1) {
+            IntStream.range(0, items.size()).boxed()
+                    .collect(Collectors.groupingBy(i -> items.get(i).group(), LinkedHashMap::new, Collectors.toList()))
+                    .forEach((file, rows) -> files.put(file, totals(now, before, rows)));
+        }
         Map<String, ScoreSummary> groups = new TreeMap<>();
         if (!now.scores().isEmpty() && items.stream().map(Item::group).distinct().count() > 1) {
             Map.Entry<String, List<Score>> first = now.scores().entrySet().iterator().next();
@@ -305,7 +319,15 @@ public final class Benchmark {
             }
             split.forEach((group, all) -> groups.put(group, ScoreSummary.of(first.getKey(), all, List.of())));
         }
-        return new Result(suite, List.copyOf(scores), groups);
+        return new Result(suite, List.copyOf(scores), groups, files);
+    }
+
+    /** The metrics that are computed from the summed counts of some questions. */
+    private List<ScoreSummary> totals(Marks now, Optional<Marks> before, List<Integer> rows) {
+        return now.counts().keySet().stream().map(name -> ScoreSummary.ofSet(name, ChoiceScores.metric(name),
+                name.contains("perplexity"), now.counts(name, rows),
+                before.map(other -> other.counts(name, rows)).orElse(List.of()), "an instruction lacks its arguments",
+                "", settings.seed())).toList();
     }
 
     private void write(Path out, Result result, List<Item> items, Marks now, Optional<Marks> before) {
@@ -319,6 +341,8 @@ public final class Benchmark {
             ObjectNode groups = json.putObject("groups");
             result.groups().forEach((group, score) -> score.write(groups.putObject(group)));
         }
+        result.files().forEach((file, all) -> all.forEach(score -> score
+                .write(json.withObjectProperty("files").withObjectProperty(file).putObject(score.name()))));
         if (result.suite() == Suite.TEXT) {
             json.putPOJO("loss_by_position", now.positions().means());
             json.putPOJO("texts_by_position", now.positions().texts());

@@ -2,6 +2,7 @@ package dev.hone.eval.benchmark;
 
 import module java.base;
 import dev.hone.config.Checks;
+import dev.hone.hub.Hub;
 import dev.hone.text.data.SampleReader;
 import dev.hone.text.data.file.BadRowException;
 import dev.hone.text.data.file.DataFolder;
@@ -65,7 +66,8 @@ record Questions(Suite suite, List<Item> items, List<Item> seconds, List<String>
     /** The question of a row with each of its sets of choices; empty if the row is skipped. */
     private static List<Item> items(Suite suite, Row row, BenchmarkFiles files) {
         try {
-            return suite.items(row, BenchmarkFiles.subject(row));
+            return suite.items(row,
+                    suite == Suite.TEXT ? Hub.named(row.origin().file().toString()) : BenchmarkFiles.subject(row));
         } catch (BadRowException bad) {
             files.skip(bad);
             return List.of();

@@ -185,7 +185,7 @@ public enum Suite {
             }
             case IFEVAL, TEXT ->
                 new Written(row.path(this == TEXT ? "text" : "prompt").asString(""), List.of("checked"), row,
-                        Optional.empty(), "");
+                        Optional.empty(), this == TEXT ? subject : "");
         };
     }
 

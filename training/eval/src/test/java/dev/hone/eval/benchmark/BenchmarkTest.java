@@ -200,6 +200,19 @@ class BenchmarkTest {
     }
 
     @Test
+    void eachFileOfTextsHasItsPerplexity() throws IOException {
+        Path ships = Files.writeString(folder.resolve("ships.txt"), "The boat is late.\nWe wait.\n");
+        Path sums = Files.writeString(folder.resolve("sums.txt"), "1 + 1 = 2\n");
+        Benchmark.Result both = benchmark(ships,
+                Map.of("suite", "text", "data", List.of(ships.toString(), sums.toString()))).run(line -> {});
+        assertThat(both.files()).containsOnlyKeys(ships.toString(), sums.toString());
+        double[] bytes = both.files().values().stream().mapToDouble(scores -> Math.log(scores.get(1).value())).toArray();
+        assertThat(bytes[0]).isNotEqualTo(bytes[1]);
+        assertThat(Math.log(both.score("byte_perplexity").value()))
+                .isCloseTo((25 * bytes[0] + 9 * bytes[1]) / 34, within(1e-9));
+    }
+
+    @Test
     void rowsWithoutAnswerAreCounted() throws IOException {
         Path file = folder.resolve("test.jsonl");
         Files.writeString(file, """
