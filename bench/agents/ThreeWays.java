@@ -6,6 +6,7 @@ import dev.hone.environment.EpisodeLimits;
 import dev.hone.environment.EpisodePlayer;
 import dev.hone.environment.EpisodeSource;
 import dev.hone.reward.Score;
+import dev.hone.serve.ServerSettings;
 import dev.hone.serve.sessions.AgentTask;
 import dev.hone.serve.sessions.RecordedAgents;
 import dev.hone.train.report.RunHistory;
@@ -30,7 +31,7 @@ public final class ThreeWays {
 
     public static void main(String[] args) throws Exception {
         if (args.length < 4) {
-            System.err.println("usage: ThreeWays WORK SEED STEPS class|server|agent …");
+            System.err.println("usage: ThreeWays WORK SEED STEPS class|server|agent|sdk …");
             System.exit(2);
         }
         Path work = Path.of(args[0], "seed-" + args[1]);
@@ -53,7 +54,8 @@ public final class ThreeWays {
                     case "class" -> new EpisodePlayer(EnvironmentFactory.of(ToolUse.Village.class), LIMITS);
                     case "server" -> new EpisodePlayer(Environments.named(server.address()), LIMITS);
                     case "agent" -> RecordedAgents.start(ThreeWays::work, LIMITS);
-                    default -> throw new IllegalArgumentException(way + ": expected class, server or agent");
+                    case "sdk" -> sdk();
+                    default -> throw new IllegalArgumentException(way + ": expected class, server, agent or sdk");
                 };
                 Path out = work.resolve(way);
                 Map<String, Object> settings = new LinkedHashMap<>(Map.of("model", caller.toString(), "data",
@@ -72,6 +74,17 @@ public final class ThreeWays {
                 System.out.println(row);
             }
         }
+    }
+
+    /** Starts the same agent as a program of OpenAI's Agents SDK. It ends with the server. */
+    private static EpisodeSource sdk() throws IOException {
+        String key = UUID.randomUUID().toString();
+        RecordedAgents agents = RecordedAgents.waiting(LIMITS, ServerSettings.local(), key);
+        ProcessBuilder python = new ProcessBuilder(System.getenv().getOrDefault("PYTHON", "python3"),
+                System.getProperty("sdk.agent"), agents.url()).inheritIO();
+        python.environment().put("HONE_API_KEY", key);
+        python.start();
+        return agents;
     }
 
     /** The agent. It calls its own functions, and knows neither Hone nor the tokens. */

@@ -1,9 +1,10 @@
-"""Sends requests to `hone serve`, a third of them broken, oversized or cancelled, and checks every answer.
+"""Sends requests to `hone serve`, some of them malformed, oversized or broken off, and checks every answer.
 
-hone serve --model MODEL --chat_template chatml --max_request_mb 1
+hone serve --model MODEL --chat_template chatml --max_request_mb 1 --models second=MODEL,third=MODEL
 python load.py http://127.0.0.1:8000 PID [REQUESTS]
 
 PID is the server's process, whose memory is compared before and after. Each answer must begin with its own prompt.
+The requests go to all models of the server in turn. A third of them are broken off, as streams or during a whole answer.
 """
 import collections
 import http.client
@@ -46,7 +47,13 @@ def ask(number, model):
             status, _ = send(connection, "/v1/chat/completions", " " * (2 << 20))
             return "oversized" if status == 413 else f"oversized: {status}"
         body = {"model": model, "prompt": f"request {number}:", "max_tokens": 8, "echo": True, "temperature": 1, "seed": number}
-        if kind == 2:
+        if kind == 3:
+            connection.request("POST", "/v1/completions", json.dumps(body | {"max_tokens": 30, "ignore_eos": True}), headers)
+            return "cancelled"
+        if kind == 5:
+            status, answer = send(connection, "/v1/responses", json.dumps({"model": model, "input": body["prompt"], "max_output_tokens": 8}))
+            return "answered" if status == 200 and json.loads(answer)["model"] == model else f"wrong: {status} {answer[:200]}"
+        if kind in (2, 4):
             connection.request("POST", "/v1/completions", json.dumps(body | {"stream": True, "max_tokens": 1000, "ignore_eos": True}), headers)
             connection.getresponse().read(50)
             return "cancelled"
@@ -63,13 +70,13 @@ def ask(number, model):
         connection.close()
 
 
-def work(model):
+def work(models):
     while True:
         with lock:
             number = next(numbers, None)
         if number is None:
             return
-        result = ask(number, model)
+        result = ask(number, models[number // 9 % len(models)])
         with lock:
             results[result] += 1
             done = sum(results.values())
@@ -79,8 +86,8 @@ def work(model):
 
 connection = http.client.HTTPConnection(address.hostname, address.port)
 connection.request("GET", "/v1/models")
-model = json.loads(connection.getresponse().read())["data"][0]["id"]
-threads = [threading.Thread(target=work, args=(model,)) for _ in range(32)]
+models = [model["id"] for model in json.loads(connection.getresponse().read())["data"]]
+threads = [threading.Thread(target=work, args=(models,)) for _ in range(32)]
 for thread in threads:
     thread.start()
 for thread in threads:

@@ -5,7 +5,13 @@ import java.lang.management.ManagementFactory;
 
 /** Starts Java programs in processes with the class path and JVM options of this one. */
 public final class JavaProcess {
+    /** The exit codes after SIGHUP, SIGINT and SIGTERM. */
+    private static final Set<Integer> SIGNALLED = Set.of(129, 130, 143);
+
     private JavaProcess() {}
+
+    /** Whether a signal that asks for the end has ended a process. */
+    public static boolean wasStopped(Process process) { return SIGNALLED.contains(process.exitValue()); }
 
     /**
      * @param main the main class

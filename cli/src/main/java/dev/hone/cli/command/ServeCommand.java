@@ -9,6 +9,8 @@ import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.hub.Hub;
 import dev.hone.model.GgufFolder;
+import dev.hone.model.head.RewardModel;
+import dev.hone.rollout.ModelText;
 import dev.hone.rollout.chat.LocalModel;
 import dev.hone.serve.Metrics;
 import dev.hone.serve.Route;
@@ -21,6 +23,7 @@ import dev.hone.serve.board.Board;
 import dev.hone.serve.jobs.FineTuningService;
 import dev.hone.serve.jobs.FineTuningSettings;
 import dev.hone.serve.jobs.JudgeSettings;
+import dev.hone.serve.openai.ScoringModel;
 import dev.hone.train.report.Interrupts;
 import dev.hone.train.settings.ModelSettings;
 
@@ -36,9 +39,14 @@ public final class ServeCommand extends Command {
             @Setting(doc = "LoRA adapters to serve, each with the name that clients use: sql=runs/sql/model, or names"
                     + " on the hub. They share the model's weights.")
             Map<String, String> adapters,
+            @Setting(doc = "Further models with their own weights, each with the name that clients use:"
+                    + " reward=runs/reward/model. Reward models, cost models and classifiers score texts.")
+            Map<String, String> models,
             @Setting(files = true, doc = "Chat template: a built-in name, a .jinja file, or none for plain text;"
                     + " empty = the model's template.")
             String chatTemplate,
+            @Setting(doc = "Variables of the chat template, such as enable_thinking=false. Requests can override them.")
+            Map<String, String> chatTemplateKwargs,
             @Setting(value = "256", min = 1, doc = "Maximum number of replies in the queue; further requests get"
                     + " status 429.")
             int maxQueue) {}
@@ -48,12 +56,30 @@ public final class ServeCommand extends Command {
                 FineTuningSettings.class, JudgeSettings.class));
     }
 
-    /** Jobs are offered if there are models to train, or jobs from before. */
+    /** Jobs compute with the threads and on the device of the server, unless job_settings has others. */
     private static Optional<FineTuningService> jobs(Call call, Terminal terminal) {
-        FineTuningSettings settings = call.get(FineTuningSettings.class);
-        return settings.baseModels().isEmpty() && !Files.isDirectory(settings.jobs())
-                ? Optional.empty()
-                : Optional.of(new FineTuningService(settings, call.get(JudgeSettings.class), terminal::note));
+        ModelSettings server = call.get(ModelSettings.class);
+        Map<String, String> shared = new HashMap<>(Map.of("threads", String.valueOf(server.threads()), "device",
+                server.device()));
+        shared.values().removeAll(List.of("0", "auto"));
+        return FineTuningService.open(call.get(FineTuningSettings.class).withDefaults(shared),
+                call.get(JudgeSettings.class), terminal::note);
+    }
+
+    private static ModelSettings files(Call call, Path folder) {
+        ModelSettings given = call.get(ModelSettings.class);
+        return new ModelSettings(folder, given.dtype(), given.device(), given.threads());
+    }
+
+    private static void add(ServedModels models, String name, Path folder, Call call, Terminal terminal) {
+        LoadedModel.requireFolder(folder);
+        if (ScoringModel.isIn(folder)) {
+            LoadedModel<RewardModel> loaded = LoadedModel.reward(files(call, folder),
+                    call.get(Settings.class).chatTemplate(), terminal::note);
+            models.add(name, new ScoringModel(loaded.model(), loaded.text()));
+        } else {
+            models.add(name, folder);
+        }
     }
 
     private static ServedModels.Offer offer(FineTuningService jobs) {
@@ -81,19 +107,20 @@ public final class ServeCommand extends Command {
         Optional<String> key = web.key(System.getenv());
         Metrics metrics = new Metrics();
         Function<Path, LocalModel> opener = folder -> LocalModel.open(folder,
-                () -> LoadedModel.open(new ModelSettings(folder, files.dtype(), files.device(), files.threads()),
+                () -> LoadedModel.open(files(call, folder),
                         call.get(WeightSettings.class), settings.chatTemplate(), terminal::note).model(),
-                settings.chatTemplate(), settings.maxQueue());
+                each -> ModelText.open(each, settings.chatTemplate(), settings.chatTemplateKwargs()),
+                settings.maxQueue());
         try (Interrupts interrupts = Interrupts.listen(signal -> terminal.note("\n" + signal
                 + ": finishing the running replies; press again to stop at once"));
                 Jobs jobs = new Jobs(jobs(call, terminal));
                 ServedModels models = new ServedModels(opener,
                         jobs.open().map(ServeCommand::offer).orElse(ServedModels.Offer.NONE))) {
-            LoadedModel.requireFolder(files.model());
             String name = settings.servedModelName().orElseGet(() -> usualName(files.model()));
-            models.add(name, files.model());
-            settings.adapters().forEach((adapter, place) -> models.add(adapter,
-                    Files.isDirectory(Path.of(place)) ? Path.of(place) : Hub.model(place)));
+            add(models, name, files.model(), call, terminal);
+            for (Map<String, String> more : List.of(settings.models(), settings.adapters())) {
+                more.forEach((other, place) -> add(models, other, GgufFolder.of(Hub.model(place)), call, terminal));
+            }
             List<Route> routes = new ArrayList<>(OpenAiRoutes.of(models, metrics));
             routes.addAll(Pages.routes());
             jobs.open().ifPresent(service -> {

@@ -31,6 +31,8 @@ public final class AnnotateCommand extends Command {
             Optional<Path> model,
             @Setting(value = "2", min = 1, max = 9, doc = "Number of answers that the model writes for each prompt.")
             int answers,
+            @Setting(doc = "Variables of the chat template, such as enable_thinking=false.")
+            Map<String, String> chatTemplateKwargs,
             @Setting(doc = "Method that trains the model on the annotations, such as dpo. The trained model then writes the next answers.")
             Optional<String> train,
             @Setting(value = "200", min = 1, doc = "Number of new annotations before each training.")
@@ -39,7 +41,7 @@ public final class AnnotateCommand extends Command {
             Map<String, String> trainSettings) {
         Settings {
             trainSettings = Map.copyOf(trainSettings);
-            Checks.ranges(Settings.class, model, answers, train, trainAfter, trainSettings)
+            Checks.ranges(Settings.class, model, answers, chatTemplateKwargs, train, trainAfter, trainSettings)
                     .require(train.isEmpty() || model.isPresent(), "train", train.orElse(""),
                             "no value without a model",
                             "Give the --model to train.")
@@ -47,13 +49,20 @@ public final class AnnotateCommand extends Command {
                             "the name of a training command, such as dpo")
                     .done();
         }
+
+        /** Trainings compute like the command, unless {@code train_settings} has other values. */
+        Settings with(ComputeSettings compute) {
+            Map<String, String> all = new HashMap<>(compute.flags());
+            all.putAll(trainSettings);
+            return new Settings(model, answers, chatTemplateKwargs, train, trainAfter, all);
+        }
     }
 
     /** @param main main class of the program, to start trainings */
     public AnnotateCommand(String main) {
         super("annotate", List.of(AnnotationSettings.class, ColumnSettings.class, Settings.class,
                 TextGenerator.Settings.class,
-                WeightSettings.class, ServerSettings.class));
+                ComputeSettings.class, WeightSettings.class, ServerSettings.class));
         this.main = main;
     }
 
@@ -63,9 +72,12 @@ public final class AnnotateCommand extends Command {
         Settings settings = call.get(Settings.class);
         AnnotationSettings annotated = call.get(AnnotationSettings.class);
         settings.model().ifPresent(LoadedModel::requireFolder);
-        try (AnnotationRounds rounds = new AnnotationRounds(settings, annotated.out(), main, model -> ModelAnswers.open(
-                model, call.get(WeightSettings.class), call.get(TextGenerator.Settings.class), settings.answers(),
-                terminal::note), terminal::note);
+        ComputeSettings compute = call.get(ComputeSettings.class);
+        Function<Path, ModelAnswers> opener = model -> ModelAnswers.open(compute.of(model),
+                call.get(WeightSettings.class), call.get(TextGenerator.Settings.class), settings,
+                terminal::note);
+        try (AnnotationRounds rounds = new AnnotationRounds(settings.with(compute), annotated.out(), main, opener,
+                terminal::note);
                 Annotation annotation = new Annotation(annotated, call.get(ColumnSettings.class), rounds.writer(),
                         terminal::note)) {
             rounds.follow(annotation);

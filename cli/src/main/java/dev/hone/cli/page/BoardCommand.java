@@ -3,30 +3,42 @@ package dev.hone.cli.page;
 import module java.base;
 import dev.hone.cli.Command;
 import dev.hone.cli.Commands;
+import dev.hone.cli.LoadedModel;
 import dev.hone.cli.Terminal;
+import dev.hone.cli.WeightSettings;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
+import dev.hone.hub.Hub;
+import dev.hone.model.GgufFolder;
+import dev.hone.rollout.ModelText;
+import dev.hone.rollout.chat.LocalModel;
+import dev.hone.serve.Metrics;
 import dev.hone.serve.Route;
 import dev.hone.serve.ServerSettings;
 import dev.hone.serve.board.Board;
 import dev.hone.serve.board.RunStarter;
+import dev.hone.serve.openai.OpenAiRoutes;
+import dev.hone.serve.openai.ServedModels;
 import dev.hone.serve.pages.Pages;
 
 /** {@code hone board}: live curves of all runs in a folder, in the browser. */
 public final class BoardCommand extends Command {
     private static final String PORT = "8001";
+    private static final int QUEUE = 64;
 
     private final String main;
 
     @SettingGroup("Board")
     record Settings(
             @Setting(value = "runs", doc = "Folder with runs, also in subfolders. New runs appear automatically.")
-            Path runs) {}
+            Path runs,
+            @Setting(value = ".", doc = "Folder in which the form for new runs finds models and data files.")
+            Path files) {}
 
     /** @param main main class of the program, to start runs */
     public BoardCommand(String main) {
-        super("board", List.of(Settings.class, ServerSettings.class));
+        super("board", List.of(Settings.class, ComputeSettings.class, WeightSettings.class, ServerSettings.class));
         this.main = main;
     }
 
@@ -35,9 +47,26 @@ public final class BoardCommand extends Command {
     @Override public List<String> bare(List<String> words) { return List.of("runs"); }
 
     @Override public int run(Call call, Terminal terminal) {
-        Path folder = call.get(Settings.class).runs();
-        Board board = new Board(folder, Optional.of(new RunStarter(folder, main, Commands::typed)));
-        List<Route> routes = Stream.concat(Pages.board().stream(), board.routes().stream()).toList();
-        return PageServer.serve("board of " + folder, call.get(ServerSettings.class), routes, terminal);
+        Settings settings = call.get(Settings.class);
+        Path folder = settings.runs();
+        Board board = new Board(folder, Optional.of(new RunStarter(folder, settings.files(), main, Commands::typed)));
+        try (ServedModels models = new ServedModels(model -> open(model, board, call, terminal), board::models)) {
+            List<Route> routes = Stream.of(Pages.board(), board.routes(), OpenAiRoutes.chat(models, new Metrics()))
+                    .flatMap(List::stream).toList();
+            return PageServer.serve("board of " + folder, call.get(ServerSettings.class), routes, terminal);
+        }
+    }
+
+    /** Opens a model for the chat page. A base without a chat template gets the one of its run. */
+    private static LocalModel open(Path named, Board board, Call call, Terminal terminal) {
+        Path folder = GgufFolder.of(Hub.model(named.toString()));
+        Function<Path, ModelText> texts = each -> {
+            ModelText own = ModelText.open(each, "");
+            return own.template().isPresent()
+                    ? own
+                    : board.trainedTemplate(named).map(file -> ModelText.open(each, file.toString())).orElse(own);
+        };
+        return LocalModel.open(folder, () -> LoadedModel.open(call.get(ComputeSettings.class).of(folder),
+                call.get(WeightSettings.class), "", terminal::note).model(), texts, QUEUE);
     }
 }

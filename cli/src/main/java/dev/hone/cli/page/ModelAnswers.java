@@ -3,11 +3,11 @@ package dev.hone.cli.page;
 import module java.base;
 import dev.hone.cli.TextGenerator;
 import dev.hone.cli.WeightSettings;
-import dev.hone.config.ConfigReader;
 import dev.hone.hub.Hub;
 import dev.hone.rollout.GenerationConfig;
 import dev.hone.rollout.PromptTokens;
 import dev.hone.rollout.Rollout;
+import dev.hone.rollout.StopReason;
 import dev.hone.serve.annotate.AnswerWriter;
 import dev.hone.text.Message;
 import dev.hone.text.data.Passage;
@@ -24,24 +24,24 @@ final class ModelAnswers implements AnswerWriter, AutoCloseable {
         this.generator = generator;
     }
 
-    /** Opens a model that samples so many answers for each prompt, by default at temperature 1. */
-    static ModelAnswers open(Path model, WeightSettings weights, TextGenerator.Settings sampling, int answers,
-            Consumer<String> notes) {
+    /** Opens a model that samples several answers for each prompt, by default at temperature 1. */
+    static ModelAnswers open(ModelSettings files, WeightSettings weights, TextGenerator.Settings sampling,
+            AnnotateCommand.Settings settings, Consumer<String> notes) {
         TextGenerator.Settings varied = new TextGenerator.Settings(sampling.maxNewTokens(), sampling.minNewTokens(),
                 sampling.temperature().or(() -> Optional.of(1.0)), sampling.topK(), sampling.topP(), sampling.minP(),
                 sampling.repetitionPenalty(), sampling.ilqlBeta(), sampling.stop(), sampling.properties(),
                 sampling.seed());
-        ModelSettings files = ConfigReader.record(ModelSettings.class, Map.of("model", model.toString()));
-        return new ModelAnswers(Hub.named(model.toString()),
-                TextGenerator.open(files, weights, "", varied, answers, List.of(), notes));
+        return new ModelAnswers(Hub.named(files.model().toString()),
+                TextGenerator.open(files, weights, "", settings.chatTemplateKwargs(), varied, settings.answers(),
+                        List.of(), notes));
     }
 
     @Override public String model() { return name; }
 
-    @Override public synchronized List<List<String>> write(List<List<Message>> prompts, int round) {
-        List<Set<String>> answers = new ArrayList<>();
-        prompts.forEach(_ -> answers.add(new LinkedHashSet<>()));
-        if (closed) { return answers.stream().map(List::copyOf).toList(); }
+    @Override public synchronized List<List<Answer>> write(List<List<Message>> prompts, int round) {
+        List<Map<String, Answer>> answers = new ArrayList<>();
+        prompts.forEach(_ -> answers.add(new LinkedHashMap<>()));
+        if (closed) { return answers.stream().map(each -> List.copyOf(each.values())).toList(); }
         GenerationConfig usual = generator.config();
         GenerationConfig config = new GenerationConfig(usual.maxNewTokens(), usual.samplesPerPrompt(),
                 usual.sampling().withSeed(usual.sampling().seed() + round), usual.stop()).with(usual.support());
@@ -49,9 +49,10 @@ final class ModelAnswers implements AnswerWriter, AutoCloseable {
                 .map(prompt -> generator.prompts().encode(new Passage.Dialogue(prompt))).toList());
         for (Rollout rollout : generator.engine().generate(tokens, config)) {
             rollout.text().map(String::strip).filter(text -> !text.isEmpty())
-                    .ifPresent(answers.get(rollout.prompt())::add);
+                    .ifPresent(text -> answers.get(rollout.prompt()).putIfAbsent(text,
+                            new Answer(text, rollout.stop() == StopReason.LENGTH)));
         }
-        return answers.stream().map(List::copyOf).toList();
+        return answers.stream().map(each -> List.copyOf(each.values())).toList();
     }
 
     @Override public synchronized void close() {

@@ -42,6 +42,7 @@ public final class Annotation implements AutoCloseable {
     private final CountDownLatch closing = new CountDownLatch(1);
     private long written = -1;
     private int round;
+    private boolean warned;
 
     /** For data whose columns are detected. */
     public Annotation(AnnotationSettings settings, Optional<AnswerWriter> writer, Consumer<String> notes) {
@@ -187,7 +188,7 @@ public final class Annotation implements AutoCloseable {
             }
         }
         if (next.isEmpty()) { return false; }
-        List<List<String>> answers = now.orElseThrow().write(next, round++);
+        List<List<AnswerWriter.Answer>> answers = now.orElseThrow().write(next, round++);
         synchronized (prompts) {
             if (now.equals(writer)) {
                 add(next, answers, now.get().model());
@@ -198,13 +199,19 @@ public final class Annotation implements AutoCloseable {
         return true;
     }
 
-    private void add(List<List<Message>> asked, List<List<String>> answers, String model) {
+    private void add(List<List<Message>> asked, List<List<AnswerWriter.Answer>> answers, String model) {
         for (int i = 0; i < asked.size(); i++) {
             if (answers.get(i).size() < task.answers()) {
                 again(asked.get(i));
                 continue;
             }
-            Item item = Item.of(asked.get(i), answers.get(i), model);
+            Item item = Item.written(asked.get(i), answers.get(i), model);
+            if (!item.truncated().isEmpty() && !warned) {
+                warned = true;
+                notes.accept("warning: some answers reach the length limit" + (settings.keepTruncated()
+                        ? ", and a model that is trained on them learns to stop early"
+                        : ", and the training files have them only as bad examples") + ": raise --max_new_tokens");
+            }
             records.append(item.json());
             annotations.add(List.of(item));
         }
@@ -226,7 +233,7 @@ public final class Annotation implements AutoCloseable {
     public synchronized Map<String, Integer> save() {
         long version = annotations.version();
         if (version == written) { return Map.of(); }
-        Map<String, Integer> rows = TrainingRows.write(settings.out(), task, settings.scale(), annotations);
+        Map<String, Integer> rows = TrainingRows.write(settings, task, annotations);
         written = version;
         return rows;
     }
@@ -263,7 +270,7 @@ public final class Annotation implements AutoCloseable {
 
     private Map<String, Object> about() {
         return Json.object("task", task.text(), "question", settings.question(), "scale", settings.scale(),
-                "guidelines", guidelines, "writes", writer.isPresent());
+                "guidelines", guidelines, "writes", writer.isPresent(), "keep_truncated", settings.keepTruncated());
     }
 
     private Map<String, Object> status(String annotator) {
@@ -306,8 +313,9 @@ public final class Annotation implements AutoCloseable {
     }
 
     private static Map<String, Object> view(Item item, String annotator, Optional<Judgement> judgement) {
-        return Json.object("item", item.id(), "prompt", Item.turns(item.prompt()), "answers",
-                item.order(annotator).stream().map(item.answers()::get).toList(), "judgement",
+        List<String> answers = item.order(annotator).stream().map(item.answers()::get).toList();
+        return Json.object("item", item.id(), "prompt", Item.turns(item.prompt()), "answers", answers, "truncated",
+                answers.stream().map(item.truncated()::contains).toList(), "judgement",
                 Json.orNull(judgement.map(each -> each.view(item))));
     }
 

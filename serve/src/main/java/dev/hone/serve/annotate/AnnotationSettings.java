@@ -25,13 +25,16 @@ public record AnnotationSettings(
         Optional<Path> guidelines,
         @Setting(value = "1", min = 1, max = 100, doc = "Number of people who annotate each record. Agreement"
                 + " statistics need at least 2.")
-        int annotatorsPerRecord) {
+        int annotatorsPerRecord,
+        @Setting(value = "false", doc = "Let answers that reached the length limit become good examples in the"
+                + " training files.")
+        boolean keepTruncated) {
     private static final int LONGEST = 100_000;
 
     public AnnotationSettings {
         data = List.copyOf(data);
-        Checks.ranges(AnnotationSettings.class, data, out, task, question, scale, guidelines, annotatorsPerRecord)
-                .done();
+        Checks.ranges(AnnotationSettings.class, data, out, task, question, scale, guidelines, annotatorsPerRecord,
+                keepTruncated).done();
     }
 
     /**

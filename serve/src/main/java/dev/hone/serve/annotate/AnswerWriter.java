@@ -5,6 +5,9 @@ import dev.hone.text.Message;
 
 /** Writes answers for annotators to compare. */
 public interface AnswerWriter {
+    /** @param truncated whether the length limit ended the answer */
+    record Answer(String text, boolean truncated) {}
+
     /** Name of the model, stored with its answers. */
     String model();
 
@@ -14,5 +17,5 @@ public interface AnswerWriter {
      * @param round counts the calls, so that each call draws new samples
      * @return the distinct answers of each prompt
      */
-    List<List<String>> write(List<List<Message>> prompts, int round);
+    List<List<Answer>> write(List<List<Message>> prompts, int round);
 }

@@ -12,13 +12,22 @@ import tools.jackson.databind.JsonNode;
  *
  * @param id hash of the content, so that the same record has the same annotations in another file or order
  * @param model name of the model that wrote the answers; empty if they were in the data
+ * @param truncated the answers that the length limit ended
  */
-record Item(String id, List<Message> prompt, List<String> answers, String model) {
+record Item(String id, List<Message> prompt, List<String> answers, String model, Set<String> truncated) {
     private static final int DIGITS = 16;
 
     static Item of(List<Message> prompt, List<String> answers, String model) {
         byte[] content = Json.MAPPER.writeValueAsBytes(List.of(turns(prompt), answers));
-        return new Item(Sha256.hex(content).substring(0, DIGITS), List.copyOf(prompt), List.copyOf(answers), model);
+        return new Item(Sha256.hex(content).substring(0, DIGITS), List.copyOf(prompt), List.copyOf(answers), model,
+                Set.of());
+    }
+
+    /** A record with the answers of a model. */
+    static Item written(List<Message> prompt, List<AnswerWriter.Answer> answers, String model) {
+        Item item = of(prompt, answers.stream().map(AnswerWriter.Answer::text).toList(), model);
+        return new Item(item.id, item.prompt, item.answers, model, answers.stream()
+                .filter(AnswerWriter.Answer::truncated).map(AnswerWriter.Answer::text).collect(Collectors.toSet()));
     }
 
     static Item of(JsonNode row) {
@@ -26,9 +35,10 @@ record Item(String id, List<Message> prompt, List<String> answers, String model)
                 .map(turn -> new Message(Role.of(turn.path("role").asString("")).orElse(Role.USER),
                         turn.path("content").asString("")))
                 .toList();
-        return new Item(row.path("id").asString(""), prompt,
-                row.path("answers").valueStream().map(answer -> answer.asString("")).toList(),
-                row.path("model").asString(""));
+        List<String> answers = row.path("answers").valueStream().map(answer -> answer.asString("")).toList();
+        return new Item(row.path("id").asString(""), prompt, answers, row.path("model").asString(""),
+                IntStream.range(0, answers.size()).filter(i -> row.path("truncated").path(i).asBoolean(false))
+                        .mapToObj(answers::get).collect(Collectors.toSet()));
     }
 
     static List<Map<String, Object>> turns(List<Message> messages) {
@@ -37,7 +47,8 @@ record Item(String id, List<Message> prompt, List<String> answers, String model)
     }
 
     Map<String, Object> json() {
-        return Json.object("id", id, "prompt", turns(prompt), "answers", answers, "model", model);
+        return Json.object("id", id, "prompt", turns(prompt), "answers", answers, "model", model, "truncated",
+                answers.stream().map(truncated::contains).toList());
     }
 
     /** The order in which an annotator sees the answers. It is the same after a reload, and different for others. */

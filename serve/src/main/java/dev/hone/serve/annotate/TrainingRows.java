@@ -15,22 +15,24 @@ final class TrainingRows {
     private final Map<String, List<Map<String, Object>>> files = new LinkedHashMap<>();
     private final Task task;
     private final int scale;
+    private final boolean keepTruncated;
 
-    private TrainingRows(Task task, int scale) {
+    private TrainingRows(Task task, AnnotationSettings settings) {
         this.task = task;
-        this.scale = scale;
+        this.scale = settings.scale();
+        this.keepTruncated = settings.keepTruncated();
     }
 
     /** @return the number of rows by file name */
-    static Map<String, Integer> write(Path folder, Task task, int scale, Annotations annotations) {
-        TrainingRows rows = new TrainingRows(task, scale);
+    static Map<String, Integer> write(AnnotationSettings settings, Task task, Annotations annotations) {
+        TrainingRows rows = new TrainingRows(task, settings);
         annotations.items().forEach(item -> {
             List<Judgement> done = annotations.done(item.id());
             if (!done.isEmpty()) { rows.add(item, done); }
         });
         Map<String, Integer> written = new LinkedHashMap<>();
         for (String name : List.of("pairs", "rankings", "labels", "scores", "demonstrations", "trees")) {
-            Path file = folder.resolve(name + ".jsonl");
+            Path file = settings.out().resolve(name + ".jsonl");
             List<Map<String, Object>> own = rows.files.getOrDefault(name, List.of());
             if (!own.isEmpty() || Files.exists(file)) {
                 AtomicFiles.replace(file, own.stream().map(row -> Json.text(row) + "\n").collect(Collectors.joining())
@@ -47,6 +49,17 @@ final class TrainingRows {
 
     private static List<Map<String, Object>> reply(String text) { return Item.turns(List.of(Message.assistant(text))); }
 
+    /** Whether a text may be a good example. A truncated one would teach the model to stop within a sentence. */
+    private boolean mayTeach(Item item, String text) {
+        return keepTruncated || !item.truncated().contains(text);
+    }
+
+    /** The indices of the answers that may be good examples. */
+    private List<Integer> usable(Item item) {
+        return IntStream.range(0, item.answers().size()).filter(i -> mayTeach(item, item.answers().get(i))).boxed()
+                .toList();
+    }
+
     private void add(Item item, List<Judgement> done) {
         List<Map<String, Object>> prompt = Item.turns(item.prompt());
         List<Double> values = values(item, done);
@@ -54,17 +67,23 @@ final class TrainingRows {
             case RANK -> ranks(item, prompt, done, values);
             case YES_NO -> {
                 for (int i = 0; i < values.size(); i++) {
-                    if (values.get(i) != 0.5) {
+                    if (values.get(i) < 0.5 || values.get(i) > 0.5 && mayTeach(item, item.answers().get(i))) {
                         row("labels", "prompt", prompt, "completion", reply(item.answers().get(i)), "label",
                                 values.get(i) > 0.5);
                     }
                 }
             }
-            case SCALE -> row("scores", "prompt", prompt, "responses", item.answers(), "scores", values);
+            case SCALE -> {
+                List<Integer> usable = usable(item);
+                if (!usable.isEmpty()) {
+                    row("scores", "prompt", prompt, "responses", usable.stream().map(item.answers()::get).toList(),
+                            "scores", usable.stream().map(values::get).toList());
+                }
+            }
             case WRITE -> {
                 /* written answers follow */ }
         }
-        done.stream().map(Judgement::text).filter(text -> !text.isEmpty()).distinct()
+        done.stream().map(Judgement::text).filter(text -> !text.isEmpty() && mayTeach(item, text)).distinct()
                 .forEach(text -> row("demonstrations", "messages",
                         Stream.concat(prompt.stream(), reply(text).stream()).toList()));
         files.computeIfAbsent("trees", _ -> new ArrayList<>()).add(tree(item, done, values));
@@ -88,14 +107,14 @@ final class TrainingRows {
                 int worse = j;
                 int votes = done.stream().map(each -> each.places(places.size())).filter(each -> !each.isEmpty())
                         .mapToInt(each -> Integer.signum(each.get(worse) - each.get(better))).sum();
-                if (votes > 0) {
+                if (votes > 0 && mayTeach(item, item.answers().get(better))) {
                     row("pairs", "prompt", prompt, "chosen", reply(item.answers().get(better)), "rejected",
                             reply(item.answers().get(worse)));
                 }
             }
         }
         // of equal answers, a ranked list has one
-        List<String> order = IntStream.range(0, places.size()).boxed()
+        List<String> order = usable(item).stream().filter(i -> i < places.size())
                 .collect(Collectors.toMap(places::get, item.answers()::get, (first, _) -> first, TreeMap::new))
                 .values().stream().toList();
         if (order.size() > 1) { row("rankings", "prompt", prompt, "answers", order); }
@@ -103,7 +122,7 @@ final class TrainingRows {
 
     private Map<String, Object> tree(Item item, List<Judgement> done, List<Double> values) {
         List<Map<String, Object>> replies = new ArrayList<>();
-        for (int i = 0; i < item.answers().size(); i++) {
+        for (int i : usable(item)) {
             Map<String, Object> reply = node(item.id() + "-" + i, Role.ASSISTANT, item.answers().get(i));
             reply.put("synthetic", !item.model().isEmpty());
             if (!item.model().isEmpty()) { reply.put("model_name", item.model()); }
@@ -116,7 +135,7 @@ final class TrainingRows {
             }
             replies.add(reply);
         }
-        done.stream().filter(each -> !each.text().isEmpty()).forEach(
+        done.stream().filter(each -> !each.text().isEmpty() && mayTeach(item, each.text())).forEach(
                 each -> replies.add(node(item.id() + "-" + each.id(), Role.ASSISTANT, each.text())));
         List<Message> turns = item.prompt().stream().filter(turn -> turn.role() != Role.SYSTEM).toList();
         List<Map<String, Object>> below = replies;

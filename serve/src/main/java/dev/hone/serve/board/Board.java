@@ -2,11 +2,15 @@ package dev.hone.serve.board;
 
 import module java.base;
 import dev.hone.config.io.AtomicFiles;
+import dev.hone.hub.Hub;
+import dev.hone.model.ModelException;
 import dev.hone.serve.ApiException;
+import dev.hone.serve.Fields;
 import dev.hone.serve.Json;
 import dev.hone.serve.Request;
 import dev.hone.serve.Response;
 import dev.hone.serve.Route;
+import dev.hone.serve.openai.ScoringModel;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
@@ -43,18 +47,66 @@ public final class Board {
                 Route.get("/board/about", "Returns the settings and the log of `?run=`.",
                         request -> Response.json(about(run(request)))));
         return Stream.concat(watching.stream(),
-                starter.stream().flatMap(each -> each.routes(finder::refresh).stream())).toList();
+                starter.stream().flatMap(each -> each.routes(this::run, finder::refresh).stream())).toList();
     }
 
     private Map<String, Object> list() {
-        List<Map<String, Object>> runs = finder.runs().values().stream()
-                .map(run -> run.json(starter.flatMap(each -> each.state(run.folder().root())))).toList();
+        List<Map<String, Object>> runs = finder.runs().values().stream().map(this::json).toList();
         return Json.object("folder", folder.toString(), "exists", Files.isDirectory(folder), "starts",
                 starter.isPresent(), "runs", runs);
     }
 
-    private ListedRun run(Request request) {
-        String id = request.query("run").orElse("");
+    private Map<String, Object> json(ListedRun run) {
+        Map<String, Object> json = run.json(starter.flatMap(each -> each.state(run)));
+        json.put("controlled", starter.filter(each -> each.controls(run)).isPresent());
+        if ("failed".equals(json.get("state"))) { json.put("error", error(run)); }
+        json.put("chat", starter.isPresent() ? List.copyOf(models(run).keySet()) : List.of());
+        return json;
+    }
+
+    /** The message with which the program ended, or else the last line of the log. */
+    private static String error(ListedRun run) {
+        String log = "\n" + log(run).strip();
+        int message = log.lastIndexOf("\nhone");
+        return log.substring((message >= 0 ? message : log.lastIndexOf('\n')) + 1);
+    }
+
+    /** The result of a run and its base by their names, if they write text. */
+    private static Map<String, Path> models(ListedRun run) {
+        Map<String, Path> models = new LinkedHashMap<>();
+        run.model().filter(Board::writes).ifPresent(model -> {
+            models.put(run.id(), model);
+            String base = run.about().path("configuration").path("model").asString("");
+            if (!base.isEmpty()) { models.putIfAbsent(Hub.named(base), Path.of(base)); }
+        });
+        return models;
+    }
+
+    private static boolean writes(Path model) {
+        try {
+            return !ScoringModel.isIn(model);
+        } catch (ModelException damaged) {
+            return false;
+        }
+    }
+
+    /** The models that the chat page offers: results of finished runs, and their bases as folders or hub names. */
+    public Map<String, Path> models() {
+        Map<String, Path> models = new HashMap<>();
+        finder.runs().values().forEach(run -> models.putAll(models(run)));
+        return models;
+    }
+
+    /** The chat template with which a run trained this base model, as a file; empty if there is none. */
+    public Optional<Path> trainedTemplate(Path base) {
+        return finder.runs().values().stream().filter(run -> models(run).containsValue(base))
+                .flatMap(run -> run.model().stream()).map(model -> model.resolve("chat_template.jinja"))
+                .filter(Files::exists).findFirst();
+    }
+
+    private ListedRun run(Request request) { return run(request.query("run").orElse("")); }
+
+    private ListedRun run(String id) {
         return Optional.ofNullable(finder.runs().get(id)).orElseThrow(() -> gone(id));
     }
 
@@ -117,6 +169,7 @@ public final class Board {
         JsonNode about = run.about();
         return Json.object("folder", run.folder().root().toString(), "command", about.path("command"), "settings",
                 about.path("configuration"), "machine", about.path("machine"), "versions", about.path("versions"),
-                "report", Files.exists(run.folder().report()), "log", log(run));
+                "report", Files.exists(run.folder().report()), "log", log(run), "form",
+                Json.orNull(RunStarter.form(run).map(Fields::json)));
     }
 }

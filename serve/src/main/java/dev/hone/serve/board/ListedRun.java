@@ -1,7 +1,9 @@
 package dev.hone.serve.board;
 
 import module java.base;
+import dev.hone.model.AdapterFolder;
 import dev.hone.serve.Json;
+import dev.hone.train.checkpoint.CheckpointFolder;
 import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.report.KeyMetrics;
 import dev.hone.train.report.MetricRow;
@@ -91,7 +93,7 @@ final class ListedRun {
     }
 
     /** The process that trains; empty if it has ended or runs on another machine. */
-    private Optional<ProcessHandle> process() {
+    Optional<ProcessHandle> process() {
         Path lock = folder.root().resolve(LOCK);
         String text = tail(lock, TAIL);
         if (!text.matches("process \\d{1,18}")) { return Optional.empty(); }
@@ -100,14 +102,25 @@ final class ListedRun {
                 .filter(process -> process.info().startInstant().map(locked::isAfter).orElse(true));
     }
 
+    /** The folder of the trained model; empty until the run has finished. */
+    Optional<Path> model() {
+        return Optional.of(folder.root().resolve("model"))
+                .filter(model -> AdapterFolder.isAdapter(model) || Files.exists(model.resolve("config.json")));
+    }
+
+    /** A run that was stopped has an end in its manifest, too, but it has checkpoints instead of a model. */
+    private boolean isFinished() {
+        return about.has("ended")
+                && (model().isPresent() || new CheckpointFolder(folder.root(), _ -> {}).steps().isEmpty());
+    }
+
     /** @param started state of the process if the board started it */
     synchronized Map<String, Object> json(Optional<String> started) {
         refresh();
         Optional<ProcessHandle> process = about.has("ended") ? Optional.empty() : process();
         boolean fresh = metrics.time().isAfter(Instant.now().minus(FRESH));
-        String state = about.has("ended")
-                ? "finished"
-                : process.isPresent() ? "running" : started.orElse(fresh ? "running" : "stopped");
+        boolean running = process.isPresent() || fresh && !about.has("ended");
+        String state = started.orElseGet(() -> running ? "running" : isFinished() ? "finished" : "stopped");
         Map<String, Double> latest = new LinkedHashMap<>();
         KeyMetrics.of(last.keySet()).names().stream().limit(2).forEach(name -> latest.put(name, last.get(name)));
         Map<String, Object> run = Json.object("id", id, "state", state, "method",

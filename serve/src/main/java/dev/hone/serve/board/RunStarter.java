@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Descriptions;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.serve.ApiException;
 import dev.hone.serve.Fields;
@@ -14,6 +15,7 @@ import dev.hone.serve.Route;
 import dev.hone.train.run.Recipes;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.Methods;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Starts training runs as own processes, without a shell. Only a method and its settings come from the page; they are
@@ -24,11 +26,15 @@ public final class RunStarter {
     private static final String OUT = "out";
     private static final Set<String> OWN = Set.of(OUT, "output_dir", "resume", "resume_from_checkpoint",
             "overwrite", "overwrite_output_dir");
+    /** The form of a run that the board started, for resuming it. */
+    private static final String FORM = "run-form.json";
 
     private final Path folder;
+    private final Path files;
     private final String main;
     private final Function<List<String>, String> quoted;
     private final Map<Path, Process> started = new ConcurrentHashMap<>();
+    private final Set<ProcessHandle> stopping = ConcurrentHashMap.newKeySet();
 
     /**
      * @param folder in which the runs get their folders, as the user has written it
@@ -36,18 +42,26 @@ public final class RunStarter {
      * @param quoted writes a command line for a shell
      */
     public RunStarter(Path folder, String main, Function<List<String>, String> quoted) {
+        this(folder, folder, main, quoted);
+    }
+
+    /** @param files a further folder in which the form finds models and data files */
+    public RunStarter(Path folder, Path files, String main, Function<List<String>, String> quoted) {
         this.folder = folder;
+        this.files = files;
         this.main = main;
         this.quoted = quoted;
     }
 
-    List<Route> routes(Runnable refresh) {
+    List<Route> routes(Function<String, ListedRun> runs, Runnable refresh) {
         return List.of(
                 Route.get("/board/methods", "Lists the training methods.", _ -> Response.json(methods().map(
                         entry -> Json.object("name", entry.name(), "summary", entry.summary())).toList())),
                 Route.get("/board/methods/{name}", "Returns the settings of a method as a JSON schema.",
                         request -> Response.json(Json.MAPPER.readTree(
                         Descriptions.jsonSchema(Methods.reader(method(request.part("name"))))))),
+                Route.get("/board/files", "Lists the models and data files that the form offers.",
+                        _ -> Response.json(LocalFiles.in(List.of(folder, files)))),
                 Route.post("/board/command", "Checks a form and returns its command line.",
                         request -> Response.json(command(request.json()))),
                 Route.post("/board/start", "Starts a run.", request -> {
@@ -56,7 +70,9 @@ public final class RunStarter {
                     return Response.json(run);
                 }),
                 Route.post("/board/stop", "Stops a run with a checkpoint.",
-                        request -> Response.json(stop(request.json().requiredText("run")))));
+                        request -> Response.json(stop(runs.apply(request.json().requiredText("run"))))),
+                Route.post("/board/resume", "Continues a run that the board started, from its last checkpoint.",
+                        request -> Response.json(resume(runs.apply(request.json().requiredText("run"))))));
     }
 
     private static Stream<Objectives.Entry> methods() {
@@ -101,7 +117,9 @@ public final class RunStarter {
         }
         words.addAll(List.of("--" + OUT, folder.resolve(name(form)).toString()));
         try {
-            Recipes.require(JobSettings.of(reader.parse(words, List.of()), Methods.settings(entry)));
+            JobSettings job = JobSettings.of(reader.parse(words, List.of()), Methods.settings(entry));
+            Recipes.require(job);
+            LocalFiles.require(job);
         } catch (ConfigException mistake) {
             throw ApiException.badField(mistake.problems().getFirst().key().replaceFirst("^--", ""),
                     mistake.problems().stream().map(problem -> problem.text()).collect(Collectors.joining("\n")));
@@ -119,6 +137,7 @@ public final class RunStarter {
                 throw ApiException.badField("name", "there is already a folder " + name + ": choose another name");
             }
             Files.createDirectories(out);
+            AtomicFiles.replace(out.resolve(FORM), Json.MAPPER.writeValueAsBytes(form.json()));
             started.put(out, start(words, out.resolve(RunFinder.LOG)));
         }
         return Json.object("run", name);
@@ -131,20 +150,54 @@ public final class RunStarter {
         return process;
     }
 
-    /** Asks a run to end after its current step with a checkpoint. */
-    private Map<String, Object> stop(String run) {
-        Process process = started.get(folder.resolve(run).toAbsolutePath().normalize());
-        if (process == null || !process.isAlive()) {
-            throw ApiException.badField("run",
-                    "the board did not start the run '" + run + "', or it has ended: stop it where it was started");
-        }
-        process.destroy();
-        return Json.object("run", run);
+    /** The form with which a board started a run; empty for other runs. */
+    static Optional<Fields> form(ListedRun run) {
+        Path file = run.folder().root().resolve(FORM);
+        return Files.isRegularFile(file) ? Optional.of(Fields.parse(AtomicFiles.read(file))) : Optional.empty();
     }
 
-    /** The state of a run that was started here; empty for others. */
-    Optional<String> state(Path run) {
-        return Optional.ofNullable(started.get(run))
-                .map(process -> process.isAlive() ? "starting" : process.exitValue() == 0 ? "stopped" : "failed");
+    /** Whether the board can stop and resume a run. It starts runs only directly below its folder. */
+    boolean controls(ListedRun run) {
+        return Files.isRegularFile(run.folder().root().resolve(FORM)) && !run.id().contains("/");
+    }
+
+    private Optional<ProcessHandle> process(ListedRun run) {
+        return Optional.ofNullable(started.get(run.folder().root())).filter(Process::isAlive).map(Process::toHandle)
+                .or(run::process);
+    }
+
+    /** Asks a run to end after its current step with a checkpoint. */
+    private Map<String, Object> stop(ListedRun run) {
+        ProcessHandle process = process(run).filter(_ -> controls(run)).orElseThrow(() -> ApiException.badField("run",
+                "the board did not start the run '" + run.id() + "', or it has ended: stop it where it was started"));
+        if (stopping.add(process)) { // a second signal would end it without a checkpoint
+            process.destroy();
+            process.onExit().whenComplete((_, _) -> stopping.remove(process));
+        }
+        return Json.object("run", run.id());
+    }
+
+    private Map<String, Object> resume(ListedRun run) throws IOException {
+        synchronized (started) {
+            if (!controls(run) || process(run).isPresent() || run.model().isPresent()) {
+                throw ApiException.badField("run", "the run '" + run.id() + "' cannot be resumed here: expected a run"
+                        + " that the board started, and that is neither running nor finished");
+            }
+            JsonNode form = form(run).orElseThrow().json().asObject().put("name", run.id());
+            List<String> words = words(Fields.of(form, ""));
+            words.add("--resume=true");
+            started.put(run.folder().root(), start(words, run.folder().root().resolve(RunFinder.LOG)));
+        }
+        return Json.object("run", run.id());
+    }
+
+    /** The state of a run that was started or stopped here, if its files do not show it. */
+    Optional<String> state(ListedRun run) {
+        if (!stopping.isEmpty() && process(run).filter(stopping::contains).isPresent()) { return Optional.of("stopping"); }
+        return Optional.ofNullable(started.get(run.folder().root())).flatMap(process -> {
+            if (process.isAlive()) { return Optional.of(run.process().isPresent() ? "running" : "starting"); }
+            if (JavaProcess.wasStopped(process) && run.model().isEmpty()) { return Optional.of("stopped"); }
+            return process.exitValue() == 0 || run.model().isPresent() ? Optional.empty() : Optional.of("failed");
+        });
     }
 }

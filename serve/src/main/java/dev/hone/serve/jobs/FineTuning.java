@@ -263,7 +263,7 @@ public final class FineTuning implements AutoCloseable {
 
     /** Converts new metrics and warnings of the run to events. */
     private void look(Job job) {
-        RunProcess.warnings(job.folder()).forEach(warning -> job.events().warnOnce(withoutPaths(job, warning)));
+        RunProcess.warnings(job.folder()).forEach(warning -> job.events().warnOnce(forClients(job, warning)));
         List<MetricRow> rows = JobMetrics.rows(job.run().resolve("metrics.jsonl"));
         if (rows.isEmpty()) { return; }
         double epochs = job.json().path("hyperparameters").path("n_epochs").asDouble(1);
@@ -286,16 +286,17 @@ public final class FineTuning implements AutoCloseable {
         if (end.finished()) {
             succeed(job);
         } else if (!end.error().isEmpty()) {
-            fail(job, end.data() ? "invalid_training_file" : "server_error", withoutPaths(job, end.error()),
+            fail(job, end.data() ? "invalid_training_file" : "server_error", forClients(job, end.error()),
                     end.data() ? Optional.of("training_file") : Optional.empty());
         } else if (!closing) { // paused, or already resumed: schedule() continues it
             job.become(Job.Status.QUEUED, Job.Status.RUNNING);
         }
     }
 
-    /** Removes local paths from a message of the run before clients see it. */
-    private static String withoutPaths(Job job, String message) {
-        return message.replace(job.folder() + File.separator, "").replace(job.folder().toString(), job.id());
+    /** Removes local paths from a message of the run, and names its settings as clients know them. */
+    private static String forClients(Job job, String message) {
+        return RunPlan.inClientTerms(job.request().method(),
+                message.replace(job.folder() + File.separator, "").replace(job.folder().toString(), job.id()));
     }
 
     private void succeed(Job job) {

@@ -37,6 +37,13 @@ public record FineTuningSettings(
         checks.done();
     }
 
+    /** Returns a copy with further training settings. Those of {@code job_settings} take precedence. */
+    public FineTuningSettings withDefaults(Map<String, String> defaults) {
+        Map<String, String> all = new HashMap<>(defaults);
+        all.putAll(jobSettings);
+        return new FineTuningSettings(jobs, baseModels, parallelJobs, all, plainResults);
+    }
+
     /** Returns the base model for a requested name, according to the longest matching pattern. */
     Optional<String> base(String name) { return named(baseModels, name); }
 

@@ -54,11 +54,11 @@ final class JobEvents {
         reported[kind] = row.step();
         ObjectNode data = Json.MAPPER.createObjectNode().put("step", row.step()).put("total_steps", total);
         values.forEach(data::put);
-        String loss = training
-                ? "training loss=" + data.path("train_loss")
-                : "full validation loss="
-                        + data.path("full_valid_loss");
-        add("info", "metrics", "Step " + row.step() + "/" + total + ": " + loss, Optional.of(data));
+        String main = Stream.of("train_mean_reward", "train_loss", "full_valid_mean_reward", "full_valid_loss")
+                .filter(values::containsKey).findFirst().orElse(values.keySet().iterator().next());
+        String name = main.replace("train_", "training ").replace("full_valid_", "full validation ").replace('_', ' ');
+        add("info", "metrics", "Step " + row.step() + "/" + total + ": " + name + "=" + data.path(main),
+                Optional.of(data));
     }
 
     private synchronized void add(String level, String type, String message, Optional<ObjectNode> data) {

@@ -7,6 +7,7 @@ import dev.hone.reward.judge.grader.GraderReward;
 import dev.hone.serve.Json;
 import dev.hone.text.DataException;
 import dev.hone.train.loop.RunLoop;
+import dev.hone.train.report.Interrupts;
 import dev.hone.train.run.Recipes;
 import dev.hone.train.run.RunSummary;
 import dev.hone.train.run.TrainingJob;
@@ -15,7 +16,8 @@ import tools.jackson.databind.JsonNode;
 
 /**
  * The training process of a job. When its standard input is closed, it saves a checkpoint after the current step and
- * ends. The server closes the input to pause or cancel a job; the system does so if the server has died.
+ * ends. The server closes the input to pause or cancel a job; the system does so if the server has died. A signal
+ * has the same effect, because a terminal sends Ctrl-C to this process, too.
  */
 public final class JobProcess {
     private static final String FILE = "end.json";
@@ -62,9 +64,11 @@ public final class JobProcess {
             }
             released.set(true);
         });
-        End end = run(folder, released::get);
-        end.write(folder);
-        System.exit(end.error().isEmpty() ? 0 : 1);
+        try (Interrupts interrupts = Interrupts.listen(_ -> {})) {
+            End end = run(folder, () -> released.get() || interrupts.requested());
+            end.write(folder);
+            System.exit(end.error().isEmpty() ? 0 : 1);
+        }
     }
 
     /** Starts or resumes the run in {@code run.json}. */

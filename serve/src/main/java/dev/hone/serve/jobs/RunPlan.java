@@ -39,6 +39,11 @@ record RunPlan(String method, Map<String, Object> settings, Optional<JsonNode> g
     private static final int GENERATIONS = 8;
     private static final double ADAPTER_RATE = 10;
     private static final int DIGITS = 12;
+    private static final Pattern SETTING = Pattern.compile("(?<![\\w/.-])(?:--)?([a-z]+(?:_[a-z0-9]+)+)(?![\\w/]|\\.\\w)");
+    /** The hyperparameters of requests by the settings that they determine. */
+    private static final Map<String, String> HYPERPARAMETERS = Map.of("num_train_epochs", "n_epochs",
+            "per_device_train_batch_size", "batch_size", "learning_rate", "learning_rate_multiplier", "eval_data",
+            "validation_file", "num_generations", "compute_multiplier");
 
     /** The name of the uploaded file, which is stored next to the converted one. */
     static String source(String name) { return "uploaded-" + name; }
@@ -162,6 +167,19 @@ record RunPlan(String method, Map<String, Object> settings, Optional<JsonNode> g
     /** Whether a method has a setting. Ignores aliases from other tools, which the regular reader accepts. */
     private static boolean knows(String method, String key) {
         return ConfigReader.of(JobSettings.types(Methods.settings(Objectives.find(method).orElseThrow()))).knows(key);
+    }
+
+    /** Replaces settings in a message by the fields of requests, and says who can change the other settings. */
+    static String inClientTerms(Method method, String message) {
+        Set<String> others = new LinkedHashSet<>();
+        String text = SETTING.matcher(message).replaceAll(match -> {
+            String key = match.group(1);
+            if (!HYPERPARAMETERS.containsKey(key) && knows(method.command(), key)) { others.add(key); }
+            return HYPERPARAMETERS.getOrDefault(key, key);
+        });
+        return others.isEmpty()
+                ? text
+                : text + " (Only the server's operator can set " + String.join(", ", others) + ", in job_settings.)";
     }
 
     /**

@@ -7,32 +7,36 @@ import dev.hone.serve.Route;
 /** Serves the web pages. They use the same routes as other clients. */
 public final class Pages {
     private static final String UPLOT = "/META-INF/resources/webjars/uplot/1.6.30/dist/";
+    private static final String MARKDOWN = "/META-INF/resources/webjars/markdown-it/14.1.0/dist/markdown-it.min.js";
+    private static final Map<String, String> LIBRARIES = Map.of("uplot.js", UPLOT + "uPlot.esm.js", "uplot.css",
+            UPLOT + "uPlot.min.css", "markdown-it.js", MARKDOWN);
     private static final List<String> SHARED = List.of("hone.css", "dom.js");
-    private static final List<String> CURVES = List.of("board.css", "board.js", "curves.js");
+    private static final List<String> CHAT = List.of("chat.css", "chat.js", "markdown.js", "markdown-it.js", "board.css",
+            "board.js", "curves.js", "uplot.js", "uplot.css");
     private static final Map<String, String> TYPES = Map.of("html", "text/html", "css", "text/css", "js",
             "text/javascript");
 
     private Pages() {}
 
     /** The chat page of a server for models. */
-    public static List<Route> routes() { return page("chat.html", List.of("chat.css", "chat.js"), true); }
+    public static List<Route> routes() { return pages(Map.of("/", "chat.html"), CHAT); }
 
-    /** The page of {@link dev.hone.serve.board.Board}. */
-    public static List<Route> board() { return page("board.html", List.of("board-page.js", "start.js"), true); }
+    /** The page of {@link dev.hone.serve.board.Board}, and a chat page for the trained models. */
+    public static List<Route> board() {
+        return pages(Map.of("/", "board.html", "/chat", "chat.html"),
+                Stream.concat(CHAT.stream(), Stream.of("board-page.js", "start.js")).toList());
+    }
 
     /** The page of {@link dev.hone.serve.annotate.Annotation}. */
     public static List<Route> annotation() {
-        return page("annotate.html", List.of("annotate.css", "annotate.js"), false);
+        return pages(Map.of("/", "annotate.html"), List.of("annotate.css", "annotate.js"));
     }
 
-    private static List<Route> page(String html, List<String> files, boolean curves) {
-        Map<String, String> texts = new LinkedHashMap<>(Map.of("/", html));
-        Stream.of(SHARED, files, curves ? CURVES : List.<String>of()).flatMap(List::stream)
-                .forEach(file -> texts.put("/pages/" + file, file));
-        if (curves) {
-            texts.put("/pages/uplot.js", UPLOT + "uPlot.esm.js");
-            texts.put("/pages/uplot.css", UPLOT + "uPlot.min.css");
-        }
+    /** @param html the pages by their paths */
+    private static List<Route> pages(Map<String, String> html, List<String> files) {
+        Map<String, String> texts = new LinkedHashMap<>(html);
+        Stream.concat(SHARED.stream(), files.stream())
+                .forEach(file -> texts.put("/pages/" + file, LIBRARIES.getOrDefault(file, file)));
         return texts.entrySet().stream().map(entry -> {
             String file = entry.getValue();
             String type = Objects.requireNonNull(TYPES.get(file.substring(file.lastIndexOf('.') + 1)));

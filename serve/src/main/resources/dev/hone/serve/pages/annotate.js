@@ -154,6 +154,8 @@ function answer(text, place) {
     if (getSelection().toString() || event.target.closest('.rates')) { return; } // somebody copies text
     if (about.task === 'rank') { choose(place); } else if (about.task === 'write') { improve(text); } else { entry.current = place; update(); }
   } }, head, make('div', { className: 'text', dir: 'auto', textContent: text }),
+  record.truncated?.[place] ? make('div', { className: 'cut', textContent: 'Cut off at the length limit.'
+    + (about.keep_truncated ? '' : ' It is not used as a good example.') }) : '',
   ...(rates ? [make('div', { className: 'rates', role: 'group', 'aria-label': `Label of answer ${place + 1}` }, ...rates.map(([name, value]) =>
     make('button', { textContent: name, 'aria-pressed': String(entry.scores[place] === value), 'data-name': `rate-${place}-${value}`,
       onclick: () => rate(place, value) })))] : []));

@@ -27,8 +27,9 @@ function flat(settings, prefix = '', into = {}) {
 
 export class Board {
   /**
-   * Options: listed(list) is called with each new list; jobs() returns {title, state, actions, run} by run, where run describes jobs that
-   * have no metrics yet; again(about) opens the form with the settings of a run; empty() returns what a folder without runs shows.
+   * Options: listed(list) is called with each new list; jobs() returns {title, state, error, actions, run} by run, where run describes jobs that
+   * have no metrics yet; actions(run) returns the buttons of a run as pairs of a name and a function;
+   * again(about) opens the form with the settings of a run; empty() returns what a folder without runs shows.
    */
   constructor(root, options = {}) {
     this.options = options;
@@ -53,6 +54,8 @@ export class Board {
     this.side = make('section', { className: 'runs', 'aria-label': 'Runs' }, this.toggle, this.search, this.items);
     this.note = make('p', { className: 'note', role: 'status' });
     this.gone = make('p', { className: 'note', role: 'status' });
+    this.failure = make('p', { className: 'failure', role: 'alert', hidden: true });
+    this.actions = make('div', { className: 'bar actions' });
     this.warnings = make('div', { className: 'warnings', hidden: true });
     this.tabs = make('div', { role: 'tablist', 'aria-label': 'View' }, ...Object.entries(VIEWS).map(([name, title]) =>
       make('button', { role: 'tab', textContent: title, id: 'tab-' + name, 'aria-controls': 'panel', onclick: () => this.open(name) })));
@@ -75,7 +78,7 @@ export class Board {
     this.rest = make('details', { className: 'rest', open: true }, make('summary', { textContent: 'All other curves' }), this.others);
     this.curves = make('div', {}, this.key, this.rest);
     this.panel = make('div', { id: 'panel', role: 'tabpanel', tabIndex: 0 });
-    this.main = make('section', { className: 'view', 'aria-label': 'Chosen runs' }, this.note, this.gone, this.warnings,
+    this.main = make('section', { className: 'view', 'aria-label': 'Chosen runs' }, this.note, this.gone, this.actions, this.failure, this.warnings,
       make('div', { className: 'bar' }, this.tabs, this.controls), this.panel);
     root.classList.add('board');
     root.replaceChildren(this.side, this.main);
@@ -185,6 +188,28 @@ export class Board {
     }
     this.toggle.textContent = this.chosen.length ? `Runs: ${this.chosen.map(run => this.name(run.id)).join(', ')}` : 'Runs';
     this.search.hidden = this.runs.size < MANY;
+    this.control(this.runs.get(this.chosen.at(-1)?.id));
+  }
+
+  /** What can be done with the chosen run, and why it failed. */
+  control(run) {
+    const told = this.jobs?.get(run?.id);
+    const error = told?.error ?? run?.error ?? '';
+    this.failure.hidden = !error;
+    if (this.failure.textContent !== error) { this.failure.textContent = error; }
+    const actions = told?.actions ?? (run && this.options.actions?.(run)) ?? [];
+    const signature = JSON.stringify([run?.id, actions]);
+    this.actions.hidden = !actions.length;
+    if (this.actions.dataset.signature === signature) { return; }
+    this.actions.dataset.signature = signature;
+    this.actions.replaceChildren(...!actions.length ? [] : [make('b', { textContent: this.name(run.id) }), ...actions.map(([textContent, act]) =>
+      make('button', { textContent, onclick: () => act().then(() => this.poll(), failure => this.refused(failure)) }))]);
+  }
+
+  /** Shows why an action was refused, until the next one or another run is chosen. */
+  refused(failure) {
+    this.actions.querySelector('.mistake')?.remove();
+    this.actions.append(make('span', { className: 'mistake', role: 'alert', textContent: failure.message }));
   }
 
   name(id) { return this.jobs?.get(id)?.title ?? (id === '.' ? this.folder.split(/[\\/]/).at(-1) : id); }
@@ -214,8 +239,6 @@ export class Board {
           make('span', { textContent: `${metric.replace(/^.*\//, '')} ${short(value)}` })),
         ...(run.memory ? [make('span', { textContent: `${gigabytes(run.memory.now)}, at most ${gigabytes(run.memory.peak)}`,
           title: 'Memory of the process, without the memory of a GPU' })] : []))),
-      chosen && told?.actions.length ? make('span', { className: 'bar' }, ...told.actions.map(([textContent, act]) => make('button',
-        { className: 'small', textContent, onclick: () => act().catch(failure => this.say(failure.message)).then(() => this.poll()) }))) : '',
       live && run.share >= 0 ? make('progress', { value: run.share, 'aria-label': 'Progress' }) : ''));
     if (focused) { item.querySelector(focused.toLowerCase())?.focus(); }
     return item;
@@ -349,7 +372,7 @@ export class Board {
         make('td', { className: differs(name) ? 'other' : '', textContent: each[name] ?? '' })))));
     fill();
     const heads = all.map(([run, about]) => make('th', { scope: 'col' }, this.name(run.id), ' ',
-      ...(this.options.again && about.command.length ? [make('button', { textContent: 'Start again with changes',
+      ...(this.options.again && (about.form || about.command?.length) ? [make('button', { textContent: 'Start again with changes',
         'aria-label': `Start again with changes: ${this.name(run.id)}`, onclick: () => this.options.again(about) })] : [])));
     return [...(all.length > 1 ? [make('div', { className: 'bar' }, make('label', {}, everything, 'Also equal settings'))] : []),
       make('div', { className: 'card scroll' }, make('table', {}, make('thead', {}, make('tr', {}, make('th'), ...heads)), body)),

@@ -1,9 +1,13 @@
-// The chat page. Text of people and models is only ever set as text, never as HTML.
+// The chat page. Text of people and models is set as text, except for what markdown.js renders.
 import { Board } from '/pages/board.js';
 import { ask, make } from '/pages/dom.js';
+import { markdown } from '/pages/markdown.js';
 
 const $ = id => document.getElementById(id);
 const KEPT = 'hone-rows';
+const CONVERSATION = 'hone-chat' + location.search;
+const CONTROLS = ['system', 'temperature', 'tokens', 'seed'];
+const CUT = { length: 'Cut off at the length limit.', stopped: 'Stopped before its end.' };
 let models = [];
 let columns = [];
 let running = [];
@@ -11,11 +15,12 @@ let rows = JSON.parse(localStorage.getItem(KEPT) ?? '[]');
 
 function status(text) { $('status').textContent = text; }
 
-/** A model and its conversation: turns have role, content, thoughts, tokens and perhaps failed. */
+/** A model and its conversation: turns have role, content, thoughts, tokens and perhaps failed or cut. */
 class Column {
   constructor(model, turns = []) {
     this.turns = turns;
-    this.choice = make('select', { 'aria-label': 'Model' }, ...models.map(name => make('option', { textContent: name, value: name })));
+    this.choice = make('select', { 'aria-label': 'Model', onchange: () => { this.show(); keep(); } },
+      ...models.map(name => make('option', { textContent: name, value: name })));
     this.choice.value = model;
     this.list = make('div', { className: 'turns', role: 'group', 'aria-label': 'Conversation', tabIndex: 0 });
     this.element = make('section', { className: 'column' }, this.choice, this.list);
@@ -24,6 +29,9 @@ class Column {
 
   show() {
     this.list.replaceChildren(...this.turns.map((turn, index) => this.shown(turn, index)));
+    if (!this.turns.length && models.length) {
+      this.list.append(make('p', { className: 'welcome' }, 'Send a message to ', make('b', { textContent: this.choice.value }), '.'));
+    }
     this.list.scrollTop = this.list.scrollHeight;
   }
 
@@ -36,24 +44,32 @@ class Column {
       if (!user && index === this.turns.length - 1) {
         who.append(make('button', { textContent: 'Regenerate', onclick: () => { this.turns.pop(); answer([this]); } }));
       }
-      if (!user && turn.content && !turn.failed) {
+      if (turn.cut && turn.content && index === this.turns.length - 1) {
+        who.append(make('button', { textContent: 'Continue', onclick: () => answer([this]) }));
+      }
+      if (!user && turn.content && this.turns.slice(0, index + 1).every(each => !each.failed && !each.cut)) {
         who.append(make('button', { textContent: 'Save as data', onclick: () => save({ messages: this.messages(index + 1) }) }));
       }
     }
     const element = make('article', { className: 'turn ' + turn.role, 'aria-label': user ? 'Your message' : 'Reply' }, who);
-    if (turn.thoughts) { element.append(make('div', { className: 'thoughts', dir: 'auto', textContent: turn.thoughts })); }
-    turn.words = words;
-    words.append(...this.text(turn));
-    element.append(words);
+    turn.parts = { thoughts: make('div', { className: 'thoughts', dir: 'auto' }), words };
+    this.fill(turn);
+    element.append(turn.parts.thoughts, words);
+    if (turn.cut) {
+      element.append(make('div', { className: 'cut', textContent: CUT[turn.cut] + ' Continue or edit this reply to use it as training data.' }));
+    }
     if (turn.failed) { element.append(make('div', { className: 'failed', textContent: turn.failed })); }
     return element;
   }
 
-  text(turn) {
-    if (!$('probabilities').checked || !turn.tokens?.length) { return [turn.content]; }
-    return turn.tokens.map(token => make('span', { className: 'token p' + level(token.logprob), textContent: token.token,
-      title: [token, ...token.top_logprobs.filter(other => other.token !== token.token)]
-        .map(each => (100 * Math.exp(each.logprob)).toFixed(1) + ' %  ' + JSON.stringify(each.token)).join('\n') }));
+  fill(turn) {
+    const { thoughts, words } = turn.parts;
+    thoughts.textContent = turn.thoughts ?? '';
+    thoughts.hidden = !turn.thoughts;
+    const coloured = $('probabilities').checked && turn.tokens?.length > 0;
+    const rendered = turn.role === 'assistant' && !coloured;
+    words.classList.toggle('markdown', rendered);
+    words.replaceChildren(...(coloured ? spans(turn.tokens) : rendered ? markdown(turn.content) : [turn.content]));
   }
 
   /** Changes a turn. A changed question is asked again, a changed reply stays as it is written. */
@@ -68,8 +84,9 @@ class Column {
         });
         answer(columns);
       } else {
-        Object.assign(turn, { content: text, tokens: [] });
+        Object.assign(turn, { content: text, tokens: [], cut: text === turn.content ? turn.cut : undefined });
         this.shownAgain(index);
+        show();
       }
     };
     words.replaceChildren(field, make('button', { textContent: turn.role === 'user' ? 'Ask again' : 'Keep', onclick: done }),
@@ -88,6 +105,39 @@ class Column {
     return [...(system ? [{ role: 'system', content: system }] : []),
       ...this.turns.slice(0, length).map(({ role, content }) => ({ role, content }))];
   }
+}
+
+/** Coloured texts of tokens. Tokens that share a character form one text, with the probability of all of them. */
+function spans(tokens) {
+  const decoder = new TextDecoder();
+  const share = logprob => (100 * Math.exp(logprob)).toFixed(1) + ' %  ';
+  const named = ({ token, bytes }) => token.includes('\ufffd') ? 'bytes ' + bytes.map(byte => byte.toString(16)).join(' ') : JSON.stringify(token);
+  const all = [];
+  let group = [];
+  for (const token of tokens) {
+    group.push(token);
+    const textContent = decoder.decode(Uint8Array.from(token.bytes), { stream: true });
+    if (!textContent) { continue; }
+    const logprob = group.reduce((sum, each) => sum + each.logprob, 0);
+    const others = group[0].top_logprobs.filter(other => String(other.bytes) !== String(group[0].bytes));
+    all.push(make('span', { className: 'token p' + level(logprob), textContent,
+      title: [share(logprob) + JSON.stringify(textContent), ...others.map(other => share(other.logprob) + named(other))].join('\n') }));
+    group = [];
+  }
+  return all;
+}
+
+/** Keeps the conversation for a reload. If the browser has too little room, it keeps it without probabilities. */
+function keep() {
+  const state = { columns: columns.map(column => ({ model: column.choice.value, turns: column.turns })),
+    controls: Object.fromEntries(CONTROLS.map(id => [id, $(id).value])) };
+  for (const omitted of [['parts'], ['parts', 'tokens']]) {
+    try {
+      sessionStorage.setItem(CONVERSATION, JSON.stringify(state, (key, value) => omitted.includes(key) && typeof value === 'object' ? undefined : value));
+      return;
+    } catch { /* no room */ }
+  }
+  status('This browser has no room to keep the conversation: a reload would lose it.');
 }
 
 /** 0 for improbable tokens, 4 for near certain ones. */
@@ -123,6 +173,10 @@ function show() {
   const prompts = columns.map(column => JSON.stringify(column.messages(column.turns.length - 1)));
   $('verdict').hidden = busy || columns.length < 2 || !replies.every(turn => turn?.role === 'assistant' && !turn.failed)
     || replies[0].content === replies[1].content || prompts[0] !== prompts[1];
+  $('left').disabled = Boolean(replies[0]?.cut);
+  $('right').disabled = Boolean(replies[1]?.cut);
+  $('legend').hidden = !$('probabilities').checked;
+  keep();
 }
 
 function prefer(better) {
@@ -147,18 +201,24 @@ async function answer(which) {
   columns.forEach(column => column.show());
   show();
   const seconds = (performance.now() - start) / 1000;
-  status(which.some(column => column.turns.at(-1).failed) ? 'The reply failed. The reason is in the conversation.'
+  status(!which[0].turns.length ? '' : which.some(column => column.turns.at(-1)?.failed) ? 'The reply failed. The reason is in the conversation.'
     : `${counts.join(' + ')} tokens in ${seconds.toFixed(1)} s`);
   $('question').focus();
 }
 
-/** Streams one reply into a column; gives the number of its tokens. */
+/** Streams a reply into a column, or continues its last reply; gives the number of its tokens. */
 async function reply(column, abort) {
   const messages = column.messages();
-  const turn = { role: 'assistant', content: '', thoughts: '', tokens: [] };
+  const continues = column.turns.at(-1).role === 'assistant';
+  const turn = continues ? column.turns.pop() : { role: 'assistant', content: '', thoughts: '' };
+  Object.assign(turn, { tokens: turn.tokens ?? [], cut: undefined, failed: undefined });
+  const coloured = !turn.content || turn.tokens.length > 0;
   column.turns.push(turn);
   column.show();
-  const body = { model: column.choice.value, messages, stream: true, logprobs: true, top_logprobs: 5 };
+  turn.cut = 'stopped'; // until the server reports the end, so that a reload keeps the mark
+  let count = 0;
+  const body = { model: column.choice.value, messages, stream: true, stream_options: { include_usage: true }, logprobs: true, top_logprobs: 5,
+    continue_final_message: continues };
   for (const [field, id] of [['temperature', 'temperature'], ['max_tokens', 'tokens'], ['seed', 'seed']]) {
     if ($(id).value !== '') { body[field] = Number($(id).value); }
   }
@@ -171,14 +231,17 @@ async function reply(column, abort) {
       const choice = event.choices[0];
       turn.content += choice?.delta.content ?? '';
       turn.thoughts += choice?.delta.reasoning_content ?? '';
-      turn.tokens.push(...(choice?.logprobs?.content ?? []));
-      turn.words.replaceChildren(...column.text(turn));
+      const tokens = choice?.logprobs?.content ?? [];
+      if (coloured && (choice?.delta.content || !choice?.delta.reasoning_content)) { turn.tokens.push(...tokens); }
+      count = event.usage?.completion_tokens ?? count + tokens.length;
+      if (choice?.finish_reason) { turn.cut = choice.finish_reason === 'length' ? 'length' : undefined; }
+      column.fill(turn);
       column.list.scrollTop = column.list.scrollHeight;
     }
   } catch (failure) {
-    if (failure.name !== 'AbortError') { turn.failed = failure.message; }
+    if (failure.name !== 'AbortError') { Object.assign(turn, { failed: failure.message, cut: undefined }); }
   }
-  return turn.tokens.length;
+  return count;
 }
 
 async function* events(stream) {
@@ -206,7 +269,7 @@ function arrange() {
 $('ask').onsubmit = event => {
   event.preventDefault();
   const text = $('question').value.trim();
-  if (!text || running.length) { return; }
+  if (!text || running.length || !models.length) { return; }
   $('question').value = '';
   columns.forEach(column => {
     if (column.turns.at(-1)?.failed) { column.turns.length -= 2; }
@@ -229,18 +292,29 @@ $('clear').onclick = () => {
   status('');
 };
 $('compare').onchange = arrange;
-$('probabilities').onchange = () => columns.forEach(column => column.show());
+$('probabilities').onchange = () => {
+  columns.forEach(column => column.show());
+  show();
+};
+addEventListener('pagehide', () => { if (columns.length) { keep(); } });
 $('download').onclick = download;
 $('left').onclick = () => prefer(0);
 $('right').onclick = () => prefer(1);
 
 try {
-  models = (await ask('/v1/models')).data.map(model => model.id);
+  models = (await ask('/v1/models')).data.filter(model => model.task !== 'score').map(model => model.id);
 } catch (failure) {
   status(`The server does not say which models it has: ${failure.message}. Reload this page to try again.`);
   throw failure;
 }
-columns = [new Column(models[0])];
+const kept = JSON.parse(sessionStorage.getItem(CONVERSATION) ?? 'null');
+const wanted = new URLSearchParams(location.search).getAll('model').slice(0, 2).map(model => ({ model }));
+Object.entries(kept?.controls ?? {}).forEach(([id, value]) => { $(id).value = value; });
+columns = (kept?.columns ?? (wanted.length ? wanted : [{}])).map(({ model, turns }) => new Column(models.includes(model) ? model : models[0], turns));
+$('compare').checked = columns.length > 1;
+$('back').hidden = location.pathname === '/';
+$('send').disabled = !models.length;
+if (!models.length) { status('This server has no model that writes text.'); }
 arrange();
 
 /** The jobs of OpenAI's interface, by their runs on the board. */
@@ -250,6 +324,7 @@ async function jobs() {
   return new Map(data.map(job => [job.id + '/run', {
     title: job.fine_tuned_model ?? `${job.model} ${job.user_provided_suffix ?? ''} (${job.id.slice(-8)})`,
     state: job.status,
+    error: job.error?.message,
     actions: Object.keys(can).filter(name => can[name].includes(job.status))
       .map(name => [name[0].toUpperCase() + name.slice(1), () => ask(`/v1/fine_tuning/jobs/${job.id}/${name}`, {})]),
     run: { state: job.status, method: job.method.type, model: job.model, started: new Date(1000 * job.created_at).toISOString(), step: 0, share: -1,
@@ -278,4 +353,4 @@ $('pages').onkeydown = event => {
     $('pages').querySelector('[aria-selected=true]').focus();
   }
 };
-$('pages').hidden = !(await fetch('/board/runs')).ok; // a server without jobs has no board
+$('pages').hidden = !(await fetch('/v1/fine_tuning/jobs?limit=1')).ok;

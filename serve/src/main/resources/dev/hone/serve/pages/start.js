@@ -4,6 +4,8 @@ import { ask, make } from '/pages/dom.js';
 /** Settings that most runs of a method have, in this order; all others can be added. */
 const USUAL = ['model', 'data', 'reward', 'teacher_model', 'learning_rate', 'num_train_epochs', 'train_mode'];
 const OWN = new Set(['out', 'output_dir', 'resume', 'resume_from_checkpoint', 'overwrite', 'overwrite_output_dir']);
+/** The list of the server from which a setting can be picked. */
+const PICKED = { model: 'models', teacher_model: 'models', ref_model: 'models', data: 'data', eval_data: 'data' };
 const PAUSE = 300;
 
 export class StartForm {
@@ -14,11 +16,12 @@ export class StartForm {
     this.values = {};
   }
 
-  /** Opens the form; about is a run whose settings are filled in. */
+  /** Opens the form; about is a run whose settings are filled in. Without it, the last entries stay. */
   async open(about) {
     this.methods ??= await ask('/board/methods');
-    const [method, ...words] = about?.command ?? ['sft'];
-    this.values = {};
+    this.files = await ask('/board/files');
+    const [method, ...words] = about?.form ? [about.form.method] : about?.command ?? [this.method?.value ?? 'sft'];
+    if (about) { this.values = { ...about.form?.settings }; }
     for (let i = 0; i < words.length; i++) {
       const [, key, given] = words[i].match(/^--([\w-]+)(?:=(.*))?$/s) ?? [];
       if (!key) { continue; }
@@ -35,7 +38,7 @@ export class StartForm {
     this.method = make('select', { onchange: () => this.fields() }, ...this.methods.map(each =>
       make('option', { value: each.name, textContent: `${each.name}: ${each.summary}` })));
     this.method.value = method;
-    this.name = make('input', { type: 'text', required: true, value: `${method}-${new Date().toISOString().slice(0, 16).replace(/[:T]/g, '-')}`,
+    this.name = make('input', { type: 'text', required: true, value: `${method}-${new Date().toISOString().slice(0, 19).replace(/[:T]/g, '-')}`,
       oninput: () => this.check() });
     this.settings = make('div', { className: 'pair' });
     this.known = make('datalist', { id: 'known-settings' });
@@ -85,9 +88,24 @@ export class StartForm {
     input.value = this.values[key] ?? '';
     input.setAttribute('aria-label', key);
     input.setAttribute('aria-describedby', 'about-' + key);
-    const label = make('label', { 'data-key': key }, key, input, make('small', { id: 'about-' + key, textContent: description }));
+    const label = make('label', { 'data-key': key }, key, ...this.picker(key, input), input,
+      make('small', { id: 'about-' + key, textContent: description }));
     this.settings.append(label);
     return label;
+  }
+
+  /** A list of the models or files on the server, which fills a field. */
+  picker(key, input) {
+    const names = this.files[PICKED[key]] ?? [];
+    if (!names.length) { return []; }
+    const list = make('select', { 'aria-label': 'Choose ' + key, onchange: () => {
+      input.value = list.value;
+      input.dispatchEvent(new Event('input'));
+    } }, make('option', { value: '', textContent: 'Choose, or type below' }), ...names.map(name => make('option', { value: name, textContent: name })));
+    const follow = () => { list.value = names.includes(input.value) ? input.value : ''; };
+    input.addEventListener('input', follow);
+    follow();
+    return [list];
   }
 
   form() {

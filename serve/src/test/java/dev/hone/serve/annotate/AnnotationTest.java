@@ -115,7 +115,7 @@ class AnnotationTest {
             assertThat(server.post("/annotate/next", Map.of("annotator", "Eve")).path("item").isNull()).isTrue();
             server.post("/annotate/judge", judgement(ada, "Ada", "groups", ranked(ada, "good", "bad", "<b>worst</b>")));
             JsonNode same = Json.MAPPER.readTree(Json.text(Json.object("item", ada.path("item"), "answers",
-                    new Item(ada.path("item").asString(""), List.of(), List.of("good", "bad", "<b>worst</b>"), "")
+                    new Item(ada.path("item").asString(""), List.of(), List.of("good", "bad", "<b>worst</b>"), "", Set.of())
                             .order("Bob").stream().map(List.of("good", "bad", "<b>worst</b>")::get).toList())));
             server.post("/annotate/judge",
                     judgement(same, "Bob", "groups", ranked(same, "bad", "good", "<b>worst</b>")));
@@ -179,16 +179,34 @@ class AnnotationTest {
                 List.of(Message.user("Hello")), List.of(Message.user("Good morning")));
     }
 
+    @Test
+    void truncatedAnswersAreMarkedAndNeverChosen() throws Exception {
+        Path prompts = Files.writeString(folder.resolve("prompts.txt"), "first\nsecond\n");
+        Path out = folder.resolve("truncated");
+        try (AnnotationServer server = AnnotationServer.start(prompts, out, 0, Map.of(), Optional.of(model("m")))) {
+            for (boolean prefersTruncated : List.of(true, false)) {
+                JsonNode next = waiting(server, "m");
+                int cut = next.at("/answers/0").asString().equals("m 2") ? 0 : 1;
+                assertThat(next.path("truncated").valueStream().map(JsonNode::asBoolean)).containsExactly(cut == 0, cut == 1);
+                int best = prefersTruncated ? cut : 1 - cut;
+                server.post("/annotate/judge", Map.of("id", "j" + prefersTruncated, "annotator", "Eve", "item",
+                        next.path("item").asString(), "state", "done", "groups", List.of(List.of(best), List.of(1 - best))));
+            }
+        }
+        assertThat(Files.readAllLines(out.resolve("pairs.jsonl"))).singleElement().asString()
+                .containsSubsequence("chosen", "m 1", "rejected", "m 2");
+    }
+
     private static AnswerWriter model(String name) {
         return new AnswerWriter() {
             @Override public String model() { return name; }
 
-            @Override public List<List<String>> write(List<List<Message>> prompts, int round) {
+            @Override public List<List<Answer>> write(List<List<Message>> prompts, int round) {
                 return new AbstractList<>() { // slow, so that a change of the model meets a half-stored batch
                     @Override
-                    public List<String> get(int index) {
+                    public List<Answer> get(int index) {
                         LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
-                        return List.of(name + " 1", name + " 2");
+                        return List.of(new Answer(name + " 1", false), new Answer(name + " 2", true));
                     }
 
                     @Override

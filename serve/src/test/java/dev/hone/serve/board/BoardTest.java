@@ -87,9 +87,9 @@ class BoardTest {
 
     @Test
     void startsARunWithTheShownCommand() throws Exception {
-        Map<String, Object> form = form("first", Map.of("model", "m", "data", "rows.jsonl"));
+        Map<String, Object> form = form("first", Map.of("model", "org/m", "data", "org/rows"));
         assertThat(post("/board/command", form).path("command").asString("")).startsWith("hone sft --")
-                .contains("--model m", "--data rows.jsonl").endsWith("--out " + folder.resolve("first"));
+                .contains("--model org/m", "--data org/rows").endsWith("--out " + folder.resolve("first"));
         assertThat(post("/board/start", form).path("run").asString("")).isEqualTo("first");
         assertThat(state("first")).isEqualTo("finished");
         assertThat(post("/board/start", form).path("error").path("message").asString("")).contains("another name");
@@ -97,9 +97,27 @@ class BoardTest {
 
     @Test
     void aRunThatFailsShowsItsLog() throws Exception {
-        post("/board/start", form("bad", Map.of("model", "missing", "data", "rows.jsonl")));
+        post("/board/start", form("bad", Map.of("model", "org/missing", "data", "org/rows")));
         assertThat(state("bad")).isEqualTo("failed");
         assertThat(get("/board/about?run=bad").path("log").asString("")).contains("there is no such model");
+        assertThat(get("/board/runs").at("/runs/0/error").asString("")).isEqualTo("hone: there is no such model");
+        assertThat(get("/board/about?run=bad").at("/form/settings/model").asString("")).isEqualTo("org/missing");
+    }
+
+    @Test
+    void offersFilesAndRefusesMissingOnes() throws IOException {
+        Path rows = Files.writeString(folder.resolve("rows.jsonl"), "{}");
+        RunFixtures.run(folder.resolve("former"), 3, 0.1);
+        assertThat(get("/board/files").path("data").valueStream().map(JsonNode::asString))
+                .containsExactly(rows.toString());
+        for (String data : List.of("none.jsonl", "data/none.csv", rows + ",none.jsonl(share=0.5)")) {
+            assertThat(post("/board/start", form("a", Map.of("model", "org/m", "data", data))).at("/error/message")
+                    .asString("")).startsWith("data: ").contains("none");
+        }
+        assertThat(post("/board/start", form("a", Map.of("model", folder + "/none", "data", rows.toString())))
+                .at("/error/param").asString("")).isEqualTo("model");
+        assertThat(post("/board/resume", Map.of("run", "former")).at("/error/message").asString(""))
+                .contains("cannot be resumed here");
     }
 
     private String state(String run) {

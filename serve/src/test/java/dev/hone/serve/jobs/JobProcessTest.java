@@ -1,6 +1,8 @@
 package dev.hone.serve.jobs;
 
+import static dev.hone.serve.Waiting.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
 import dev.hone.serve.Fields;
@@ -79,6 +81,37 @@ class JobProcessTest {
         assertThat(stopped).isBetween(1L, 3L);
         assertThat(JobProcess.run(folder, () -> false).finished()).isTrue();
         assertThat(RunHistory.read(folder.resolve("run").resolve("metrics.jsonl")).lastStep()).isEqualTo(4);
+    }
+
+    @Test
+    void aSignalStopsTheProcessWithoutAFailure() throws Exception {
+        prepare("supervised", "");
+        Path plan = folder.resolve("run.json");
+        Files.writeString(plan, Files.readString(plan).replace("\"resume\":", "\"max_steps\":1000000,\"resume\":"));
+        try (JobRun run = RunProcess.start(folder)) {
+            patiently().until(() -> Files.exists(folder.resolve("run/manifest.json")));
+            ProcessHandle.of(JsonMapper.shared().readTree(folder.resolve("process.json")).path("pid").longValue())
+                    .orElseThrow().destroy();
+            assertThat(run.await(Duration.ofMinutes(3))).isTrue();
+            assertThat(JobProcess.End.read(folder)).contains(new JobProcess.End(false, true, "", false));
+        }
+    }
+
+    @Test
+    void messagesNameTheFieldsOfRequests() {
+        assertThat(RunPlan.inClientTerms(Method.SUPERVISED, "raise num_train_epochs or --max_length for my_rows.jsonl"))
+                .isEqualTo("raise n_epochs or max_length for my_rows.jsonl (Only the server's operator can set max_length,"
+                        + " in job_settings.)");
+    }
+
+    @Test
+    void aSecondServerLeavesTheJobsAlone() {
+        FineTuningSettings chatting = new FineTuningSettings(folder, Map.of(), 1, Map.of(), false);
+        try (JobServer first = JobServer.open(folder)) {
+            assertThat(FineTuningService.open(chatting, JudgeSettings.none(), _ -> {})).isEmpty();
+            assertThatThrownBy(() -> JobServer.open(folder)).hasMessageContaining("Stop the other server");
+        }
+        FineTuningService.open(chatting, JudgeSettings.none(), _ -> {}).orElseThrow().close();
     }
 
     @Test

@@ -191,15 +191,24 @@ class OpenAiRoutesTest {
             %,'n':1000000                                                   | 400 | expected a whole number from 1 to 128
             %,'temperature':-1                                              | 400 | expected a number from 0
             %,'temperature':'hot'                                           | 400 | temperature
-            %,'presence_penalty':0.5                                        | 400 | repetition_penalty
-            %,'logit_bias':{'5':1}                                          | 400 | logit_bias
+            %,'presence_penalty':2.5                                        | 400 | from -2 to 2
+            %,'logit_bias':{'99999':1}                                      | 400 | a token of logit_bias is 99999
+            %,'logit_bias':{'word':1}                                       | 400 | token ids as keys
+            %,'seed':9223372036854775808                                    | 400 | of 64 bits
+            %,'stop_token_ids':[99999],'min_tokens':2                       | 400 | a token of stop_token_ids
+            %,'temprature':1                                                | 400 | did you mean temperature?
+            %,'use_beam_search':true                                        | 400 | use_beam_search
+            %,'structured_outputs':{'structural_tag':'x'}                   | 400 | structured_outputs.structural_tag
+            %,'guided_regex':'a','guided_choice':['a']                      | 400 | only one constraint
+            %,'guided_choice':[]                                            | 400 | no text matches
+            %,'grammar':'root ::= other'                                    | 400 | no rule other
             %,'functions':[{}]                                              | 400 | functions
             %,'top_logprobs':2                                              | 400 | logprobs: true
             %,'tool_choice':'required'                                      | 400 | tools in the same request
             %,'chat_template_kwargs':{'messages':3}                         | 400 | cannot be set by a request
             %,'chat_template':'{{ 1 }}','max_tokens':1                      | 200 | choices
             %,'response_format':{'type':'json_schema','json_schema':{'name':'a','schema':{'enum':[]}}} | 400 | no text matches
-            %,'response_format':{'type':'json_schema','json_schema':{'name':'a','schema':{'type':'string','pattern':'(a+)+(?=b)'}}} | 400 | a special group
+            %,'response_format':{'type':'json_schema','json_schema':{'name':'a','schema':{'type':'string','pattern':'(a+)+(?<=b)'}}} | 400 | a special group
             %,'response_format':{'type':'xml'}                              | 400 | json_schema
             %,'user':'me','metadata':{},'store':false,'max_tokens':1,'anything':[] | 200 | choices""")
     void whatCannotBeDoneIsRefusedByName(String fields, int status, String words) throws IOException {
@@ -214,7 +223,67 @@ class OpenAiRoutesTest {
                 "{'model':'small','messages':[{'role':'user','content':'" + "word ".repeat(3000) + "'}]}");
         assertThat(answer.status()).isEqualTo(400);
         assertThat(answer.body()).contains("context_length_exceeded", "expected fewer than 2048");
-        assertThat(server.post("/v1/responses", "{}").body()).contains("set_default_openai_api");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '#', quoteCharacter = '`', textBlock = """
+            'guided_choice':['yes','no']                            # yes|no
+            'structured_outputs':{'regex':'[0-9]{3}-[a-c]'}         # [0-9]{3}-[a-c]
+            'grammar':'root ::= [a-c]{2} [!?]'                      # [a-c]{2}[!?]
+            'json_schema':{'enum':[12,34]}                          # ` ?(12|34)`
+            'guided_json':'true','max_tokens':1,'guided_regex':null # .+""")
+    void constraintsHoldInChatsAndCompletions(String field, String pattern) throws IOException {
+        String more = ",'temperature':1,'seed':3,'user':'u','length_penalty':1.0," + field;
+        assertThat(chat(more).at("/choices/0/message/content").asString()).matches(pattern);
+        assertThat(server.json("/v1/completions", "{'prompt':'a'" + more + "}").at("/choices/0/text").asString())
+                .matches(pattern);
+    }
+
+    private static List<Integer> ids(JsonNode choice) {
+        return choice.path("token_ids").valueStream().map(JsonNode::intValue).toList();
+    }
+
+    @Test
+    void biasesAndPenaltiesChangeTheTokensButNotTheirLogProbs() throws IOException {
+        String biased = ",'max_tokens':4,'return_token_ids':true,'logprobs':true,'logit_bias':{'70':100,'71':98.5}";
+        JsonNode plain = chat(biased).at("/choices/0");
+        assertThat(ids(plain)).containsExactly(70, 70, 70, 70);
+        assertThat(plain.at("/logprobs/content/0/logprob").doubleValue()).isLessThan(-2);
+        assertThat(ids(chat(biased + ",'frequency_penalty':2").at("/choices/0"))).containsOnly(70, 71);
+        assertThat(ids(chat(biased + ",'presence_penalty':2").at("/choices/0"))).containsOnly(70, 71);
+    }
+
+    @Test
+    void aStreamHasAllTokensOfACall() throws IOException {
+        String body = "," + TOOL + ",'return_token_ids':true,'tool_choice':{'type':'allowed_tools','allowed_tools':"
+                + "{'mode':'required','tools':[{'type':'function','function':{'name':'f'}}]}}";
+        assertThat(chunks("/v1/chat/completions", "{" + HI + body + ",'stream':true}").stream()
+                .flatMap(chunk -> ids(chunk.at("/choices/0")).stream()).toList()).isNotEmpty()
+                .isEqualTo(ids(chat(body).at("/choices/0")));
+        assertThat(chat(",'tool_choice':'required','tools':[{'function':{'name':'g','parameters':{}}}]")
+                .at("/choices/0/message/tool_calls/0/function/arguments").asString()).isEqualTo("{}");
+    }
+
+    @Test
+    void offsetsCountCharactersInWholeAnswersAndStreams() throws IOException {
+        String body = "{'prompt':'汉字 a','echo':true,'logprobs':0,'max_tokens':6,'guided_regex':'é😀'";
+        JsonNode whole = server.json("/v1/completions", body + "}").at("/choices/0");
+        List<Integer> offsets = whole.at("/logprobs/text_offset").valueStream().map(JsonNode::intValue).toList();
+        assertThat(whole.path("text").asString()).isEqualTo("汉字 aé😀");
+        assertThat(offsets).startsWith(0, 0, 0, 1, 1, 1, 2).endsWith(4, 4, 5, 5, 5, 5);
+        assertThat(whole.at("/logprobs/top_logprobs/1").size()).isEqualTo(1);
+        assertThat(chunks("/v1/completions", body + ",'stream':true}").stream()
+                .flatMap(chunk -> chunk.at("/choices/0/logprobs/text_offset").valueStream()).map(JsonNode::intValue))
+                .containsExactlyElementsOf(offsets);
+        assertThat(server.json("/v1/completions", "{'prompt':'a','max_tokens':0}").at("/usage/completion_tokens")
+                .intValue()).isZero();
+    }
+
+    @Test
+    void textPartsAreJoinedByLineBreaks() throws IOException {
+        String start = "{'messages':[{'role':'user','content':";
+        assertThat(server.json("/tokenize", start + "[{'type':'text','text':'a'},{'type':'text','text':'b'}]}]}"))
+                .isEqualTo(server.json("/tokenize", start + "'a\\nb'}]}"));
     }
 
     /** Many replies are asked for at once, more than may wait; the ones that run are cancelled when their client leaves. */

@@ -87,9 +87,9 @@ class BoardPageTest {
             button(page, "Start a run").click();
             page.getByLabel("Name").fill("mine");
             page.locator("[data-key=model] input").fill("some/model");
-            page.locator("[data-key=data] input").fill("rows.jsonl");
+            page.locator("[data-key=data] input").fill("some/rows");
             assertThat(page.getByLabel("Command line")).hasText(Pattern.compile(
-                    "hone sft --model some/model --data rows.jsonl --out .*mine"));
+                    "hone sft --model some/model --data some/rows --out .*mine"));
             browser.requireFaultless(page);
             page.locator("[data-key=learning_rate] input").fill("fast");
             assertThat(page.getByRole(AriaRole.ALERT)).containsText("learning_rate: found \"fast\"");
@@ -106,7 +106,7 @@ class BoardPageTest {
         RunFixtures.run(folder.resolve("ftjob-12345678/run"), 40, 0.1);
         String job = """
                 {"data": [{"id": "%s", "status": "%s", "model": "%s", "created_at": 1, "fine_tuned_model": null,
-                "method": {"type": "supervised"}}]}""";
+                "method": {"type": "supervised"}, "error": {"message": "Line 3: messages is missing"}}]}""";
         AtomicReference<String> status = new AtomicReference<>("running");
         Route jobs = Route.get("/v1/fine_tuning/jobs", _ -> Response.text("application/json",
                 job.formatted("ftjob-12345678", status.get(), MARKUP)));
@@ -121,6 +121,7 @@ class BoardPageTest {
             tab(page, "Jobs").click();
             assertThat(page.locator(".runs li")).containsText(MARKUP);
             assertThat(page.locator(".legend").first()).containsText("train");
+            assertThat(page.getByRole(AriaRole.ALERT)).hasText("Line 3: messages is missing");
             button(page, "Pause").click();
             assertThat(page.locator(".state")).hasText("paused");
             browser.requireFaultless(page);

@@ -10,10 +10,11 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.ColorScheme;
+import com.microsoft.playwright.options.ViewportSize;
 import dev.hone.serve.WebServer;
 
 /** A Chromium of this machine without a window. If the PATH has none, tests are skipped, or fail with CI=true. */
-final class TestBrowser implements AutoCloseable {
+public final class TestBrowser implements AutoCloseable {
     /** In milliseconds; a busy machine needs that long. */
     private static final double TIMEOUT = 90_000;
     private static final List<String> NAMES = List.of("chromium", "chromium-browser", "google-chrome");
@@ -32,6 +33,8 @@ final class TestBrowser implements AutoCloseable {
               return wide > 1 ? [...faults, `wider than the window by ${wide}`] : faults;
             }""";
 
+    private static final AtomicInteger PICTURES = new AtomicInteger();
+
     private final Playwright playwright;
     private final Browser browser;
     private final List<String> errors = new ArrayList<>();
@@ -41,7 +44,7 @@ final class TestBrowser implements AutoCloseable {
         this.browser = browser;
     }
 
-    static TestBrowser open() {
+    public static TestBrowser open() {
         PlaywrightAssertions.setDefaultAssertionTimeout(TIMEOUT);
         Optional<Path> chromium = Arrays.stream(Objects.requireNonNullElse(System.getenv("PATH"), "")
                 .split(File.pathSeparator)).flatMap(folder -> NAMES.stream().map(name -> Path.of(folder, name)))
@@ -65,7 +68,7 @@ final class TestBrowser implements AutoCloseable {
     }
 
     /** Opens an empty page in a profile of its own. */
-    Page page(int width, ColorScheme colours) {
+    public Page page(int width, ColorScheme colours) {
         Page page = browser
                 .newContext(new Browser.NewContextOptions().setViewportSize(width, 800).setHasTouch(width < 500)
                         .setColorScheme(colours))
@@ -79,10 +82,24 @@ final class TestBrowser implements AutoCloseable {
         return page;
     }
 
-    /** Checks labels and width in the current state of a page, and that no script failed. */
-    void requireFaultless(Page page) {
+    /**
+     * Checks labels and width in the current state of a page, and that no script failed. With {@code
+     * -Dhone.screenshots=FOLDER}, it also saves pictures of this state for a desktop and a telephone.
+     */
+    public void requireFaultless(Page page) {
+        Optional.ofNullable(System.getProperty("hone.screenshots")).ifPresent(folder -> shoot(page, Path.of(folder)));
         assertThat((List<?>) page.evaluate(FAULTS)).isEmpty();
         assertThat(errors).isEmpty();
+    }
+
+    private static void shoot(Page page, Path folder) {
+        ViewportSize own = page.viewportSize();
+        int number = PICTURES.incrementAndGet();
+        for (int width : List.of(1280, 390)) {
+            page.setViewportSize(width, own.height);
+            page.screenshot(new Page.ScreenshotOptions().setPath(folder.resolve(number + "-" + width + ".png")));
+        }
+        page.setViewportSize(own.width, own.height);
     }
 
     @Override public void close() {

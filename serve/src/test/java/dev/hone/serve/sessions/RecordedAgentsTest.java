@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import module java.base;
 import com.openai.errors.BadRequestException;
+import com.openai.models.responses.ResponseCreateParams;
 import dev.hone.environment.Episode;
 import dev.hone.environment.EpisodeLimits;
 import dev.hone.reward.Score;
@@ -38,6 +39,17 @@ class RecordedAgentsTest {
     static void close() { small.close(); }
 
     private static Score reward(Episode episode) { return episode.reward().orElseThrow(); }
+
+    @Test
+    void anAgentOfTheResponsesApiMakesOneRow() {
+        Episode episode = small.play(SmallPolicy.agent(client -> {
+            ResponseCreateParams first = ResponseCreateParams.builder().model("any").maxOutputTokens(12).input("Hi")
+                    .build();
+            client.responses().create(first.toBuilder().input("More")
+                    .previousResponseId(client.responses().create(first).id()).build());
+        }, Optional.of(Score.of(1))));
+        assertThat(episode.metrics()).containsEntry("episodes/turns", 2.0).containsEntry("episodes/rows", 1.0);
+    }
 
     @Test
     void aConversationIsOneRowWithTheSampledTokens() {

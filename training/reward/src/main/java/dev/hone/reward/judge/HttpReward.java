@@ -10,6 +10,7 @@ import dev.hone.reward.RewardFunction;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.RewardSpec;
 import dev.hone.reward.Score;
+import dev.hone.text.Message;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -41,7 +42,7 @@ public final class HttpReward implements BatchReward, AutoCloseable {
         for (int from = 0; from < inputs.size(); from += settings.batchSize()) {
             List<RewardInput> batch = inputs.subList(from, Math.min(inputs.size(), from + settings.batchSize()));
             batches.add(() -> {
-                HttpService.Reply reply = service.post(request(batch), failure -> {});
+                HttpService.Reply reply = service.post(request(batch));
                 return reply.body().map(body -> scores(body, batch.size(), settings.style()))
                         .orElseGet(() -> Guard.all(batch.size(), Score.unusable(reply.failure())));
             });
@@ -65,6 +66,10 @@ public final class HttpReward implements BatchReward, AutoCloseable {
             } else {
                 facts.add(input.fact("label").or(() -> input.fact("answer")).orElse(""));
             }
+        }
+        if (scores && inputs.stream().anyMatch(input -> !input.messages().isEmpty())) {
+            request.set("messages", JSON.valueToTree(
+                    inputs.stream().map(input -> input.messages().stream().map(Message::toMap).toList()).toList()));
         }
         return JSON.writeValueAsBytes(request);
     }
@@ -115,8 +120,9 @@ public final class HttpReward implements BatchReward, AutoCloseable {
     public record Settings(
             @Setting(required = true, doc = "URL to which batches are posted: http:// or https://.")
             String url,
-            @Setting(value = "scores", doc = "Request format: scores = {prompts, completions, facts}; openrlhf ="
-                    + " {query, prompts, labels}. The response is {\"scores\": […]} or {\"rewards\": […]}; if it has"
+            @Setting(value = "scores", doc = "Request format: scores = {prompts, completions, facts, messages},"
+                    + " which /v1/score of hone serve accepts; openrlhf = {query, prompts, labels}."
+                    + " The response is {\"scores\": […]} or {\"rewards\": […]}; if it has"
                     + " both, openrlhf reads rewards.")
             Style style,
             @Setting(value = "30", above = 0, doc = "Timeout of one request in seconds.")
