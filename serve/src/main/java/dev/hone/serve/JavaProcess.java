@@ -5,6 +5,8 @@ import java.lang.management.ManagementFactory;
 
 /** Starts Java programs in processes with the class path and JVM options of this one. */
 public final class JavaProcess {
+    /** The launcher's options that keep a server small. They would slow a training down. */
+    private static final List<String> SERVER_OPTIONS = List.of("-XX:InitialRAMPercentage", "-XX:TrimNativeHeapInterval");
     /** The exit codes after SIGHUP, SIGINT and SIGTERM. */
     private static final Set<Integer> SIGNALLED = Set.of(129, 130, 143);
 
@@ -23,7 +25,7 @@ public final class JavaProcess {
         // standard error goes to a file, and only one process may write the class archive
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(option -> !option.contains("AutoCreateSharedArchive") && !option.startsWith("-Dhone.stderr=")
-                        && !option.startsWith("-agentlib"))
+                        && !option.startsWith("-agentlib") && SERVER_OPTIONS.stream().noneMatch(option::startsWith))
                 .forEach(command::add);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), main));
         command.addAll(arguments);

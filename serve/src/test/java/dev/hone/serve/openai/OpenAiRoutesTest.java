@@ -245,7 +245,7 @@ class OpenAiRoutesTest {
 
     @Test
     void biasesAndPenaltiesChangeTheTokensButNotTheirLogProbs() throws IOException {
-        String biased = ",'max_tokens':4,'return_token_ids':true,'logprobs':true,'logit_bias':{'70':100,'71':98.5}";
+        String biased = ",'max_tokens':4,'return_token_ids':true,'logprobs':true,'logit_bias':{'70':100,'71':99.5}";
         JsonNode plain = chat(biased).at("/choices/0");
         assertThat(ids(plain)).containsExactly(70, 70, 70, 70);
         assertThat(plain.at("/logprobs/content/0/logprob").doubleValue()).isLessThan(-2);
