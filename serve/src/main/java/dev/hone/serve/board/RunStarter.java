@@ -195,9 +195,10 @@ public final class RunStarter {
     Optional<String> state(ListedRun run) {
         if (!stopping.isEmpty() && process(run).filter(stopping::contains).isPresent()) { return Optional.of("stopping"); }
         return Optional.ofNullable(started.get(run.folder().root())).flatMap(process -> {
+            if (run.model().isPresent()) { return Optional.empty(); }
             if (process.isAlive()) { return Optional.of(run.process().isPresent() ? "running" : "starting"); }
-            if (JavaProcess.wasStopped(process) && run.model().isEmpty()) { return Optional.of("stopped"); }
-            return process.exitValue() == 0 || run.model().isPresent() ? Optional.empty() : Optional.of("failed");
+            if (JavaProcess.wasStopped(process)) { return Optional.of("stopped"); }
+            return process.exitValue() == 0 ? Optional.empty() : Optional.of("failed");
         });
     }
 }
