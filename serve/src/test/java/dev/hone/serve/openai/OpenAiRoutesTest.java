@@ -206,11 +206,11 @@ class OpenAiRoutesTest {
             %,'top_logprobs':2                                              | 400 | logprobs: true
             %,'tool_choice':'required'                                      | 400 | tools in the same request
             %,'chat_template_kwargs':{'messages':3}                         | 400 | cannot be set by a request
-            %,'chat_template':'{{ 1 }}','max_tokens':1                      | 200 | choices
+            %,'chat_template':'{{ 1 }}','max_tokens':1                      | 400 | does not support the field chat_template
             %,'response_format':{'type':'json_schema','json_schema':{'name':'a','schema':{'enum':[]}}} | 400 | no text matches
             %,'response_format':{'type':'json_schema','json_schema':{'name':'a','schema':{'type':'string','pattern':'(a+)+(?<=b)'}}} | 400 | a special group
             %,'response_format':{'type':'xml'}                              | 400 | json_schema
-            %,'user':'me','metadata':{},'store':false,'max_tokens':1,'anything':[] | 200 | choices""")
+            %,'user':'me','metadata':{},'store':false,'max_tokens':1,'anything':[] | 400 | does not support the field anything""")
     void whatCannotBeDoneIsRefusedByName(String fields, int status, String words) throws IOException {
         RawClient.Answer answer = server.post("/v1/chat/completions", "{" + fields.replace("%", HI) + "}");
         assertThat(answer.status()).as(answer.body()).isEqualTo(status);
@@ -226,12 +226,12 @@ class OpenAiRoutesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '#', quoteCharacter = '`', textBlock = """
-            'guided_choice':['yes','no']                            # yes|no
-            'structured_outputs':{'regex':'[0-9]{3}-[a-c]'}         # [0-9]{3}-[a-c]
-            'grammar':'root ::= [a-c]{2} [!?]'                      # [a-c]{2}[!?]
-            'json_schema':{'enum':[12,34]}                          # ` ?(12|34)`
-            'guided_json':'true','max_tokens':1,'guided_regex':null # .+""")
+    @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
+            'guided_choice':['yes','no']                            ; yes|no
+            'structured_outputs':{'regex':'[0-9]{3}-[a-c]'}         ; [0-9]{3}-[a-c]
+            'grammar':'root ::= [a-c]{2} [!?]'                      ; [a-c]{2}[!?]
+            'json_schema':{'enum':[12,34]}                          ; ` ?(12|34)`
+            'guided_json':'true','max_tokens':1,'guided_regex':null ; .+""")
     void constraintsHoldInChatsAndCompletions(String field, String pattern) throws IOException {
         String more = ",'temperature':1,'seed':3,'user':'u','length_penalty':1.0," + field;
         assertThat(chat(more).at("/choices/0/message/content").asString()).matches(pattern);
