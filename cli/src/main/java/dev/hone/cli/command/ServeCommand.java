@@ -74,8 +74,9 @@ public final class ServeCommand extends Command {
     private static void add(ServedModels models, String name, Path folder, Call call, Terminal terminal) {
         LoadedModel.requireFolder(folder);
         if (ScoringModel.isIn(folder)) {
-            LoadedModel<RewardModel> loaded = LoadedModel.reward(files(call, folder),
-                    call.get(Settings.class).chatTemplate(), terminal::note);
+            Settings settings = call.get(Settings.class);
+            LoadedModel<RewardModel> loaded = LoadedModel.reward(files(call, folder), settings.chatTemplate(),
+                    settings.chatTemplateKwargs(), terminal::note);
             models.add(name, new ScoringModel(loaded.model(), loaded.text()));
         } else {
             models.add(name, folder);
@@ -98,6 +99,21 @@ public final class ServeCommand extends Command {
     static String usualName(Path model) {
         return GgufFolder.weights(model).map(file -> file.getFileName().toString().replaceFirst("\\.gguf$", ""))
                 .orElseGet(() -> Hub.named(model.toString()).replaceFirst("@.*", ""));
+    }
+
+    /**
+     * Waits for a signal, and collects garbage whenever the heap has grown. The serial collector would rather enlarge
+     * the heap for the remains of finished requests.
+     */
+    private static void awaitSignal(Interrupts interrupts) throws InterruptedException {
+        long heap = Runtime.getRuntime().totalMemory();
+        while (!interrupts.requested()) {
+            Thread.sleep(LOOK);
+            if (Runtime.getRuntime().totalMemory() > heap) {
+                System.gc();
+                heap = Runtime.getRuntime().totalMemory();
+            }
+        }
     }
 
     @Override public int run(Call call, Terminal terminal) {
@@ -132,7 +148,7 @@ public final class ServeCommand extends Command {
                 terminal.note("serving " + String.join(", ", models.names()) + " at " + server.url() + "/v1"
                         + (key.isPresent() ? ", with the key of " + web.apiKeyEnv() : ""));
                 terminal.note("chat in the browser: " + (key.isPresent() ? server.loginUrl() : server.url()));
-                while (!interrupts.requested()) { Thread.sleep(LOOK); }
+                awaitSignal(interrupts);
             }
             return interrupts.exitCode().orElse(0);
         } catch (InterruptedException stopped) {
