@@ -58,6 +58,7 @@ final class ExpectedCalls implements Environment {
     /** Numbers are equal if their values are: 5 and 5.0. */
     private static @Nullable Object comparable(@Nullable Object value) {
         return switch (value) {
+            case Double number when !Double.isFinite(number) -> number;
             case Number number -> new BigDecimal(number.toString()).stripTrailingZeros();
             case Map<?, ?> map -> {
                 Map<Object, @Nullable Object> all = new HashMap<>();

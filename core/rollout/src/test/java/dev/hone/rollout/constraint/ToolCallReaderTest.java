@@ -29,7 +29,7 @@ class ToolCallReaderTest {
             "<|python_tag|>{\"name\": \"weather\", \"parameters\": {\"city\": \"12\", \"days\": 3}}",
             "[TOOL_CALLS] [{\"name\": \"weather\", \"arguments\": {\"city\": \"12\", \"days\": 3}, \"id\": \"abcdefghi\"}]",
             "[TOOL_CALLS]weather[ARGS]{\"city\": \"12\", \"days\": 3}",
-            "<|tool_call_start|>[weather(city='12', days=3)]<|tool_call_end|>",
+            "<code>weather(city=\"12\", days=3)</code>", "<|tool_call_start|>[weather(city='12', days=3)]<|tool_call_end|>",
             "<|tool_call>call:weather{city:<|\"|>12<|\"|>,days:3}<tool_call|>",
             "<｜tool▁calls▁begin｜><｜tool▁call▁begin｜>function<｜tool▁sep｜>weather\n```json\n{\"city\": \"12\", \"days\": 3}\n```<｜tool▁call▁end｜><｜tool▁calls▁end｜>",
             "<｜tool▁calls▁begin｜><｜tool▁call▁begin｜>weather<｜tool▁sep｜>{\"city\": \"12\", \"days\": 3}<｜tool▁call▁end｜><｜tool▁calls▁end｜>"})
@@ -51,7 +51,7 @@ class ToolCallReaderTest {
         assertThat(reply.text()).isEqualTo("I look.");
         assertThat(reply.calls()).hasSize(2);
         assertThat(READER.read("[TOOL_CALLS]weather[ARGS]{}[TOOL_CALLS]weather[ARGS]{}").calls()).hasSize(2);
-        assertThat(READER.read("<|python_tag|>weather.call(city=\"a\")\nweather.call(city='it\\'s', days=None)").calls())
+        assertThat(READER.read("<code>weather(city=\"a\")\nweather(city='it\\'s', days=None)</code>").calls())
                 .hasSize(2);
     }
 
@@ -61,7 +61,7 @@ class ToolCallReaderTest {
             "{\"name\": \"other\", \"parameters\": {}}",
             "{\"answer\": 3}", "[1, 2]", "<code>print(\"a\" + 3)</code>", "<tool_call>weather is nice</tool_call>",
             "<tool_call>{\"name\": \"weather\", \"arguments\": 3}</tool_call>", "Use a < b", "", "[TOOL_CALLS]",
-            "<|python_tag|>import os"})
+            "Call <code>weather()</code> first.", "<|python_tag|>import os"})
     void whatIsNoCallStaysText(String text) {
         assertThat(READER.read(text)).isEqualTo(new ToolCallReader.Reply(text, List.of()));
     }

@@ -2,7 +2,6 @@ package dev.hone.text.template;
 
 import module java.base;
 import dev.hone.text.Message;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 
@@ -34,10 +33,9 @@ final class CallFormats {
     /** Llama's models write these, too, although their templates write only bare JSON. */
     static final List<CallFormat> PYTHON_TAG = List.of(known("<|python_tag|>", OBJECT, ";", ""),
             known("<|python_tag|>", NAME + ".call" + KEYWORDS, "\n", ""));
-    static final CallFormat CODE = known("<code>", NAME + KEYWORDS, "\n", "</code>");
     /** The formats for models whose template writes no calls. */
     static final List<CallFormat> KNOWN = Stream.concat(PYTHON_TAG.stream(), Stream.of(BARE,
-            known("[", OBJECT, ",", "]"),
+            known("[", OBJECT, ",", "]"), known("<code>", NAME + KEYWORDS, "\n", "</code>"),
             known("", "<tool_call>" + OBJECT + "</tool_call>", "", ""),
             known("", keyed("<tool_call><function=%s>", "<parameter=%s>\n%s\n</parameter>", "</function></tool_call>"),
                     "", ""),
@@ -64,10 +62,10 @@ final class CallFormats {
     private record Candidate(CallBody body, int start, int end) {}
 
     private static Message.Call probe() {
-        Map<String, @Nullable Object> arguments = new LinkedHashMap<>();
+        Map<String, Object> arguments = new LinkedHashMap<>();
         arguments.put(KEY, VALUE);
         arguments.put(OTHER_KEY, NUMBER);
-        return new Message.Call(ID, NAME, arguments);
+        return new Message.Call(ID, NAME, new LinkedHashMap<>(arguments));
     }
 
     private static String keyed(String name, String argument, String end) {
@@ -95,7 +93,7 @@ final class CallFormats {
         }
         keyed(one, key).ifPresent(candidates::add);
         Map<String, JsonNode> tools = Map.of(NAME, MissingNode.getInstance());
-        List<Message.Call> expected = List.of(new Message.Call("", NAME, PROBE.arguments()));
+        List<Message.Call> expected = List.of(new Message.Call("", NAME, new LinkedHashMap<>(PROBE.arguments())));
         return candidates.stream().map(candidate -> format(candidate, one, two))
                 .filter(format -> format.read(one, 0, tools).filter(found -> found.calls().equals(expected)).isPresent())
                 .findFirst();

@@ -52,11 +52,11 @@ final class CallReader {
         while (at >= 0) {
             List<CallFormat> candidates = candidates(text, at, first && at == 0);
             Optional<CallFormat.Found> found = longest(candidates, text, at);
-            if (found.isPresent()) {
+            if (found.isPresent() && !isMention(candidates.getFirst(), text, found.get().end())) {
                 pieces.add(text.substring(from, at));
                 calls.addAll(found.get().calls());
                 from = found.get().end();
-            } else if (isMeantAsCall(candidates, text, at)) {
+            } else if (found.isEmpty() && isMeantAsCall(candidates, text, at)) {
                 return new Result(text, List.of(), Optional.of(MALFORMED));
             }
             at = Marks.indexOfAny(searched, begins, Math.max(from, at + 1));
@@ -77,6 +77,13 @@ final class CallReader {
     private Optional<CallFormat.Found> longest(List<CallFormat> candidates, String text, int at) {
         return candidates.stream().flatMap(format -> format.read(text, at, tools).stream())
                 .max(Comparator.comparingInt(CallFormat.Found::end));
+    }
+
+    /** Ordinary text contains marks such as {@code <code>}. They are no call if the sentence goes on after them. */
+    private static boolean isMention(CallFormat format, String text, int end) {
+        int next = Marks.afterSpaces(text, end);
+        return !format.reserved() && next < text.length() && text.indexOf('\n', end, next) < 0
+                && !text.startsWith(format.begin(), next);
     }
 
     private boolean isMeantAsCall(List<CallFormat> candidates, String text, int at) {

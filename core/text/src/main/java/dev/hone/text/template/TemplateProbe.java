@@ -72,10 +72,10 @@ final class TemplateProbe {
             Optional<CallFormat> own = CallFormats.derive(answer(1, form, reasoning), answer(2, form, reasoning));
             if (own.isPresent()) { return withRelated(own.get()); }
         }
-        // some templates describe calls in the system message, or write them only for other forms of messages
-        List<CallFormat> mentioned = Stream.concat(CallFormats.KNOWN.stream(), Stream.of(CallFormats.CODE))
+        // some templates only describe the form of calls, next to the tools
+        List<CallFormat> mentioned = CallFormats.KNOWN.stream()
                 .filter(format -> !format.isBare() && template.source().contains(format.begin())).toList();
-        return mentioned.isEmpty() ? CallFormats.KNOWN : mentioned;
+        return mentioned.isEmpty() || !template.writesTools() ? CallFormats.KNOWN : mentioned;
     }
 
     private static List<CallFormat> withRelated(CallFormat own) {
