@@ -57,8 +57,9 @@ public final class LabelCommand extends Command {
 
     @Override public int run(Call call, Terminal terminal) {
         Settings settings = call.get(Settings.class);
+        JudgeReward.Settings model = settings.model();
         List<Sample> rows = AnyData.read("data", settings.data(), call.get(ColumnSettings.class), terminal::note);
-        try (JudgeReward judge = (JudgeReward) settings.model().open();
+        try (JudgeReward judge = (JudgeReward) model.open();
                 Results results = new Results(settings.out(), terminal::result)) {
             if (settings.dialogues() > 0) {
                 write(settings, rows, judge, results, terminal);

@@ -23,8 +23,8 @@ class LabelCommandTest {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/v1/chat/completions", exchange -> {
             String asked = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
-            String reply = asked.contains("new tasks")
-                    ? "{\\\"tasks\\\": [\\\"Name a river\\\"]}"
+            String reply = asked.contains("new tasks") || asked.contains("other ways")
+                    ? "{\\\"tasks\\\": [\\\"Name a river\\\"], \\\"requests\\\": [\\\"Name a river\\\"]}"
                     : asked.contains("[answer A]\\nyes") ? "A" : asked.contains("[answer B]\\nyes") ? "B" : "The Nile";
             byte[] body = ("{\"choices\":[{\"message\":{\"content\":\"" + reply
                     + "\"}}],\"usage\":{\"total_tokens\":7}}")
@@ -66,6 +66,21 @@ class LabelCommandTest {
                 .startsWith("{\"messages\":[{\"role\":\"user\",\"content\":\"Name a river\"},{\"role\":\"assistant\","
                         + "\"content\":\"The Nile\"}]");
         assertThat(told.toString(StandardCharsets.UTF_8)).contains("1 dialogues written of 2", "too similar");
+    }
+
+    @Test
+    void rewordsRequests() throws IOException {
+        assertThat(label("{\"prompt\":\"A river?\",\"answer\":7}\n", "--reword", "1")).as(told::toString).isZero();
+        assertThat(folder.resolve("out.jsonl")).content()
+                .startsWith("{\"prompt\":\"Name a river\",\"answer\":7,\"reworded_by\":");
+    }
+
+    @Test
+    void aJudgeThatScoresNothingFailsAndLeavesTheOutputAsItWas() throws IOException {
+        Path out = Files.writeString(folder.resolve("out.jsonl"), "earlier");
+        assertThat(label("{\"prompt\":\"q\",\"chosen\":\"no\",\"rejected\":\"maybe\"}\n")).isEqualTo(2);
+        assertThat(told.toString(StandardCharsets.UTF_8)).contains("scored none", "no verdict");
+        assertThat(out).hasContent("earlier");
     }
 
     @Test

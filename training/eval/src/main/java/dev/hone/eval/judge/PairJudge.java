@@ -57,7 +57,8 @@ public final class PairJudge {
     /**
      * Judges each pair in both orders. It fails with the judge's reasons if no pair gets a score.
      *
-     * @param instruction criteria for the judge, or {@code helpfulness} or {@code harmlessness} for ready ones; empty = helpfulness, correctness and depth
+     * @param instruction criteria for the judge, or {@code helpfulness} or {@code harmlessness} for ready ones;
+     *         empty = helpfulness, correctness and depth
      */
     public static Result compare(Judge judge, List<Pair> pairs, String instruction) {
         List<String> prompts = new ArrayList<>();
