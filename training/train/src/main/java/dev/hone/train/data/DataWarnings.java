@@ -1,6 +1,8 @@
 package dev.hone.train.data;
 
 import module java.base;
+import dev.hone.model.AdapterFolder;
+import dev.hone.model.HubConfig;
 import dev.hone.text.Role;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
@@ -8,6 +10,7 @@ import dev.hone.text.data.DialogueFormat;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.Seams;
+import dev.hone.text.encode.EncodedDataset;
 import dev.hone.text.encode.LostWords;
 import dev.hone.text.encode.RewrittenSamples;
 import dev.hone.text.encode.UnwrittenCalls;
@@ -68,6 +71,21 @@ final class DataWarnings {
             }
         }
         return Optional.empty();
+    }
+
+    /** Warns about rows with more tokens than the model was built for. Rotary positions accept them without an error. */
+    static Optional<String> beyondPositions(Path model, EncodedDataset rows) {
+        Path weights = AdapterFolder.weights(model);
+        if (!Files.isRegularFile(weights.resolve("config.json"))) { return Optional.empty(); }
+        HubConfig config = HubConfig.read(weights);
+        int positions = config.json().path("max_position_embeddings").asInt(Integer.MAX_VALUE);
+        boolean stretched = config.json().findValue("factor") != null;
+        long longer = rows.examples().stream().filter(row -> IntStream.range(0, row.packed().sequences())
+                .anyMatch(answer -> row.packed().length(answer) > positions)).count();
+        return longer == 0 || stretched
+                ? Optional.empty()
+                : Optional.of(String.format(Locale.ROOT, "%,d rows have more tokens than the model's %,d positions, so"
+                        + " it may read them badly: shorten them, or lower max_length", longer, positions));
     }
 
     /** Warns about held-out rows with a prompt of the training rows. */

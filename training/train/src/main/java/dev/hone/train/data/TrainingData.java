@@ -116,6 +116,8 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
         for (String warning : DataWarnings.of(split.training(), split.evaluation(), kind, template)) {
             report = report.warning(warning);
         }
+        Optional<String> longer = DataWarnings.beyondPositions(model, encoded.rows());
+        if (longer.isPresent()) { report = report.warning(longer.get()); }
         Optional<Dataset> held = split.evaluation()
                 .map(samples -> held(() -> CallArguments
                         .fit(data.withInstructions(changed(samples, kind, labelled), template), template)));
