@@ -7,6 +7,8 @@ import dev.hone.train.checkpoint.StateDict;
 import dev.hone.train.data.Batch;
 import dev.hone.train.data.BatchSource;
 import dev.hone.train.data.UnavailableException;
+import dev.hone.train.data.WeightUpdates;
+import dev.hone.train.optim.NoUpdateException;
 import dev.hone.train.report.MetricWindow;
 import dev.hone.train.report.Phases;
 import dev.hone.train.report.RunListener;
@@ -140,7 +142,7 @@ public final class RunLoop {
             Trainer.Outcome outcome = trainer.step(batch);
             epoch = outcome.report().epoch();
             reportStep(outcome);
-            updates.add(outcome.report(), batch).ifPresent(this::warn);
+            updates.add(outcome.report().metrics(trainer.tokensSeen()), batch).ifPresent(this::warn);
             long step = trainer.stepsDone();
             boolean late = step < until && isLate(started);
             if (late) {

@@ -15,7 +15,7 @@ import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.text.DataException;
 import dev.hone.train.checkpoint.CheckpointFolder;
-import dev.hone.train.loop.NoUpdateException;
+import dev.hone.train.optim.NoUpdateException;
 import dev.hone.train.loop.RecipeRuns;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

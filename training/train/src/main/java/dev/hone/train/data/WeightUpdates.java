@@ -1,4 +1,4 @@
-package dev.hone.train.loop;
+package dev.hone.train.data;
 
 import module java.base;
 import dev.hone.tensor.Gpu;
@@ -6,10 +6,10 @@ import dev.hone.text.encode.Column;
 import dev.hone.text.encode.Example;
 import dev.hone.train.checkpoint.StateDict;
 import dev.hone.train.checkpoint.Stateful;
-import dev.hone.train.data.Batch;
+import dev.hone.train.optim.NoUpdateException;
 
 /** Finds out whether any step of a run has learned something, and why not. Weight decay alone does not count. */
-final class WeightUpdates implements Stateful {
+public final class WeightUpdates implements Stateful {
     /** Name of this state in a checkpoint. It is saved only while no weight has changed. */
     private static final String IDLE = "steps_without_update";
     /** Steps without an update after which the run warns. */
@@ -37,10 +37,10 @@ final class WeightUpdates implements Stateful {
     private boolean changed;
     private long idle;
 
-    /** Records a step. Returns a warning once, if the first steps have all changed nothing. */
-    Optional<String> add(StepReport step, Batch batch) {
+    /** Records the metrics and rows of a step. Returns a warning once, if the first steps have all changed nothing. */
+    public Optional<String> add(Map<String, Double> metrics, Batch batch) {
         if (changed) { return Optional.empty(); }
-        Optional<Cause> cause = cause(step, batch);
+        Optional<Cause> cause = cause(metrics, batch);
         changed = cause.isEmpty();
         cause.ifPresent(causes::add);
         return !changed && ++idle == PATIENCE
@@ -48,16 +48,18 @@ final class WeightUpdates implements Stateful {
                 : Optional.empty();
     }
 
-    private static Optional<Cause> cause(StepReport step, Batch batch) {
-        if (!Double.isFinite(step.loss() + step.gradientNorm())) { return Optional.of(Cause.NOT_FINITE); }
-        if (step.more().getOrDefault("policy/step_taken", 0.0) > 0) { return Optional.empty(); } // a trust region
-        if (step.gradientNorm() > 0) { return step.learningRate() > 0 ? Optional.empty() : Optional.of(Cause.NO_RATE); }
-        boolean truncated = step.more().getOrDefault("completions/clipped_ratio", 0.0) == 1;
+    private static Optional<Cause> cause(Map<String, Double> metrics, Batch batch) {
+        double norm = metrics.getOrDefault("grad_norm", 0.0);
+        double rate = metrics.getOrDefault("learning_rate", 0.0);
+        if (!Double.isFinite(metrics.getOrDefault("loss", 0.0) + norm)) { return Optional.of(Cause.NOT_FINITE); }
+        if (metrics.getOrDefault("policy/step_taken", 0.0) > 0) { return Optional.empty(); } // a trust region
+        if (norm > 0) { return rate > 0 ? Optional.empty() : Optional.of(Cause.NO_RATE); }
+        boolean truncated = metrics.getOrDefault("completions/clipped_ratio", 0.0) == 1;
         if (truncated && batch.microbatches().stream().flatMap(List::stream).allMatch(WeightUpdates::isMasked)) {
             return Optional.of(Cause.MASKED);
         }
-        if (step.more().getOrDefault("frac_reward_zero_std", 0.0) == 1
-                || step.more().getOrDefault("reward_std", 1.0) == 0) {
+        if (metrics.getOrDefault("frac_reward_zero_std", 0.0) == 1
+                || metrics.getOrDefault("reward_std", 1.0) == 0) {
             return Optional.of(truncated ? Cause.EQUAL_AND_TRUNCATED : Cause.EQUAL_REWARDS);
         }
         return Optional.of(Cause.NO_GRADIENT);
@@ -74,7 +76,7 @@ final class WeightUpdates implements Stateful {
     }
 
     /** @throws NoUpdateException if no step has changed a weight */
-    void require() {
+    public void require() {
         if (changed || !Gpu.compares()) { return; } // a simulated GPU returns 0 for every gradient
         throw new NoUpdateException("no weight has changed in " + idle + (idle == 1 ? " step" : " steps")
                 + ", so no model was saved: " + reasons() + ". Then start again with --overwrite true.");

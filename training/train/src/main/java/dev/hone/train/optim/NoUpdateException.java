@@ -1,6 +1,6 @@
-package dev.hone.train.loop;
+package dev.hone.train.optim;
 
 /** A run has ended without a step that changed a weight. The message names the cause. */
 public final class NoUpdateException extends RuntimeException {
-    NoUpdateException(String message) { super(message); }
+    public NoUpdateException(String message) { super(message); }
 }
