@@ -1,0 +1,105 @@
+package dev.hone.cli.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import module java.base;
+import dev.hone.cli.main.Cli;
+import dev.hone.cli.page.RunningCommand;
+import dev.hone.serve.Json;
+import dev.hone.serve.RawClient;
+import dev.hone.serve.openai.SmallServer;
+import dev.hone.testkit.Golden;
+import dev.hone.text.template.ChatTemplate;
+import dev.hone.train.report.RunHistory;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+
+/** A served reward model against the same model in the process. */
+@Tag("slow")
+class ServedScoresTest {
+    private static final List<String> ANSWERS = List.of("Paris", "I do not know.", "Rome, or 巴黎");
+
+    @TempDir
+    private static Path folder;
+
+    @BeforeAll
+    static void write() throws IOException {
+        Path reward = SmallServer.folder(Files.createDirectory(folder.resolve("reward")));
+        for (String name : List.of("config.json", "model.safetensors")) {
+            Files.copy(Golden.path("runs", "init_reward").resolve(name), reward.resolve(name),
+                    StandardCopyOption.REPLACE_EXISTING);
+        }
+        Files.writeString(reward.resolve("chat_template.jinja"), ChatTemplate.named("chatml").source());
+    }
+
+    private static String reward() { return folder.resolve("reward").toString(); }
+
+    private static RunningCommand serve() {
+        return RunningCommand.start("serve", "--model", reward(), "--served_model_name", "reward", "--dtype", "fp32",
+                "--port", "0");
+    }
+
+    private static JsonNode post(RunningCommand server, String path, Object body) throws IOException {
+        return Json.MAPPER.readTree(new RawClient(URI.create(server.address()))
+                .send("POST", path, Json.text(body), "Content-Type: application/json").body());
+    }
+
+    private static double[] numbers(JsonNode list, String pointer) {
+        assertThat(list.size()).as("%s", list).isPositive();
+        return list.valueStream().mapToDouble(each -> each.at(pointer).doubleValue()).toArray();
+    }
+
+    private static double[] scored(Function<String, Object> row) throws IOException {
+        Path data = Files.write(folder.resolve("rows.jsonl"), ANSWERS.stream().map(row).map(Json::text).toList());
+        Cli score = Cli.run("score", "--reward", reward(), "--data", data.toString(), "--dtype", "fp32");
+        assertThat(score.code()).as(score.err()).isZero();
+        return score.out().lines().mapToDouble(line -> Json.MAPPER.readTree(line).path("score").doubleValue()).toArray();
+    }
+
+    @Test
+    void allRoutesGiveTheScoresOfTheCommand() throws IOException {
+        double[] pairs = scored(answer -> Map.of("prompt", "Capital?", "completion", answer));
+        double[] texts = scored(answer -> Map.of("text", answer));
+        try (RunningCommand server = serve()) {
+            assertThat(numbers(post(server, "/v1/score", Map.of("text_1", "Capital?", "text_2", ANSWERS)).path("data"),
+                    "/score")).containsExactly(pairs, within(1e-5));
+            assertThat(numbers(post(server, "/classify", Map.of("input", ANSWERS, "use_activation", false)).path("data"),
+                    "/probs/0")).containsExactly(texts, within(1e-5));
+            double[] rising = Arrays.stream(pairs).sorted().toArray();
+            assertThat(numbers(post(server, "/v1/rerank", Map.of("query", "Capital?", "documents", ANSWERS, "top_n", 2))
+                    .path("results"), "/relevance_score")).containsExactly(new double[]{rising[2], rising[1]}, within(1e-5));
+            assertThat(post(server, "/v1/score", Map.of("text_1", List.of("a", "b"), "text_2", ANSWERS))
+                    .at("/error/param").asString()).isEqualTo("text_1");
+            assertThat(post(server, "/v1/completions", Map.of("prompt", "a")).at("/error/message").asString())
+                    .contains("use /v1/score");
+        }
+    }
+
+    private static RunHistory grpo(String name, String reward) throws IOException {
+        Path data = Files.write(folder.resolve("prompts.jsonl"), ANSWERS.stream().map(text -> Json.text(Map.of("prompt",
+                List.of(Map.of("role", "system", "content", "Be brief."), Map.of("role", "user", "content", text)))))
+                .toList());
+        Cli run = Cli.run("grpo", "--model", Cli.MODEL.toString(), "--chat_template", "chatml", "--data",
+                data.toString(), "--reward", reward, "--out", folder.resolve(name).toString(), "--max_steps", "3",
+                "--num_generations", "4", "--per_device_train_batch_size", "8", "--max_completion_length", "6",
+                "--learning_rate", "1e-3", "--logging_steps", "1", "--dtype", "fp32", "--samples", "0");
+        assertThat(run.code()).as(run.err()).isZero();
+        return RunHistory.read(folder.resolve(name).resolve("metrics.jsonl"));
+    }
+
+    @Test
+    void grpoTakesTheSameStepsAsWithTheLocalModel() throws IOException {
+        RunHistory local = grpo("local", "model(path=" + reward() + ", dtype=fp32)");
+        try (RunningCommand server = serve()) {
+            RunHistory served = grpo("served", "http(url=" + server.address() + "/score)");
+            for (String metric : List.of("reward", "reward_std", "grad_norm")) {
+                assertThat(served.curve(metric).ys()).hasSize(3).doesNotContain(0)
+                        .containsExactly(local.curve(metric).ys(), within(1e-5));
+            }
+        }
+    }
+}

@@ -1,0 +1,79 @@
+package dev.hone.cli.page;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import module java.base;
+import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.AriaRole;
+import com.microsoft.playwright.options.ColorScheme;
+import dev.hone.serve.openai.SmallServer;
+import dev.hone.serve.pages.TestBrowser;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** From a data file to a chat with the trained model, only with the browser. */
+@Tag("slow")
+class BoardToChatTest {
+    private static final String ROW = """
+            {"messages": [{"role": "user", "content": "Hi"}, {"role": "assistant", "content": "Hello"}]}""";
+
+    @TempDir
+    private Path folder;
+
+    private static Locator button(Page page, String name) {
+        return page.getByRole(AriaRole.BUTTON, new Page.GetByRoleOptions().setName(name).setExact(true));
+    }
+
+    private static void set(Page page, String key, String value) {
+        page.getByLabel("Add a setting").fill(key);
+        page.getByLabel("Add a setting").dispatchEvent("change");
+        page.locator("[data-key=" + key + "] input").fill(value);
+    }
+
+    @Test
+    void aUserPicksFilesStopsResumesAndChats() throws IOException {
+        Path base = SmallServer.folder(Files.createDirectory(folder.resolve("base")));
+        Path data = Files.write(folder.resolve("greetings.jsonl"), Collections.nCopies(16, ROW));
+        try (TestBrowser browser = TestBrowser.open();
+                RunningCommand board = RunningCommand.start("board", folder.resolve("runs").toString(), "--files",
+                        folder.toString(), "--port", "0", "--dtype", "fp32")) {
+            Page page = browser.page(1280, ColorScheme.LIGHT);
+            page.navigate(board.address());
+            button(page, "Start a run").click();
+            page.getByLabel("Name").fill("greeter");
+            page.getByLabel("Choose model").selectOption(base.toString());
+            page.locator("[data-key=data] input").fill("missing.jsonl");
+            assertThat(page.locator("#form .mistake")).containsText("missing.jsonl does not exist");
+            page.getByLabel("Choose data").selectOption(data.toString());
+            Map.of("chat_template", "chatml", "max_steps", "80", "learning_rate", "0.02", "threads", "1")
+                    .forEach((key, value) -> set(page, key, value));
+            assertThat(page.getByLabel("Command line")).containsText("--max_steps 80");
+            browser.requireFaultless(page);
+            button(page, "Start").click();
+
+            button(page, "Stop").click();
+            assertThat(page.locator(".state")).hasText("stopped");
+            button(page, "Change settings").click();
+            assertThat(page.locator("[data-key=data] input")).hasValue(data.toString());
+            button(page, "Cancel").click();
+            button(page, "Resume").click();
+            assertThat(page.locator(".state")).hasText("finished");
+            browser.requireFaultless(page);
+
+            button(page, "Chat beside its base").click();
+            assertThat(page.locator(".welcome b")).hasText(new String[]{"greeter", base.toString()});
+            page.getByText("Settings").click();
+            page.locator("#tokens").fill("12");
+            page.getByText("Settings").click();
+            page.locator("#question").fill("Hi");
+            page.keyboard().press("Enter");
+            assertThat(page.locator("#verdict")).isVisible();
+            assertThat(page.locator(".assistant .words").first()).hasText("Hello");
+            assertThat(page.locator(".assistant .words").last().textContent()).isNotBlank().doesNotContain("Hello");
+            browser.requireFaultless(page);
+        }
+    }
+}
