@@ -27,7 +27,7 @@ final class CallFormats {
             NUMBER);
     private static final String OBJECT = "{\"name\": \"" + NAME + "\", \"arguments\": " + ARGUMENTS + "}";
     private static final String KEYWORDS = "(%s='%s\\\\nz', %s=%d)".formatted(KEY, VALUE_START, OTHER_KEY, NUMBER);
-    private static final String DEEPSEEK = "<｜tool▁call▁begin｜>%s<｜tool▁call▁end｜>";
+    private static final String SEPARATED = "<｜tool▁call▁begin｜>%s<｜tool▁call▁end｜>";
 
     static final CallFormat BARE = known("", OBJECT, ";", "");
     /** Llama's models write these, too, although their templates write only bare JSON. */
@@ -50,9 +50,9 @@ final class CallFormats {
             known("<atem:function_calls>", keyed("<atem:invoke name=\"%s\">",
                     "<atem:parameter name=\"%s\">%s</atem:parameter>", "</atem:invoke>"), "", "</atem:function_calls>"),
             known("<｜tool▁calls▁begin｜>",
-                    DEEPSEEK.formatted("function<｜tool▁sep｜>" + NAME + "\n```json\n" + ARGUMENTS + "\n```"), "",
+                    SEPARATED.formatted("function<｜tool▁sep｜>" + NAME + "\n```json\n" + ARGUMENTS + "\n```"), "",
                     "<｜tool▁calls▁end｜>"),
-            known("<｜tool▁calls▁begin｜>", DEEPSEEK.formatted(NAME + "<｜tool▁sep｜>" + ARGUMENTS), "",
+            known("<｜tool▁calls▁begin｜>", SEPARATED.formatted(NAME + "<｜tool▁sep｜>" + ARGUMENTS), "",
                     "<｜tool▁calls▁end｜>")))
             .toList();
 
