@@ -23,6 +23,7 @@ class InferredCommandTest {
             "scores", "{\"prompt\": \"Say %d\", \"completion\": \" It is.\", \"reward\": 0.%d}",
             "lists", "{\"prompt\": \"Say %d\", \"responses\": [\"a\", \"b\"], \"scores\": [1, 0.%d]}",
             "prompts", "{\"prompt\": \"Say %d\"}",
+            "unknown", "{\"frage\": \"Say %d\", \"antwort\": \"%d\"}",
             "own", "{\"q\": \"Say %d\", \"good\": \" It is.\", \"bad\": \" No, %d.\"}");
 
     @TempDir
@@ -62,6 +63,14 @@ class InferredCommandTest {
         List<String> words = words("pairs", "");
         words.replaceAll(word -> word.endsWith(".jsonl") ? word + "(share=0.5)" : word);
         assertThat(found(words, line -> {})).isEqualTo("dpo");
+    }
+
+    @Test
+    void namesColumnsThatItDoesNotKnow() throws IOException {
+        List<String> words = words("unknown", "");
+        assertThatThrownBy(() -> found(words, line -> {})).hasMessageContainingAll("frage, antwort", "prompt_field");
+        assertThat(found(words("unknown", "--prompt_field frage --completion_field antwort"), line -> {}))
+                .isEqualTo("sft");
     }
 
     @Test
