@@ -9,10 +9,10 @@ import dev.hone.tensor.collective.Collective;
 import dev.hone.train.optim.OptimizerKind;
 import dev.hone.train.report.RunListener;
 import dev.hone.train.run.Recipes;
+import dev.hone.train.run.RunSummary;
 import dev.hone.train.run.TrainingJob;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.Methods;
-import dev.hone.train.settings.RunSettings;
 import dev.hone.train.settings.TrainMode;
 
 /**
@@ -45,6 +45,12 @@ public abstract class TrainingBuilder<B extends TrainingBuilder<B>>
     @Override public final B with(String key, Object value) {
         inputs.set(key, value);
         return self();
+    }
+
+    /** Starts from the model of a run. If this is an adapter, it is trained further in the same mode. */
+    @Override public final B model(Trained run) {
+        run.continuation().forEach(inputs::set);
+        return model(run.model());
     }
 
     /** Trains on the rows of a query. Its columns are read like those of a file. */
@@ -138,7 +144,7 @@ public abstract class TrainingBuilder<B extends TrainingBuilder<B>>
     Jobs jobs(Inputs.Files files) { return Recipes::job; }
 
     private Training launch() {
-        Path out = bind(inputs.settings()).get(RunSettings.class).out();
+        Path out = JobSettings.of(bind(inputs.settings()), Methods.settings(method)).run().out();
         Inputs.Files files = inputs.write(out);
         Config config = bind(inputs.settings(files));
         JobSettings settings = JobSettings.of(config, Methods.settings(method));
@@ -152,9 +158,9 @@ public abstract class TrainingBuilder<B extends TrainingBuilder<B>>
             TrainingJob.RunContext context = new TrainingJob.RunContext(List.of(),
                     new PrintStream(OutputStream.nullOutputStream()), stop, Collective.ALONE, config.origins(), all,
                     List.of());
-            Trained trained = new Trained(out, jobs.job(settings.resolved(Models.names(Log::message)), context).run());
+            RunSummary summary = jobs.job(settings.resolved(Models.names(Log::message)), context).run();
             files.removeEarlier();
-            return trained;
+            return new Trained(out, summary, settings.adapter());
         });
     }
 

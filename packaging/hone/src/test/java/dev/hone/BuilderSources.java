@@ -74,15 +74,16 @@ final class BuilderSources {
         for (Objectives.Entry entry : Objectives.commands()) {
             String name = factory(entry);
             String type = "Builders." + capital(name) + (entry.kind().isOnline() ? "<Map<String, String>>" : "");
-            String summary = capital(escape(entry.summary())) + ". The model is a folder or a name on the hub.";
-            text.append("\n").append(doc("    ", summary))
-                    .append(method("    ", "public static " + type + " " + name + "(String model)",
-                            "return new " + type + "().model(model);"));
-            for (String other : List.of("Path", "Trained")) {
-                text.append(doc("    ", "Like {@link #" + name + "(String)}, with the model "
-                        + (other.equals("Path") ? "in a folder." : "of a run.")))
-                        .append(method("    ", "public static " + type + " " + name + "(" + other + " model)", "return "
-                                + name + (other.equals("Path") ? "(model.toString());" : "(model.model());")));
+            String like = "Like {@link #" + name + "(String)}, ";
+            Map<String, String> docs = Map.of(
+                    "String", capital(escape(entry.summary())) + ". The model is a folder or a name on the hub.",
+                    "Path", like + "with the model in a folder.",
+                    "Trained", like + "with the model of a run. An adapter is trained further.");
+            text.append("\n");
+            for (String model : List.of("String", "Path", "Trained")) {
+                text.append(doc("    ", docs.get(model))).append(method("    ",
+                        "public static " + type + " " + name + "(" + model + " model)",
+                        "return new " + type + "().model(model);"));
             }
         }
         return text + "}\n";

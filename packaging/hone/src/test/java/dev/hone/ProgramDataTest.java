@@ -119,6 +119,13 @@ class ProgramDataTest {
     }
 
     @Test
+    void theNextStageContinuesAnAdapter() {
+        Trained sft = sft("sft").data(Tiny.demonstrations(8)).lora(lora -> lora.rank(4)).run();
+        Trained dpo = steps(1, Hone.dpo(sft), folder.resolve("dpo")).data(List.of(Preference.of("a", "b", "c"))).run();
+        assertThat(dpo.model().resolve("adapter_config.json")).content().containsPattern("\"r\" ?: ?4");
+    }
+
+    @Test
     void otherRowsDoNotResumeARun() {
         sft("run").data(Tiny.demonstrations(12)).stopAt(1).run();
         assertThatThrownBy(() -> sft("run").data(Tiny.demonstrations(13)).resume(true).run())
