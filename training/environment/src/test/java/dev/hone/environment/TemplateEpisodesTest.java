@@ -8,11 +8,9 @@ import dev.hone.reward.Score;
 import dev.hone.rollout.PromptTokens;
 import dev.hone.rollout.Rollout;
 import dev.hone.rollout.constraint.ToolCall;
-import dev.hone.rollout.constraint.ToolCallReader;
 import dev.hone.testkit.Golden;
 import dev.hone.testkit.Shared;
 import dev.hone.text.Message;
-import dev.hone.text.Role;
 import dev.hone.text.TemplateException;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.tokenizer.AddedTokens;
@@ -36,8 +34,6 @@ class TemplateEpisodesTest {
             "<end_of_utterance>", "<|eot|>");
     private static final ToolSpec SOIL = new ToolSpec("soil", "Measures the soil.",
             ArgType.object(Map.of("bed", Map.of("type", "string")), List.of("bed")));
-    private static final ToolCallReader READER = new ToolCallReader(Map.of("soil", JsonMapper.shared()
-            .valueToTree(SOIL.parameters())));
     private static final List<String> BEDS = List.of("north", "south");
     private static final Pattern PIECE = Pattern.compile(".{1,8}", Pattern.DOTALL);
     private static final Message QUESTION = Message.user("Is it warm?");
@@ -77,15 +73,14 @@ class TemplateEpisodesTest {
 
     /** A reply with a call, as the template writes it in a conversation, or in the usual form if it writes none. */
     private static String call(ChatTemplate template, String bed) {
-        Message call = new Message(Role.ASSISTANT, "", Map.of("tool_calls", List.of(Map.of("id", "call00000", "type",
-                "function", "function", Map.of("name", "soil", "arguments", Map.of("bed", bed))))));
+        Message call = Message.assistant("")
+                .withToolCalls(List.of(new Message.Call(Message.Call.id(0), "soil", Map.of("bed", bed))));
         List<?> tools = List.of(SOIL.json());
         String reply = "<tool_call>\n{\"name\": \"soil\", \"arguments\": {\"bed\": \"" + bed + "\"}}\n</tool_call></s>";
         String prompt = "";
         try {
             prompt = template.render(List.of(QUESTION), new ChatTemplate.Options(true, false, tools, Map.of())).text();
-            String whole = template.render(List.of(QUESTION, call), new ChatTemplate.Options(false, false, tools,
-                    Map.of())).text();
+            String whole = written(template, call, tools);
             int argument = whole.lastIndexOf(bed);
             int end = ENDS.stream().mapToInt(each -> whole.indexOf(each, argument) + each.length())
                     .filter(place -> place > argument + bed.length()).min().orElse(-1);
@@ -93,7 +88,8 @@ class TemplateEpisodesTest {
             for (int from = common(prompt, whole); argument >= 0 && end >= 0 && from >= 0; from--) {
                 String written = whole.substring(from, end);
                 String mark = ENDS.stream().filter(written::endsWith).findFirst().orElseThrow();
-                if (READER.read(written.substring(0, written.length() - mark.length())).calls().size() == 1) {
+                if (template.replyFormat().withTools(tools).read(written.substring(0, written.length() - mark.length()))
+                        .calls().size() == 1) {
                     reply = written;
                     break;
                 }
@@ -103,6 +99,16 @@ class TemplateEpisodesTest {
         }
         return (prompt.stripTrailing().endsWith("<think>") && !reply.contains("</think>") ? "Well.</think>" : "")
                 + reply;
+    }
+
+    private static String written(ChatTemplate template, Message call, List<?> tools) {
+        ChatTemplate.Options options = new ChatTemplate.Options(false, false, tools, Map.of());
+        try {
+            return template.render(List.of(QUESTION, call), options).text();
+        } catch (TemplateException needsText) {
+            return template.render(List.of(QUESTION, call.withArgumentsAsText(JsonMapper.shared()::writeValueAsString)),
+                    options).text();
+        }
     }
 
     private static int common(String one, String other) {
