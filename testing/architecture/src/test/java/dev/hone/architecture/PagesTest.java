@@ -19,7 +19,7 @@ class PagesTest {
     private static final Set<String> FOLDERS = Set.of("cli", "serve", "training", "core", "integrations", "packaging",
             "testing", "testkit", "docs", "examples");
     private static final Pattern COMMAND = Pattern.compile("(?:\\./|`)hone ([a-z][a-z0-9-]*)");
-    private static final Pattern SETTING = Pattern.compile("(?<![\\w-])--([a-z][a-z0-9_]+)(?![\\w-])");
+    private static final Pattern SETTING = Pattern.compile("(?<![\\w-])--([a-z][a-z0-9_]+)(?![\\w-]|\\.[a-z])");
     /** Settings of all commands, flags that are no settings, and flags of spark-submit and docker. */
     private static final Set<String> SETTINGS = Stream
             .concat(Stream.of("version", "help", "private", "jars", "class", "rm", "network", "memory"),
