@@ -4,18 +4,23 @@ import module java.base;
 import dev.hone.model.DefaultConfigs;
 import dev.hone.model.HubConfig;
 import dev.hone.model.TokenBatch;
+import dev.hone.model.adapter.Adapter;
+import dev.hone.model.adapter.LoraSpec;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.family.Families;
 import dev.hone.model.hub.ModelFolder;
 import dev.hone.model.hub.NewModel;
 import dev.hone.tensor.DType;
+import dev.hone.tensor.Device;
+import dev.hone.tensor.RandomKey;
 import dev.hone.tensor.Scope;
+import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.text.encode.Packed;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Writes models of all decoder families, both loaded and newly initialised ones, with the logits of one row.
+ * Writes models of all decoder families, loaded, adapted and newly initialised ones, with the logits of one row.
  * {@code testing/checks/families.py} opens them with transformers and compares the logits.
  */
 public final class FamilyStudy {
@@ -33,6 +38,7 @@ public final class FamilyStudy {
                         && Files.exists(folder.resolve("generation_config.json"))) {
                     try (Decoder model = Decoder.load(folder, DType.FLOAT32, BenchDevice.HERE)) {
                         write(model, out.resolve("opened-" + folder.getFileName()));
+                        adapt(model, folder, out.resolve("adapted-" + folder.getFileName()));
                     }
                 }
             }
@@ -50,6 +56,23 @@ public final class FamilyStudy {
 
     private static void write(Decoder model, Path folder) throws IOException {
         ModelFolder.save(model, folder, ModelFolder.Format.of(DType.FLOAT32));
+        writeLogits(model, folder);
+    }
+
+    /** Writes a LoRA adapter with random factors on all projections. */
+    private static void adapt(Decoder model, Path base, Path folder) throws IOException {
+        Adapter adapter = Adapter.fresh(model, LoraSpec.allLinear(2, 4), base.toAbsolutePath().toString(), 1);
+        RandomKey random = RandomKey.of(2);
+        try (Scope scope = Scope.open()) {
+            for (Parameter parameter : adapter.parameters()) {
+                parameter.value().copyFrom(random.normal(0.1, DType.FLOAT32, Device.CPU, parameter.value().shape()));
+            }
+        }
+        adapter.save(folder, DType.FLOAT32);
+        writeLogits(model, folder);
+    }
+
+    private static void writeLogits(Decoder model, Path folder) throws IOException {
         try (Scope scope = Scope.open()) {
             TokenBatch row = TokenBatch.of(new Packed(IDS, new int[]{0, IDS.length}, new float[IDS.length]),
                     model.vocabulary(), BenchDevice.HERE);

@@ -20,6 +20,7 @@ import dev.hone.tensor.safetensors.SafetensorsEntry;
 import dev.hone.tensor.safetensors.SafetensorsFile;
 import dev.hone.tensor.safetensors.SafetensorsWriter;
 import dev.hone.tensor.safetensors.TensorInfo;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -30,7 +31,7 @@ import tools.jackson.databind.node.ObjectNode;
  */
 record PeftLayout(String prefix, StoredNames names, boolean wrapped, int experts) {
     static final String PARAMETERS = "target_parameters";
-    private static final Pattern EXPERT = Pattern.compile("(.*\\.experts)\\.\\d+\\.(gate_up_proj|down_proj)");
+    private static final Pattern EXPERT = Pattern.compile("(.*\\.experts)\\.\\d+\\.(gate_up_proj|up_proj|down_proj)");
     private static final Pattern FACTOR = Pattern.compile("(.*)\\.lora_(?:embedding_)?([AB])(?:\\.weight)?");
     private static final Pattern STACKED = Pattern.compile("\\.experts\\.(base_layer\\.)?lora_");
     /** PEFT wraps the experts once for each projection; gate and up are inside if both have factors. */
@@ -39,14 +40,15 @@ record PeftLayout(String prefix, StoredNames names, boolean wrapped, int experts
     static PeftLayout of(Model model, AdapterSpec spec) {
         HubConfig config = model.backbone().config();
         StoredNames names = Families.of(config).names().stored();
+        ModelSpec.FeedForward inner = model.backbone().spec().feedForward();
+        // PEFT converts the factors of separate experts itself, but only of those with a gate
+        boolean stacked = names.experts() != ExpertLayout.SEPARATE || !inner.gated();
         return new PeftLayout(AdapterBuilder.prefix(spec), names, config.isWrapped(),
-                names.experts() == ExpertLayout.SEPARATE
-                        ? 0
-                        : model.backbone().spec().feedForward().experts().map(ModelSpec.Experts::count).orElse(0));
+                stacked ? inner.experts().map(ModelSpec.Experts::count).orElse(0) : 0);
     }
 
     /** Whether an entry of {@code target_parameters} names a projection of experts. */
-    static boolean isExperts(String parameter) { return parameter.matches("(.*\\.)?(gate_up|down)_proj"); }
+    static boolean isExperts(String parameter) { return parameter.matches("(.*\\.)?(gate_up|up|down)_proj"); }
 
     /** Whether a module is one of several that are one parameter in transformers. */
     boolean isStacked(String module) { return experts > 0 && EXPERT.matcher(module).matches(); }
@@ -79,7 +81,24 @@ record PeftLayout(String prefix, StoredNames names, boolean wrapped, int experts
                 stack(wrapper(parameter, stacks::containsKey) + ".lora_" + factor + ".weight", parameter, each))));
         SafetensorsWriter.write(folder.resolve(AdapterFolder.WEIGHTS), all);
         HubFolder.write(folder.resolve(AdapterFolder.CONFIG),
-                wrapped || !stacks.isEmpty() ? config(config.deepCopy(), modules, stacks.keySet()) : config);
+                withAllExperts(wrapped || !stacks.isEmpty()
+                        ? config(config.deepCopy(), modules, stacks.keySet())
+                        : config.deepCopy()));
+    }
+
+    /**
+     * Adds the targets among separate experts once more, without an expert's number. transformers 5 stacks all experts
+     * in memory, and PEFT finds them only by these names.
+     */
+    private static ObjectNode withAllExperts(ObjectNode json) {
+        if (json.get("target_modules") instanceof ArrayNode targets) {
+            Set<String> names = new LinkedHashSet<>(targets.valueStream().map(JsonNode::asString).toList());
+            for (String name : List.copyOf(names)) {
+                names.add(name.replaceFirst("\\.(mlp|block_sparse_moe)\\.experts\\.\\d+\\.", ".mlp.experts."));
+            }
+            names.forEach(targets.removeAll()::add);
+        }
+        return json;
     }
 
     /**
@@ -103,7 +122,7 @@ record PeftLayout(String prefix, StoredNames names, boolean wrapped, int experts
     /** The module that holds the factors of a parameter. */
     private String wrapper(String parameter, Predicate<String> hasFactors) {
         String module = parameter.substring(0, parameter.lastIndexOf('.'));
-        boolean inner = parameter.endsWith(ExpertLayout.GATE_UP) && hasFactors.test(module + "." + ExpertLayout.DOWN);
+        boolean inner = !parameter.endsWith(ExpertLayout.DOWN) && hasFactors.test(module + "." + ExpertLayout.DOWN);
         return prefix + module + (inner ? INNER : "");
     }
 

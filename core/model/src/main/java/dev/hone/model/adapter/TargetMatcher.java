@@ -17,7 +17,7 @@ import dev.hone.model.layer.ModuleWeight;
  * @param targets modules for LoRA; empty for other adapter types
  * @param named modules to train in full, from the adapter's specification
  * @param saved all modules to train in full, including score heads
- * @param linears all projections except the head and the routers of a mixture of experts
+ * @param linears all projections except the head, the routers of a mixture of experts and Mamba's output
  * @param scores whether the model has a score head; PEFT then lists both of its possible names
  */
 record TargetMatcher(Optional<LoraSpec.Targets> targets, List<String> named, List<String> saved, Set<String> linears,
@@ -39,6 +39,8 @@ record TargetMatcher(Optional<LoraSpec.Targets> targets, List<String> named, Lis
                 .collect(Collectors.toCollection(HashSet::new));
         Stream.concat(modules.output().stream(), modules.routers().stream())
                 .forEach(other -> linears.removeAll(other.held().modules()));
+        // PEFT refuses factors on Mamba's output projection, because the fused kernels of transformers would skip them
+        linears.removeIf(module -> module.endsWith(".mixer.out_proj") || module.endsWith(".mamba.out_proj"));
         return new TargetMatcher(spec instanceof LoraSpec lora ? Optional.of(lora.targets()) : Optional.empty(),
                 spec.modulesToSave(), saved.stream().distinct().toList(), linears, model instanceof RewardModel,
                 PeftLayout.of(model, spec));
