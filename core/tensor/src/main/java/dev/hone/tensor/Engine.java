@@ -65,9 +65,6 @@ public final class Engine {
         try {
             Loader.load(torch.class);
         } catch (LinkageError failure) {
-            if (BUILD.gpu() && EngineException.isMismatch(failure)) {
-                return Optional.of(EngineException.ofCudaLibraries(failure));
-            }
             Path cache = cache();
             boolean shipped = Engine.class.getResource("/org/bytedeco/pytorch/" + Loader.getPlatform() + "/"
                     + System.mapLibraryName("jnitorch")) != null;

@@ -21,7 +21,8 @@ public final class EngineException extends RuntimeException {
      * @param free free bytes in that folder
      */
     static EngineException of(Throwable failure, boolean shipped, Path cache, long free) {
-        String reasons = reasons(failure);
+        String reasons = Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .map(each -> String.valueOf(each.getMessage())).distinct().collect(Collectors.joining("; "));
         Matcher version = C_LIBRARY.matcher(reasons);
         String advice;
         if (!shipped) {
@@ -44,22 +45,5 @@ public final class EngineException extends RuntimeException {
                     + " x86-64 with glibc 2.35 or newer, macOS on arm64, and Windows.";
         }
         return new EngineException("libtorch did not load. " + advice + " (" + reasons + ")", failure);
-    }
-
-    /** Whether a library opened but lacks a function that libtorch needs. */
-    static boolean isMismatch(Throwable failure) {
-        String reasons = reasons(failure);
-        return reasons.contains("undefined symbol") || reasons.contains("version `libcu");
-    }
-
-    static EngineException ofCudaLibraries(Throwable failure) {
-        return new EngineException("libtorch for GPUs did not load, because a CUDA library is too old. Install the"
-                + " libraries of CUDA 13.1 or newer and name their folder in " + CudaLibraries.SETTING + ", or set"
-                + " CUDA_VISIBLE_DEVICES= to use the CPU. (" + reasons(failure) + ")", failure);
-    }
-
-    private static String reasons(Throwable failure) {
-        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-                .map(each -> String.valueOf(each.getMessage())).distinct().collect(Collectors.joining("; "));
     }
 }

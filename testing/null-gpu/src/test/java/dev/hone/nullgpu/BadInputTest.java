@@ -63,11 +63,12 @@ class BadInputTest {
     }
 
     @Test
-    void aLibraryThatLacksFunctions() throws Exception {
-        Map<String, String> environment = without("libcusparse.so.12");
+    void aLibraryOfAnotherVersion() throws Exception {
+        Map<String, String> environment = new HashMap<>(without("libcusparse.so.12"));
+        environment.put("LD_LIBRARY_PATH", FOLDER.resolve("lib") + ":" + folder);
         Path source = Files.writeString(folder.resolve("empty.c"), "int nothing;");
         Path versions = Files.writeString(folder.resolve("versions"), "other { global: *; };");
-        assertThat(new ProcessBuilder("gcc", "-shared", "-Wl,-soname,libcusparse.so.12", "-Wl,--version-script," + versions,
+        assertThat(new ProcessBuilder("gcc", "-shared", "-Wl,-soname,libother.so", "-Wl,--version-script," + versions,
                 "-o", folder + "/libcusparse.so.12", source.toString()).start().waitFor()).isZero();
         refused(generate("cuda", environment, false), "a CUDA library is too old", "HONE_CUDA_LIBS");
     }

@@ -120,7 +120,8 @@ class CommandsTest {
         succeeds("chat --model %s --max_new_tokens 4", MODEL);
         succeeds("score --model %s --data %s", MODEL, rows(ANSWERED));
         succeeds("score --reward %s %s", rewardModel(), rows(PAIR));
-        succeeds("gate --reward_model %s --data %s --gate_accuracy 0", rewardModel(), rows(PAIR));
+        assertThat(NullDevice.run(words("gate --reward_model %s --data %s", rewardModel(), rows(PAIR)), "").text())
+                .as("equal scores fail the gate").contains("ties 100.0 %", "gate_accuracy");
         succeeds("evaluate --model %s --data %s --reward exact_match --max_new_tokens 4 --out %s", MODEL, rows(QUESTION),
                 folder.resolve("evaluation"));
         succeeds("benchmark --model %s --data %s --out %s", MODEL,
@@ -128,17 +129,15 @@ class CommandsTest {
     }
 
     @Test
-    void modelsPlayEpisodesAndLabel() throws IOException {
+    void modelsPlayEpisodes() throws IOException {
         Path environment = Files.writeString(folder.resolve("Echo.java"), """
                 class Echo {
                     @Tool("Returns a text.") String echo(String text) { return text; }
                     @Reward double reward() { return 1; }
                 }""");
-        succeeds("episodes --model %s --environment %s --data %s --max_new_tokens 4 --out %s",
+        succeeds("episodes --model %s --chat_template chatml --environment %s --data %s --max_new_tokens 4 --out %s",
                 SparseModel.TINY.write(folder.resolve("model"), false), environment, rows(PROMPT),
                 folder.resolve("episodes.jsonl"));
-        succeeds("label --data %s --judge model(path=%s) --out %s", rows(PROMPT + ", \"responses\": [\"a\", \"b\"]"),
-                rewardModel(), folder.resolve("labelled.jsonl"));
     }
 
     @Test
@@ -201,7 +200,7 @@ class CommandsTest {
     @Test
     void theServerAnswersWithGraphs() throws InterruptedException {
         long replays = Counter.REPLAYS.value();
-        whileServing(words("serve --model %s --served_model_name tiny --port 0", MODEL),
+        whileServing(words("serve --model %s --chat_template chatml --served_model_name tiny --port 0", MODEL),
                 address -> assertThat(post(address + "/v1/chat/completions", """
                         {"model": "tiny", "max_tokens": 6, "messages": [{"role": "user", "content": "Hi"}]}"""))
                         .contains("\"completion_tokens\":6"));

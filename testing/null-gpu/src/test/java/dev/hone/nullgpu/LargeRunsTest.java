@@ -50,7 +50,7 @@ class LargeRunsTest {
 
     @Test
     void ppoWithARewardModel() throws IOException {
-        online("ppo", SparseModel.POLICY_6_7B, SparseModel.REWARD_2B, "--value_model " + folder.resolve("reward"));
+        online("ppo", SparseModel.POLICY_6_7B, SparseModel.REWARD_2B, "");
     }
 
     @Test

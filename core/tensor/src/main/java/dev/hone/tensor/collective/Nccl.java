@@ -93,8 +93,11 @@ final class Nccl {
         if (System.getProperty("hone.nccl", "true").equals("false")) { return "it is disabled by -Dhone.nccl=false"; }
         try {
             Class.forName(ProcessGroupNCCL.class.getName()); // loads the native library
-            return "";
-        } catch (ClassNotFoundException | LinkageError missing) {
+            // The loader binds functions at their first call, so a missing one would end the process later.
+            return SymbolLookup.libraryLookup("libnccl.so.2", Arena.global()).find("ncclAlltoAll").isPresent()
+                    ? ""
+                    : "libnccl.so.2 is too old, because it lacks ncclAlltoAll. Run pip install -U nvidia-nccl-cu13";
+        } catch (ClassNotFoundException | LinkageError | IllegalArgumentException missing) {
             return "the native library for NCCL cannot be loaded (" + reason(missing) + "). It needs"
                     + " cuSOLVER and both jars of org.bytedeco:cuda; the dependency dev.hone:hone-natives-cuda has all";
         }
