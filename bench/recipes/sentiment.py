@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import Any
 
 HELD_OUT = 1000
-COMPARED = 128
+LAST = 128
 Row = dict[str, Any]
 
 
@@ -96,15 +96,11 @@ def judge(run: Path, work: Path) -> None:
     positive = naive_bayes(read(work / "reviews-train.jsonl"))
     held_out = read(work / "reviews-test.jsonl")
     print("accuracy of the classifier:", share([positive(row["text"]) == row["label"] for row in held_out]))
-    rollouts = read(run / "ppo/rollouts.jsonl")
-    describe("first completions of the training", rollouts[:COMPARED], positive)
-    describe("last completions of the training", rollouts[-COMPARED:], positive)
-    distances = [row["kl"] for row in rollouts]
-    print(f"KL: {statistics.mean(distances[:COMPARED]):.1f}, then {statistics.mean(distances[-COMPARED:]):.1f}")
-    if (run / "evaluate/answers.jsonl").exists():
-        answers = read(run / "evaluate/answers.jsonl")
-        for side in ("before", "after"):
-            describe(f"held-out prompts, {side}", [{"prompt": row["prompt"], **row[side]} for row in answers], positive)
+    distances = [row["kl"] for row in read(run / "ppo/rollouts.jsonl")[-LAST:]]
+    print(f"KL of the last {LAST} completions: {statistics.mean(distances):.1f} nats")
+    answers = read(run / "evaluate/answers.jsonl")
+    for side in ("before", "after"):
+        describe(side, [{"prompt": row["prompt"], **row[side]} for row in answers], positive)
 
 
 if __name__ == "__main__":

@@ -5,7 +5,7 @@ import module java.base;
 /**
  * A pipeline file that ships with Hone.
  *
- * @param time measured processor time for the training of the laptop size; empty if it has not run yet
+ * @param time measured processor time of the laptop size; empty if it has not run yet
  * @param memory estimate for the largest stage of the laptop size, as {@code hone recipe NAME --plan cpu} prints it
  * @param gpus devices of the paper size
  */
