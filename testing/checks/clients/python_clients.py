@@ -15,14 +15,9 @@ from typing import Annotated, Any, Literal
 
 from agents import Agent, ModelSettings, Runner, function_tool, set_default_openai_client, set_tracing_disabled
 from openai import AsyncOpenAI, OpenAI
-from pydantic import AnyUrl, BaseModel, Field, TypeAdapter
+from pydantic import AnyUrl, Field, TypeAdapter, create_model
 
-
-class Verdict(BaseModel):
-    good: bool
-    colour: Literal["red", "green"]
-
-
+Verdict: Any = create_model("Verdict", good=(bool, ...), colour=(Literal["red", "green"], ...))
 TYPES: list[Any] = [
     datetime.datetime,
     datetime.timedelta,

@@ -1,17 +1,17 @@
 // Renders the Markdown of models. This is the only place where their text becomes HTML: markdown-it escapes raw HTML
 // and refuses links to scripts. Images are off, so that a reply cannot make the browser fetch anything.
-const renderer = globalThis.markdownit({ html: false, breaks: true }).disable('image');
+const renderer = globalThis.markdownit({ html: false, breaks: true }).disable("image");
 
 /** The elements of a Markdown text. */
 export function markdown(text) {
-  const template = document.createElement('template');
+  const template = document.createElement("template");
   template.innerHTML = renderer.render(text);
-  for (const link of template.content.querySelectorAll('a')) {
-    link.target = '_blank';
-    link.rel = 'noopener noreferrer';
-    link.title = link.getAttribute('href');
+  for (const link of template.content.querySelectorAll("a")) {
+    link.target = "_blank";
+    link.rel = "noopener noreferrer";
+    link.title = link.getAttribute("href");
   }
-  for (const block of template.content.querySelectorAll('pre, table')) {
+  for (const block of template.content.querySelectorAll("pre, table")) {
     block.tabIndex = 0; // for scrolling with the keyboard
   }
   return [...template.content.childNodes];
