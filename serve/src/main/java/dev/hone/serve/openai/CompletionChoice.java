@@ -1,6 +1,7 @@
 package dev.hone.serve.openai;
 
 import module java.base;
+import dev.hone.rollout.ReportedLogProbs;
 import dev.hone.rollout.Token;
 import dev.hone.rollout.chat.LocalModel;
 import dev.hone.rollout.chat.Replies;
@@ -18,6 +19,7 @@ final class CompletionChoice {
     /** For each of these tokens, the number of characters before it in the whole text of the choice. */
     private final List<Integer> offsets = new ArrayList<>();
     private final List<Integer> ids = new ArrayList<>();
+    private List<Token> read = List.of();
     private StreamDecoder decoder;
     private int characters;
     private int generated;
@@ -26,9 +28,20 @@ final class CompletionChoice {
     /**
      * What a request wants to see.
      *
+     * @param top number of alternatives in {@code logprobs}; empty without this field
+     * @param promptTop the same for vLLM's {@code prompt_logprobs}
+     * @param numbered whether tokens are named {@code token_id:N}
      * @param nothing whether it wants no new tokens. The engine generates at least one, which is then left out.
      */
-    record Form(LocalModel model, boolean echo, boolean logProbs, boolean ids, boolean nothing) {}
+    record Form(LocalModel model, boolean echo, Optional<Integer> top, Optional<Integer> promptTop, boolean ids,
+            boolean numbered, boolean nothing) {
+        boolean logProbs() { return top.isPresent(); }
+
+        ReportedLogProbs reported() {
+            return new ReportedLogProbs(echo && logProbs() || promptTop.isPresent(),
+                    Math.max(top.orElse(0), promptTop.orElse(0)));
+        }
+    }
 
     CompletionChoice(Form form, int index, int[] prompt) {
         this.form = form;
@@ -44,7 +57,8 @@ final class CompletionChoice {
     boolean add(Replies.Event event) {
         switch (event) {
             case Replies.PromptRead prompt -> {
-                prompt.tokens().forEach(this::add);
+                if (form.promptTop.isPresent()) { read = prompt.tokens(); }
+                if (form.echo) { prompt.tokens().forEach(this::add); }
                 characters = text.codePointCount(0, text.length());
                 decoder = new StreamDecoder(form.model.tokenizer()); // the reply is decoded without the prompt
                 return false;
@@ -68,7 +82,7 @@ final class CompletionChoice {
     private void add(Token token) {
         tokens.add(token);
         offsets.add(characters);
-        if (form.logProbs && token.id() < form.model.tokenizer().vocabulary().size()) {
+        if (form.logProbs() && token.id() < form.model.tokenizer().vocabulary().size()) {
             String piece = decoder.next(token.id());
             characters += piece.codePointCount(0, piece.length());
         }
@@ -77,8 +91,12 @@ final class CompletionChoice {
     /** Returns everything that was added since the last call. */
     Map<String, Object> take() {
         Map<String, Object> choice = Json.object("index", index, "text", text.toString(), "logprobs",
-                form.logProbs ? logProbs() : NullNode.instance, "finish_reason", Json.orNull(reason));
+                form.logProbs() ? logProbs() : NullNode.instance, "finish_reason", Json.orNull(reason));
         if (form.ids) { choice.put("token_ids", List.copyOf(ids)); }
+        if (!read.isEmpty()) {
+            choice.put("prompt_logprobs", read.stream().map(token -> known(token, byId(token))).toList());
+        }
+        read = List.of();
         ids.clear();
         text.setLength(0);
         tokens.clear();
@@ -97,7 +115,21 @@ final class CompletionChoice {
         return Float.isNaN(token.policyLogProb()) ? NullNode.instance : value;
     }
 
-    private String text(int id) { return new String(form.model.bytes(id), StandardCharsets.UTF_8); }
+    private String text(int id) { return form.numbered ? "token_id:" + id : decoded(id); }
+
+    private String decoded(int id) { return new String(form.model.bytes(id), StandardCharsets.UTF_8); }
+
+    /** The top tokens and the actual token of a position in the prompt. */
+    private Map<Integer, Object> byId(Token token) {
+        Map<Integer, Object> entries = new LinkedHashMap<>();
+        for (int i = 0; i < Math.min(form.promptTop.orElse(0), token.topIds().length); i++) {
+            entries.put(token.topIds()[i], Json.object("logprob", token.topLogProbs()[i], "rank", i + 1,
+                    "decoded_token", decoded(token.topIds()[i])));
+        }
+        entries.putIfAbsent(token.id(),
+                Json.object("logprob", Answering.logProb(token), "decoded_token", decoded(token.id())));
+        return entries;
+    }
 
     /**
      * Returns the log-probabilities of the top tokens and the actual token by text. If two tokens have the same text,
@@ -105,7 +137,7 @@ final class CompletionChoice {
      */
     private Map<String, Float> top(Token token) {
         Map<String, Float> top = new LinkedHashMap<>();
-        for (int i = 0; i < token.topIds().length; i++) {
+        for (int i = 0; i < Math.min(form.top.orElse(0), token.topIds().length); i++) {
             top.merge(text(token.topIds()[i]), token.topLogProbs()[i], Math::max);
         }
         top.merge(text(token.id()), Answering.logProb(token), Math::max);

@@ -1,7 +1,6 @@
 package dev.hone.serve.openai;
 
 import module java.base;
-import dev.hone.rollout.ReportedLogProbs;
 import dev.hone.rollout.chat.LocalModel;
 import dev.hone.rollout.chat.Replies;
 import dev.hone.rollout.chat.ReplyOptions;
@@ -18,7 +17,7 @@ final class CompletionRoute {
     private static final int MOST_PROMPTS = 2048;
     private static final int USUAL_TOKENS = 16;
     private static final Set<String> FIELDS = Set.of("prompt", "max_tokens", "n", "best_of", "echo", "logprobs",
-            "add_special_tokens", "return_token_ids");
+            "add_special_tokens", "return_token_ids", "prompt_logprobs", "return_tokens_as_token_ids");
 
     private final ServedModels models;
     private final Answering answering;
@@ -63,12 +62,13 @@ final class CompletionRoute {
         if (body.whole("best_of", 1, GenerationFields.MOST_SAMPLES).orElse(samples) != samples) {
             throw body.wrong("best_of", "the same number as n");
         }
-        Optional<Integer> top = body.whole("logprobs", 0, ChatBody.MOST_TOP).map(Long::intValue);
         CompletionChoice.Form form = new CompletionChoice.Form(served.model(), body.flag("echo").orElse(false),
-                top.isPresent(), body.flag("return_token_ids").orElse(false),
+                body.whole("logprobs", 0, ChatBody.MOST_TOP).map(Long::intValue),
+                body.whole("prompt_logprobs", 0, ChatBody.MOST_TOP).map(Long::intValue),
+                body.flag("return_token_ids").orElse(false), body.flag("return_tokens_as_token_ids").orElse(false),
                 body.whole("max_tokens", 0, Integer.MAX_VALUE).equals(Optional.of(0L)));
-        ReplyOptions options = GenerationFields.options(body, "max_tokens", Optional.of(USUAL_TOKENS),
-                new ReportedLogProbs(form.echo() && form.logProbs(), top.orElse(0)), served.adapter());
+        ReplyOptions options = GenerationFields.options(body, "max_tokens", Optional.of(USUAL_TOKENS), form.reported(),
+                served.adapter());
         List<Replies> replies = new ArrayList<>();
         List<CompletionChoice> choices = new ArrayList<>();
         try {

@@ -62,7 +62,7 @@ class TrainingFileTest {
         assertThat(Files.readAllLines(folder.resolve("out")).getFirst()).isEmpty();
         assertThat(Json.MAPPER.readTree(written())).isEqualTo(Json.MAPPER.readTree(
                 """
-                        {"messages":[{"role":"system","content":"Be brief"},
+                        {"messages":[{"role":"system","content":"Be \\nbrief"},
                           {"role":"assistant","content":"","tool_calls":[{"type":"function","function":{"name":"f","arguments":{"x":1}}}]},
                           {"role":"tool","content":"2","name":"f"},{"role":"assistant","content":"2"}],
                          "tools":[{"type":"function","function":{"name":"f"}}]}"""));

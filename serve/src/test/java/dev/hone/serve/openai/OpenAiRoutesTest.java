@@ -279,6 +279,17 @@ class OpenAiRoutesTest {
                 .intValue()).isZero();
     }
 
+    /** The request of a run whose teacher is served. */
+    @Test
+    void aPromptHasLogProbsByTokenId() throws IOException {
+        JsonNode choice = server.json("/v1/completions", "{'prompt':[70,71],'max_tokens':1,'echo':true,'logprobs':1,"
+                + "'prompt_logprobs':3,'return_tokens_as_token_ids':true}").at("/choices/0");
+        assertThat(choice.at("/logprobs/tokens/1").asString()).isEqualTo("token_id:71");
+        assertThat(choice.at("/prompt_logprobs/0").isNull()).isTrue();
+        assertThat(choice.at("/prompt_logprobs/1").size()).isBetween(3, 4);
+        assertThat(choice.at("/prompt_logprobs/1/71/logprob")).isEqualTo(choice.at("/logprobs/token_logprobs/1"));
+    }
+
     @Test
     void textPartsAreJoinedByLineBreaks() throws IOException {
         String start = "{'messages':[{'role':'user','content':";
