@@ -70,6 +70,11 @@ public final class CommonOptions {
         /** Chat template: a built-in name, a .jinja file, or none for plain text; empty = the model's template.
             Default: empty. Key: {@code chat_template}. */
         default B chatTemplate(String value) { return with("chat_template", value); }
+        /** Variables of the chat template, such as enable_thinking=false. A column with the same name overrides
+            them. Default: empty. Key: {@code chat_template_kwargs}. */
+        default B chatTemplateKwargs(Map<String, ?> value) {
+            return with("chat_template_kwargs", new LinkedHashMap<>(value));
+        }
         /** System message for dialogues and prompts that have none. Default: empty. Key: {@code system_prompt}. */
         default B systemPrompt(String value) { return with("system_prompt", value); }
         /** Maximum tokens per row; longer rows are truncated. A whole number of at least 2. Default: 1024. Key:

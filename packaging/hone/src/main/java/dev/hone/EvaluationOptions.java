@@ -51,6 +51,17 @@ public final class EvaluationOptions {
         default B answerField(String value) { return with("answer_field", value); }
         /** Column to group the scores by, such as category; empty = none. Default: empty. Key: {@code group_by}. */
         default B groupBy(String value) { return with("group_by", value); }
+        /** Cost model. Its score is reported as cost; lower is better, and it is not part of the reward. Also
+            accepts a hub name (org/name). Optional. Key: {@code cost_model}. */
+        default B costModel(Path value) { return with("cost_model", value); }
+        /** Cost model. Its score is reported as cost; lower is better, and it is not part of the reward. Also
+            accepts a hub name (org/name). Optional. Key: {@code cost_model}. */
+        default B costModel(String value) { return with("cost_model", value); }
+        /** Cost model. Its score is reported as cost; lower is better, and it is not part of the reward. Also
+            accepts a hub name (org/name). Optional. Key: {@code cost_model}. */
+        default B costModel(Trained value) { return with("cost_model", value.model()); }
+        /** A cost function instead of cost_model, in the same form as reward. Default: empty. Key: {@code cost}. */
+        default B cost(String... value) { return with("cost", List.of(value)); }
         /** Further ways to sample the answers, each with its own scores: temperature=0.7, or a name with options,
             such as warm(temperature=0.7,top_p=0.9). Default: empty. Key: {@code decodings}. */
         default B decodings(String... value) { return with("decodings", List.of(value)); }

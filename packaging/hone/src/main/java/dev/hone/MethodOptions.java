@@ -15,8 +15,8 @@ public final class MethodOptions {
         /** Questions with expected answers for each evaluation. metric_for_best_model can name their scores, such as
             eval_exact_match. Also accepts a hub name (org/name). Default: empty. Key: {@code eval_questions}. */
         default B evalQuestions(String... value) { return with("eval_questions", List.of(value)); }
-        /** Checks of these answers, as in reward of hone evaluate. Default: exact_match, if eval_metrics is empty.
-            Default: empty. Key: {@code eval_reward}. */
+        /** Checks of these answers, as in reward of hone evaluate. Default: exact_match, without eval_metrics and a
+            judge. Default: empty. Key: {@code eval_reward}. */
         default B evalReward(String... value) { return with("eval_reward", List.of(value)); }
         /** Text metrics of these answers, as in metrics of hone evaluate, such as bleu or rouge_l. Default: empty.
             Key: {@code eval_metrics}. */
@@ -24,6 +24,23 @@ public final class MethodOptions {
         /** Maximum tokens per answer. A whole number of at least 1. Default: 256. Key:
             {@code eval_max_completion_length}. */
         default B evalMaxCompletionLength(int value) { return with("eval_max_completion_length", value); }
+        /** Chat model that compares these answers with those of the model before training. The metric is
+            eval_win_rate. Also accepts a hub name (org/name). Optional. Key: {@code eval_judge}. */
+        default B evalJudge(Path value) { return with("eval_judge", value); }
+        /** Chat model that compares these answers with those of the model before training. The metric is
+            eval_win_rate. Also accepts a hub name (org/name). Optional. Key: {@code eval_judge}. */
+        default B evalJudge(String value) { return with("eval_judge", value); }
+        /** Chat model that compares these answers with those of the model before training. The metric is
+            eval_win_rate. Also accepts a hub name (org/name). Optional. Key: {@code eval_judge}. */
+        default B evalJudge(Trained value) { return with("eval_judge", value.model()); }
+        /** Address of an OpenAI-compatible API to use instead of eval_judge. Default: empty. Key:
+            {@code eval_judge_url}. */
+        default B evalJudgeUrl(String value) { return with("eval_judge_url", value); }
+        /** Name of the model at eval_judge_url. Default: empty. Key: {@code eval_judge_name}. */
+        default B evalJudgeName(String value) { return with("eval_judge_name", value); }
+        /** Environment variable with the token for eval_judge_url; empty = none. Default: empty. Key:
+            {@code eval_judge_token_env}. */
+        default B evalJudgeTokenEnv(String value) { return with("eval_judge_token_env", value); }
     }
 
     /** The settings of {@link dev.hone.train.settings.TeacherSettings}. */
