@@ -80,7 +80,7 @@ class TemplateEpisodesTest {
         String prompt = "";
         try {
             prompt = template.render(List.of(QUESTION), new ChatTemplate.Options(true, false, tools, Map.of())).text();
-            String whole = written(template, call, tools);
+            String whole = written(template, call, tools) + "</s>"; // some templates have no end token
             int argument = whole.lastIndexOf(bed);
             int end = ENDS.stream().mapToInt(each -> whole.indexOf(each, argument) + each.length())
                     .filter(place -> place > argument + bed.length()).min().orElse(-1);
@@ -130,7 +130,8 @@ class TemplateEpisodesTest {
 
     private static void play(ChatTemplate template, String name, SoftAssertions all) {
         List<ToolCall> calls = Collections.synchronizedList(new ArrayList<>());
-        List<int[]> replies = Stream.concat(BEDS.stream().map(bed -> call(template, bed)), Stream.of("Yes.</s>"))
+        String answer = "Well.</think>Yes.</s>"; // the prompt can have opened the reasoning
+        List<int[]> replies = Stream.concat(BEDS.stream().map(bed -> call(template, bed)), Stream.of(answer))
                 .map(TemplateEpisodesTest::pieces).toList();
         Task task = new Task(0, List.of(QUESTION), new int[]{1}, Map.of());
         Episode episode;
