@@ -111,7 +111,8 @@ final class ListedRun {
     /** A run that was stopped has an end in its manifest, too, but it has checkpoints instead of a model. */
     private boolean isFinished() {
         return about.has("ended")
-                && (model().isPresent() || new CheckpointFolder(folder.root(), _ -> {}).steps().isEmpty());
+                && (model().isPresent() || share() >= 1
+                        || new CheckpointFolder(folder.root(), _ -> {}).steps().isEmpty());
     }
 
     /** @param started state of the process if the board started it */

@@ -105,13 +105,15 @@ record ScoreRoutes(ServedModels models) {
             throw call.body.wrong(firstField, "one text, or " + second.size() + " texts as in " + secondField);
         }
         return IntStream.range(0, second.size()).mapToObj(i -> call.encode(i,
-                new Passage.Plain(first.get(first.size() == 1 ? 0 : i)), new Passage.Plain(second.get(i)))).toList();
+                new Passage.Dialogue(List.of(Message.user(first.get(first.size() == 1 ? 0 : i)))),
+                Passage.assistant(second.get(i)))).toList();
     }
 
     private Response score(Request request) throws IOException, InterruptedException {
         Fields body = request.json();
         if (body.has("completions")) {
-            return rewards(call(request, body, List.of("prompts", "completions", "messages", "facts", "label")));
+            return rewards(call(request, body, List.of("prompts", "completions", "answers", "messages", "facts",
+                    "label")));
         }
         Call call = call(request, body, Stream.of(FIRST, SECOND, List.of("label")).flatMap(List::stream).toList());
         ToDoubleFunction<double[]> number = call.number();
@@ -127,10 +129,10 @@ record ScoreRoutes(ServedModels models) {
         return score;
     }
 
-    /** Answers the reward {@code http}. A completion that the model cannot read gets null, and the run skips it. */
+    /** Answers the reward {@code http}. It scores the answers, which have no reasoning. An unreadable one gets null. */
     private Response rewards(Call call) throws InterruptedException {
         List<String> prompts = texts(call.body, "prompts");
-        List<String> completions = texts(call.body, "completions");
+        List<String> completions = texts(call.body, call.body.has("answers") ? "answers" : "completions");
         List<JsonNode> dialogues = call.body.items("messages");
         if (prompts.size() != completions.size() || !dialogues.isEmpty() && dialogues.size() != prompts.size()) {
             throw call.body.wrong("completions", "as many texts as prompts and messages have");
