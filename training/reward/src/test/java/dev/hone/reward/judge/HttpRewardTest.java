@@ -101,7 +101,7 @@ class HttpRewardTest {
                 .findFirst()
                 .orElseThrow();
         assertThat(first).hasToString("{\"prompts\":[\"p0\",\"p1\"],\"completions\":[\"c0\",\"c1\"],"
-                + "\"facts\":[{\"answer\":\"a0\"},{\"answer\":\"a1\"}],"
+                + "\"facts\":[{\"answer\":\"a0\"},{\"answer\":\"a1\"}],\"answers\":[\"c0\",\"c1\"],"
                 + "\"messages\":[[{\"role\":\"user\",\"content\":\"p0\"}],[{\"role\":\"user\",\"content\":\"p1\"}]]}");
         assertThat(tokens).containsOnly("Bearer secret-token");
     }
