@@ -1,0 +1,109 @@
+package dev.hone.train.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import module java.base;
+import dev.hone.model.HubConfig;
+import dev.hone.model.HubFolder;
+import dev.hone.model.hub.ModelFolder;
+import dev.hone.model.hub.NewModel;
+import dev.hone.model.layer.StoredTensors;
+import dev.hone.tensor.DType;
+import dev.hone.tensor.Scope;
+import dev.hone.tensor.collective.RankThreads;
+import dev.hone.tensor.safetensors.SafetensorsEntry;
+import dev.hone.tensor.safetensors.SafetensorsFile;
+import dev.hone.tensor.safetensors.SafetensorsWriter;
+import dev.hone.testkit.Golden;
+import dev.hone.train.loop.RecipeRuns;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Whole runs with mixed stacks, wrappers and quantised folders. */
+@Tag("slow")
+class MixedRunsTest {
+    private static final ModelFolder.Format FLOAT32 = ModelFolder.Format.of(DType.FLOAT32);
+
+    @TempDir
+    Path folder;
+
+    static List<Path> models() { return Golden.folders("mixed_models"); }
+
+    @ParameterizedTest
+    @MethodSource("models")
+    void resumedEqualsUnbrokenAndTwoRanksEqualOne(Path weights) throws Exception {
+        RecipeRuns runs = RecipeRuns.in(folder);
+        Path model = folder.resolve("base");
+        NewModel.resize(weights, HubConfig.read(RecipeRuns.POLICY).count("vocab_size"), model, FLOAT32);
+        HubFolder.copyCompanions(RecipeRuns.POLICY, model);
+        Path data = runs.data("dpo");
+        // the balance of experts is computed for each micro-batch, so it depends on the number of ranks
+        String[] settings = {"--max_steps", "2", "--learning_rate", "1e-3", "--router_aux_loss_coef", "0", "--dtype",
+                "fp64"};
+        runs.run("dpo", "whole", model, data, settings);
+
+        AtomicInteger steps = new AtomicInteger();
+        List<String> broken = runs.words("broken", model, data, settings);
+        assertThat(runs.run("dpo", () -> steps.incrementAndGet() == 1, broken).steps()).isEqualTo(1);
+        runs.run("dpo", () -> false, with(broken, "--resume", "true"));
+        assertThat(folder.resolve("broken/model/model.safetensors"))
+                .hasSameBinaryContentAs(folder.resolve("whole/model/model.safetensors"));
+        assertThat(names(folder.resolve("whole/model"))).isEqualTo(names(weights));
+
+        List<String> shared = with(runs.words("two", model, data, settings), "--sharding", "zero3");
+        RankThreads.run(2, ranks -> Recipes.job(RecipeRuns.settings("dpo", shared),
+                new TrainingJob.RunContext(shared, new PrintStream(runs.told(), true), () -> false, ranks)).run());
+        for (String metric : List.of("loss", "grad_norm")) {
+            assertThat(runs.history("two").curve(metric).ys()).as(metric).usingComparatorWithPrecision(1e-4)
+                    .containsExactly(runs.history("whole").curve(metric).ys());
+        }
+    }
+
+    @Test
+    void fullTrainingConvertsAQuantisedFolderAndAnAdapterDoesNot() {
+        RecipeRuns runs = RecipeRuns.in(folder);
+        Path model = quantised();
+        Path data = runs.data("dpo");
+        runs.run("dpo", "lora", model, data, "--max_steps", "1", "--train_mode", "lora");
+        assertThat(runs.told().toString(StandardCharsets.UTF_8)).doesNotContain("converts");
+        runs.run("dpo", "full", model, data, "--max_steps", "2", "--learning_rate", "1e-2");
+        assertThat(runs.told().toString(StandardCharsets.UTF_8)).contains("quantised (mxfp4): full training converts");
+        String experts = "model.layers.0.mlp.experts.down_proj";
+        try (StoredTensors trained = StoredTensors.ofModel(folder.resolve("full/model"));
+                StoredTensors dense = StoredTensors.ofModel(Golden.path("mixed_models", "gpt_oss"));
+                Scope scope = Scope.open()) {
+            assertThat(trained.read(experts).sub(dense.read(experts)).abs().max().item()).isBetween(1e-3, 0.05);
+        }
+    }
+
+    /** The MXFP4 fixture with as many rows in its tables as the tokenizer needs. */
+    private Path quantised() {
+        Path given = Golden.path("mixed_models", "gpt_oss").resolve("mxfp4");
+        Path model = folder.resolve("base");
+        int rows = HubConfig.read(RecipeRuns.POLICY).count("vocab_size");
+        NewModel.resize(given, rows, folder.resolve("grown"), FLOAT32);
+        HubFolder.copyCompanions(RecipeRuns.POLICY, model);
+        HubFolder.write(model.resolve("config.json"), HubConfig.read(given).json().put("vocab_size", rows));
+        try (SafetensorsFile codes = SafetensorsFile.ofModel(given);
+                SafetensorsFile grown = SafetensorsFile.ofModel(folder.resolve("grown"))) {
+            SafetensorsWriter.write(model.resolve("model.safetensors"), codes.names().stream().map(name -> {
+                SafetensorsFile from = grown.contains(name) ? grown : codes;
+                return SafetensorsEntry.of(name, from.info(name).dtype(), from.info(name).shape(), from.data(name));
+            }).toList());
+        }
+        return model;
+    }
+
+    private static List<String> with(List<String> words, String... more) {
+        return Stream.concat(words.stream(), Stream.of(more)).toList();
+    }
+
+    private static Set<String> names(Path model) {
+        try (SafetensorsFile file = SafetensorsFile.ofModel(model)) {
+            return Set.copyOf(file.names());
+        }
+    }
+}
