@@ -1,12 +1,14 @@
 package dev.hone.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import module java.base;
 import dev.hone.cli.main.Cli;
 import dev.hone.cli.main.HoneProcess;
 import dev.hone.tensor.WithReferenceKernels;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -15,6 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Runs that are killed at random moments, every third time while they save: each goes on to the bits of an unbroken
  * run, and nothing is left over. {@code -Dhone.kills=100} kills more often than the normal build does.
  */
+@Tag("slow")
 class RunKillTest {
     private static final int KILLS = Integer.getInteger("hone.kills", Kind.values().length);
     private static final int STEPS = 7;
@@ -104,9 +107,8 @@ class RunKillTest {
     private boolean killed(Kind kind, Path out, Predicate<String> moment, int millis) throws Exception {
         List<String> left = names(out); // by the kill before, until the run has cleared it
         try (HoneProcess hone = HoneProcess.start(List.of(), folder.resolve("log"), words(kind, out))) {
-            while (hone.isAlive() && names(out).stream().filter(name -> !left.contains(name)).noneMatch(moment)) {
-                Thread.sleep(1);
-            }
+            await().pollInterval(Duration.ofMillis(1)).atMost(Duration.ofMinutes(2)).until(() -> !hone.isAlive()
+                    || names(out).stream().filter(name -> !left.contains(name)).anyMatch(moment));
             Thread.sleep(millis);
             hone.kill();
             int code = hone.exitCode();

@@ -1,6 +1,7 @@
 package dev.hone.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import module java.base;
 import module java.net.http;
@@ -40,12 +41,10 @@ class ServeCommandTest {
                 .isEqualTo("model");
     }
 
-    private static String address(ByteArrayOutputStream told, Thread server) throws InterruptedException {
-        while (server.isAlive()) {
-            Matcher line = ADDRESS.matcher(told.toString(StandardCharsets.UTF_8));
-            if (line.find()) { return line.group(1); }
-            Thread.sleep(50);
-        }
-        throw new AssertionError(told.toString(StandardCharsets.UTF_8));
+    private static String address(ByteArrayOutputStream told, Thread server) {
+        Supplier<String> printed = () -> told.toString(StandardCharsets.UTF_8);
+        await().atMost(Duration.ofMinutes(2)).until(() -> !server.isAlive() || ADDRESS.matcher(printed.get()).find());
+        return ADDRESS.matcher(printed.get()).results().findFirst().orElseThrow(() -> new AssertionError(printed.get()))
+                .group(1);
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import module java.base;
 import dev.hone.tensor.WithReferenceKernels;
 import dev.hone.testkit.ChildJvm;
+import org.awaitility.Awaitility;
 
 /** {@code hone} as a process of its own, so that it can be signalled and limited as a user's is; killed when closed. */
 public final class HoneProcess implements AutoCloseable {
@@ -44,12 +45,10 @@ public final class HoneProcess implements AutoCloseable {
 
     /** Waits until something holds; fails when the process ends before. */
     public void await(BooleanSupplier condition) throws Exception {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(CEILING_SECONDS);
-        while (!condition.getAsBoolean()) {
-            assertThat(process.isAlive()).as("still running; it printed: %s", log()).isTrue();
-            assertThat(System.nanoTime()).as("waited in vain; it printed: %s", log()).isLessThan(end);
-            Thread.sleep(20);
-        }
+        Awaitility.await().pollInSameThread().pollInterval(Duration.ofMillis(20))
+                .atMost(Duration.ofSeconds(CEILING_SECONDS))
+                .until(() -> condition.getAsBoolean() || !process.isAlive());
+        assertThat(condition.getAsBoolean()).as("the process ended before; it printed: %s", log()).isTrue();
     }
 
     public void signal(String name) throws Exception {

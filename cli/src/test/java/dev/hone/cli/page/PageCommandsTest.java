@@ -1,6 +1,7 @@
 package dev.hone.cli.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import module java.base;
 import module java.net.http;
