@@ -14,11 +14,13 @@ import dev.hone.train.RunSummary;
 import dev.hone.train.SftJob;
 import dev.hone.train.TrainingJob;
 import dev.hone.train.TrainingSettings;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The programs beside this test were written for the first version. They compile unchanged, and their calls work. */
 @SuppressWarnings("deprecation")
+@Tag("slow")
 class OldProgramsTest {
     private static final String MODEL = Golden.path("runs", "init").toString();
     private static final String DATA = Clone.path("examples/capitals.jsonl").toString();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
 import dev.hone.cli.main.HoneProcess;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
  * wrong. {@code -Dhone.fuzz=10000} damages so many files, {@code -Dhone.fuzz.seed=7} others;
  * {@code -Dhone.fuzz.out=DIR} keeps the log and every file that found a defect.
  */
+@Tag("slow")
 class DamagedInputsTest {
     private static final long CASES = Long.getLong("hone.fuzz", 168);
     private static final long SEED = Long.getLong("hone.fuzz.seed", 1);

@@ -7,10 +7,12 @@ import dev.hone.cli.main.Cli;
 import dev.hone.testkit.Golden;
 import dev.hone.text.template.ChatTemplate;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What somebody meets who has a model and a few rows, and has read no page. */
+@Tag("slow")
 class FirstStepsTest {
     @TempDir
     Path folder;

@@ -8,6 +8,7 @@ import dev.hone.cli.main.Cli;
 import dev.hone.cli.main.HoneProcess;
 import dev.hone.tensor.WithReferenceKernels;
 import dev.hone.train.checkpoint.Checkpoint;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * does not have.
  */
 @ExtendWith(WithReferenceKernels.class)
+@Tag("slow")
 class SftOutputTest {
     @TempDir
     Path folder;

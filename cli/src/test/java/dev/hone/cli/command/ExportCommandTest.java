@@ -7,11 +7,13 @@ import dev.hone.cli.main.Cli;
 import dev.hone.testkit.Golden;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 class ExportCommandTest {
     private static final Path BASE = Golden.path("runs", "init");
 

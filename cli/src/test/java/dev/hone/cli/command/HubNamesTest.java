@@ -9,11 +9,13 @@ import dev.hone.testkit.HubServer;
 import dev.hone.testkit.HubServer.Access;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** Commands that are given names on a hub instead of folders and files. */
+@Tag("slow")
 class HubNamesTest {
     private static final String ROWS = "{\"prompt\": \"a\", \"completion\": \"b\"}\n".repeat(4);
 

@@ -7,9 +7,11 @@ import module java.base;
 import dev.hone.cli.main.Cli;
 import dev.hone.testkit.Golden;
 import dev.hone.train.report.RunHistory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class MergeCommandTest {
     private static final Path BASE = Golden.path("runs", "init");
     private static final Path ADAPTER = Golden.path("runs", "sft_lora_adamw", "final_adapter");

@@ -7,9 +7,11 @@ import dev.hone.cli.main.Cli;
 import dev.hone.model.HubConfig;
 import dev.hone.text.tokenizer.HubTokenizer;
 import dev.hone.text.tokenizer.Tokenizer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class NewCommandTest {
     @TempDir
     Path folder;

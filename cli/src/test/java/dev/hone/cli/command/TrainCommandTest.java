@@ -9,6 +9,7 @@ import dev.hone.model.head.RewardModel;
 import dev.hone.model.hub.ModelFolder;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commands on labelled data: a run ends with a model, and what cannot be trained on is told in words. */
+@Tag("slow")
 class TrainCommandTest {
     private static final String PAIR = "{\"prompt\": \"Say %d\", \"chosen\": \" It is.\", \"rejected\": \" No, %d.\"}";
     private static final String JUDGED = "{\"prompt\": \"Say %d\", \"completion\": \" It is %d.\", \"label\": %s}";

@@ -9,12 +9,14 @@ import dev.hone.cli.main.HoneProcess;
 import dev.hone.tensor.WithReferenceKernels;
 import dev.hone.train.report.RunHistory;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Ranks as processes: what they learn, and that none is left behind. */
 @ExtendWith(WithReferenceKernels.class)
+@Tag("slow")
 class LaunchCommandTest {
     @TempDir
     Path folder;

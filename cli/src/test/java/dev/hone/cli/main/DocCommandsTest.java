@@ -13,6 +13,7 @@ import dev.hone.testkit.HubServer;
 import dev.hone.text.template.ChatTemplate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * its flags exist. {@code -Dhone.page=memory} runs one page (a regular
  * expression).
  */
+@Tag("slow")
 class DocCommandsTest {
     /** Read and checked like every other, but not run. */
     private static final Map<String, String> NOT_RUN = Map.of("quickstart",

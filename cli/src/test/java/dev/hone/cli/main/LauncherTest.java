@@ -7,12 +7,14 @@ import module java.base;
 import dev.hone.cli.CuttingServer;
 import dev.hone.testkit.Clone;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The script in the root of the repository, with JDKs and a Maven that only print how they were called. */
+@Tag("slow")
 class LauncherTest {
     private static final List<String> TOOLS = List.of("sh", "sed", "head", "readlink", "dirname", "cat", "find", "grep",
             "tail", "tee", "mkdir", "rm", "env", "uname", "du", "awk", "sleep", "mv", "wc", "sha1sum", "curl");

@@ -8,6 +8,7 @@ import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.ForeignFile;
 import dev.hone.train.settings.Methods;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,6 +17,7 @@ import tools.jackson.core.type.TypeReference;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** Recipes that people bring from other tools have the settings that {@code recipes.yaml} names. */
+@Tag("slow")
 class PublicRecipesTest {
     private static final String PEFT = "PEFT";
 

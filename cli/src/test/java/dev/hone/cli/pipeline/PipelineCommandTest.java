@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Pipelines of toy size: every mistake is told before anything runs, what is done stays, what was interrupted goes on.
  */
+@Tag("slow")
 class PipelineCommandTest {
     @TempDir
     Path folder;

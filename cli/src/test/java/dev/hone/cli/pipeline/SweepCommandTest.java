@@ -6,10 +6,12 @@ import module java.base;
 import dev.hone.cli.Runs;
 import dev.hone.cli.main.Cli;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sweeps of toy size: bad trials end early, and the others come to what runs of their own would have come to. */
+@Tag("slow")
 class SweepCommandTest {
     @TempDir
     Path folder;

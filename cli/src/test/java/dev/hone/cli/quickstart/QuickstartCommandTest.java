@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import module java.base;
 import dev.hone.cli.main.Cli;
 import dev.hone.config.ConfigReader;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A quickstart of one step a stage: all of them are done and told; how well it learns is not to be seen at this size.
  */
+@Tag("slow")
 class QuickstartCommandTest {
     private static final List<String> POLICIES = List.of("sft", "grpo", "dpo", "rlhf");
 

@@ -12,9 +12,11 @@ import dev.hone.tensor.Engine;
 import dev.hone.tensor.collective.RankThreads;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two ranks that have half of each layer answer what one model answers. */
+@Tag("slow")
 class JointEngineTest {
     private static int threads;
 

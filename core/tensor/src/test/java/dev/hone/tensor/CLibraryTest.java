@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import module java.base;
 import dev.hone.testkit.ChildJvm;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class CLibraryTest {
     /** In a new process, because the C library would serve the blocks from memory that other tests have freed. */
     @Test

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
 import dev.hone.testkit.ChildJvm;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A program that used Hone ends, even if a thread that computed has ended before. */
+@Tag("slow")
 class ExitTest {
     private static final int STATUS = 7;
 

@@ -6,6 +6,7 @@ import module java.base;
 import dev.hone.eval.Evaluation;
 import dev.hone.testkit.Golden;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
@@ -15,6 +16,7 @@ import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
+@Tag("slow")
 class ModelGateTest {
     private static final String MODEL = "target/gate/model";
     private static final String QUESTIONS = "target/gate/questions.jsonl";

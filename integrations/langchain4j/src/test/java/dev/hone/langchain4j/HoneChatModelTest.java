@@ -22,9 +22,11 @@ import dev.langchain4j.service.AiServices;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class HoneChatModelTest {
     private static final ChatRequestParameters SHORT = ChatRequestParameters.builder().maxOutputTokens(200)
             .temperature(0.0).build();

@@ -21,6 +21,7 @@ import dev.langchain4j.service.AiServices;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.ai.chat.prompt.Prompt;
@@ -29,6 +30,7 @@ import org.springframework.ai.openai.OpenAiChatOptions;
 import org.springframework.ai.tool.function.FunctionToolCallback;
 
 /** LangChain4j and Spring AI work with {@code hone serve} by a base URL and a key alone. */
+@Tag("slow")
 class ServedClientsTest {
     private static final String KEY = "the-key-of-this-test";
 

@@ -11,12 +11,14 @@ import dev.hone.environment.ToolSpec;
 import dev.hone.reward.Score;
 import dev.hone.rollout.constraint.ToolCall;
 import dev.hone.text.Message;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Service classes with the tool annotations of LangChain4j and Spring AI are environments as they are. */
+@Tag("slow")
 class ToolAnnotationsTest {
     private static final JsonMapper JSON = JsonMapper.shared();
     private static final Map<String, Object> SALE = Map.of("goods", Map.of("article", "bolt", "pieces", 2), "note",

@@ -9,10 +9,12 @@ import dev.hone.eval.Evaluate;
 import dev.hone.eval.GateException;
 import dev.hone.testkit.Golden;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Trains a small model as a build does, and asks it as its test does. */
+@Tag("slow")
 class ModelBuildTest {
     @TempDir
     Path project;

@@ -17,10 +17,12 @@ import org.apache.spark.sql.SparkSession;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster on this machine: two executors, each a process with one core. */
+@Tag("slow")
 class SparkClusterTest {
     private static final String SHORT_LIVED = String.join(" ", ChildJvm.SHORT_LIVED);
     private static final String MODEL = Golden.path("runs", "init").toString();

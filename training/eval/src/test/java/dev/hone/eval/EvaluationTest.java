@@ -14,9 +14,11 @@ import dev.hone.train.run.RunSummary;
 import dev.hone.train.run.TrainingJob;
 import dev.hone.train.settings.Methods;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class EvaluationTest {
     @TempDir
     Path folder;

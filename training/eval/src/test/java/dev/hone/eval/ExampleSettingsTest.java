@@ -17,12 +17,14 @@ import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.Methods;
 import dev.hone.train.settings.ModelSettings;
 import dev.hone.train.settings.RewardSettings;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The configurations in {@code examples/rl4lms} are valid. */
+@Tag("slow")
 class ExampleSettingsTest {
     private static final Path FOLDER = Clone.path("examples/rl4lms");
 

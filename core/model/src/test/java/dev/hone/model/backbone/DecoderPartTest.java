@@ -18,12 +18,14 @@ import dev.hone.tensor.collective.Collective;
 import dev.hone.tensor.collective.RankThreads;
 import dev.hone.tensor.kernel.DecodeCache;
 import dev.hone.testkit.Golden;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Ranks that have a part of every layer each give what the whole model gives. */
+@Tag("slow")
 class DecoderPartTest {
     private static final List<int[]> PROMPTS = List.of(new int[]{5, 9, 2, 7, 7}, new int[]{3, 8}, new int[]{1, 6, 4});
     private static final int[] NEXT = {11, 4, 9};

@@ -10,8 +10,10 @@ import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import org.bytedeco.pytorch.TCPStore;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class NcclTest {
     private static Nccl.Report report(String gpu, String problem) { return new Nccl.Report(gpu, problem); }
 

@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import module java.base;
 import dev.hone.tensor.Engine;
 import org.bytedeco.pytorch.TCPStore;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restarts of all ranks, with the one store that torchrun's agent keeps for all of them. */
+@Tag("slow")
 class RendezvousTest {
     private static final Duration ARRIVAL = Duration.ofSeconds(60);
 

@@ -10,6 +10,7 @@ import dev.hone.text.DataException;
 import dev.hone.train.run.RunSummary;
 import dev.hone.train.run.SftJobTest;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * How a step is cut changes nothing, whatever the objective compares, and a run that goes on equals an unbroken one.
  */
+@Tag("slow")
 class RecipeLawsTest {
     @TempDir
     Path folder;

@@ -20,9 +20,11 @@ import dev.hone.testkit.Golden;
 import dev.hone.text.encode.Packed;
 import dev.hone.train.loop.RecipeRuns;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class ModelOpeningTest {
     private static final HeadOptions ONE = HeadOptions.reward(1);
 

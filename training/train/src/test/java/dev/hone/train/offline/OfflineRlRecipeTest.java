@@ -44,12 +44,14 @@ import dev.hone.train.loop.RecipeRuns;
 import dev.hone.train.loop.SequenceStep;
 import dev.hone.train.run.RunSummary;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Learning from given answers with rewards: the loss, its gradients, whole runs, and what the heads are good for. */
+@Tag("slow")
 class OfflineRlRecipeTest {
     private static final Ilql OBJECTIVE = new Ilql(0.7, 0.9, 0.1, 0.5, 0.8);
 

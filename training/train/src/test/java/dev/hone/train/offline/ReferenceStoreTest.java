@@ -6,12 +6,14 @@ import module java.base;
 import dev.hone.tensor.safetensors.SafetensorsFile;
 import dev.hone.train.loop.RecipeRuns;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A reference reads the rows of the steps that are taken, each once, whichever run asks first. */
+@Tag("slow")
 class ReferenceStoreTest {
     private static final String[] LONGER = {"--num_train_epochs", "2", "--learning_rate", "3e-3"};
 

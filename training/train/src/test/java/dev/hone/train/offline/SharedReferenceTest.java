@@ -22,6 +22,7 @@ import dev.hone.train.run.OnlineRuns;
 import dev.hone.train.run.SftJobTest;
 import dev.hone.train.settings.JobSettings;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * A reference beside a policy whose lower layers are frozen: it owns copies of what trains alone, and says what a
  * whole copy says.
  */
+@Tag("slow")
 class SharedReferenceTest {
     @TempDir
     Path folder;

@@ -29,6 +29,7 @@ import dev.hone.train.loop.TrainStep;
 import dev.hone.train.online.step.RolloutInputBuilder;
 import dev.hone.train.run.OnlineRuns;
 import dev.hone.train.run.SftJobTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** PPO within a mask: the gradient of what can be drawn, by hand; what was drawn is what is read; the mask moves. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("slow")
 class NlpoTest {
     private static final int[] PROMPT = {5, 7, 9};
     private static final int[] ARMS = {40, 77, 200};

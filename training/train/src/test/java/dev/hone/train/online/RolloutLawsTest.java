@@ -57,12 +57,14 @@ import dev.hone.train.online.experience.OptimalValues;
 import dev.hone.train.online.experience.RolloutReader;
 import dev.hone.train.online.step.RolloutInputBuilder;
 import dev.hone.train.settings.RolloutSettings;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How answers are laid out and cut changes nothing, and what is read of them is what a plain computation says. */
+@Tag("slow")
 class RolloutLawsTest {
     private static final int LIMIT = 9;
     private static final double COLD = 0.7;

@@ -19,6 +19,7 @@ import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.text.encode.Packed;
 import dev.hone.train.loop.RecipeRuns;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What recomputed layers keep, moved away until backward: the same bits, nothing of it resident, and no place lost. */
+@Tag("slow")
 class MappedMemoryTest {
     private static final int LAYERS = 4;
     private static final int WIDTH = 32;

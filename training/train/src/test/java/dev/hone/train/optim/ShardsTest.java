@@ -16,10 +16,12 @@ import dev.hone.tensor.collective.Collective;
 import dev.hone.tensor.collective.RankThreads;
 import dev.hone.testkit.Golden;
 import dev.hone.train.checkpoint.StateDict;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Tag("slow")
 class ShardsTest {
     private static final long[][] SHAPES = {{90, 64}, {64, 64}, {64}, {32, 64}, {64, 32}, {7}};
 

@@ -22,6 +22,7 @@ import dev.hone.text.encode.Packed;
 import dev.hone.train.checkpoint.CheckpointException;
 import dev.hone.train.loop.RecipeRuns;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Whole runs in which an adapter trains: every combination works or is refused, they go on bit for bit, and what
  * they leave opens.
  */
+@Tag("slow")
 class AdapterRunTest {
     private static final String TARGETS = "--lora_r 4 --lora_alpha 8 ";
 

@@ -14,6 +14,7 @@ import dev.hone.train.loop.RecipeRuns;
 import dev.hone.train.report.RunHistory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs that generate completions in the background. */
 @Timeout(300)
+@Tag("slow")
 class AsynchronousRunTest {
     /** Takes a different time for each batch, so that runs that depend on time would differ. */
     private static final RewardFunction SLOW = input -> {

@@ -8,11 +8,13 @@ import dev.hone.environment.EnvironmentFactory;
 import dev.hone.environment.EpisodePlayer;
 import dev.hone.tensor.collective.RankThreads;
 import dev.hone.train.loop.RecipeRuns;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Ranks play the episodes of a step together. The result does not depend on their number. */
+@Tag("slow")
 class EpisodeRanksTest {
     @TempDir
     Path folder;

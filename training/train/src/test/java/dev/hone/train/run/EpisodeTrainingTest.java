@@ -15,12 +15,14 @@ import dev.hone.rollout.constraint.ToolCall;
 import dev.hone.text.DataException;
 import dev.hone.train.loop.RecipeRuns;
 import dev.hone.train.report.RunHistory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Policies that learn from episodes of several turns. */
+@Tag("slow")
 class EpisodeTrainingTest {
     @TempDir
     Path folder;

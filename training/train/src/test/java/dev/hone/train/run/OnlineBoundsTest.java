@@ -10,10 +10,12 @@ import dev.hone.train.checkpoint.Checkpoint;
 import dev.hone.train.checkpoint.CheckpointStore;
 import dev.hone.train.loop.RunLoop;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What holds a policy back while it learns from rewards: costs, demonstrations, trust regions, limits. */
+@Tag("slow")
 class OnlineBoundsTest {
     /** Half of what earns also costs. */
     private static final NamedReward EVEN = BoundedRuns.share("even", id -> id % 2 == 0);

@@ -8,6 +8,7 @@ import dev.hone.objective.registry.Objectives;
 import dev.hone.train.report.RunHistory;
 import dev.hone.reward.Score;
 import dev.hone.testkit.Golden;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every method that learns from rewards raises a simple one, and tells what it does on the way. */
+@Tag("slow")
 class OnlineLearningTest {
     @TempDir
     Path folder;

@@ -18,6 +18,7 @@ import dev.hone.train.checkpoint.CheckpointFolder;
 import dev.hone.train.optim.NoUpdateException;
 import dev.hone.train.loop.RecipeRuns;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * lost.
  */
 @Timeout(120)
+@Tag("slow")
 class OnlineMistakesTest {
     @TempDir
     Path folder;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,6 +17,7 @@ import tools.jackson.databind.json.JsonMapper;
  * A run that learns from its own answers, stopped or killed in the middle of a generation, ends as the unbroken one.
  */
 @Timeout(180)
+@Tag("slow")
 class OnlineResumeTest {
     private static final JsonMapper JSON = new JsonMapper();
 

@@ -14,6 +14,7 @@ import dev.hone.train.loop.RecipeRuns;
 import dev.hone.train.report.RolloutPicks;
 import dev.hone.train.report.RunHistory;
 import dev.hone.train.settings.Methods;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ import tools.jackson.databind.JsonNode;
  * Methods that imitate or compare a policy's own answers: they learn, go on bit for bit, and say what they cannot use.
  */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("slow")
 class OwnAnswersTest {
     /** The share of tokens with an even id. */
     private static final RewardFunction EVEN = input -> Score

@@ -21,6 +21,7 @@ import dev.hone.train.checkpoint.CheckpointException;
 import dev.hone.train.checkpoint.CheckpointJson;
 import dev.hone.train.loop.RecipeRuns;
 import dev.hone.train.optim.Shards;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Ranks take parts of the same steps: what is learned does not depend on how many there are. */
+@Tag("slow")
 class RankLawsTest {
     /** In float64, where sums in another order differ far behind it. */
     private static final double MILLIONTH = 1e-6;

@@ -19,6 +19,7 @@ import dev.hone.testkit.Golden;
 import dev.hone.train.loop.RecipeRuns;
 import dev.hone.train.settings.Methods;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whole runs of every objective on labelled data: what they learn, tell and leave. */
+@Tag("slow")
 class RecipesTest {
     private static final List<String> ALWAYS = List.of("loss", "grad_norm", "learning_rate", "num_tokens", "epoch");
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("recorded")
 @EnabledIfSystemProperty(named = "hone.recorded", matches = ".+")
+@Tag("slow")
 class RecordedRunsTest {
     private static final Set<String> TEACHERS = Set.of("gkd", "gold", "minillm", "sdft", "opd");
     private static final Pattern TIMES = Pattern.compile("time|.*(second|runtime|time/|ranks/|_time|wait|sent_mb).*");

@@ -6,10 +6,12 @@ import module java.base;
 import dev.hone.train.checkpoint.CheckpointJson;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.Methods;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.node.ObjectNode;
 
+@Tag("slow")
 class RunIdentityTest {
     /** A run of a version that did not know the setting, or that called it by a name which is an alias now. */
     @ParameterizedTest

@@ -11,10 +11,12 @@ import dev.hone.train.loop.Evaluator;
 import dev.hone.train.loop.RecipeRuns;
 import dev.hone.train.report.RunListener;
 import dev.hone.train.report.RunManifest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Listeners and evaluators of programs, in whole runs. */
+@Tag("slow")
 class RunListenerTest {
     @TempDir
     Path folder;

@@ -8,11 +8,13 @@ import dev.hone.model.HubFolder;
 import dev.hone.testkit.Golden;
 import dev.hone.text.tokenizer.Vocabulary;
 import dev.hone.train.loop.RecipeRuns;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.node.ObjectNode;
 
 /** A base model that ends texts with {@code <|endoftext|>} is taught chatml, whose replies end with {@code <|im_end|>}. */
+@Tag("slow")
 class SavedModelTest {
     @TempDir
     Path folder;

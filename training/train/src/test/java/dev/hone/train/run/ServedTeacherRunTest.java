@@ -13,12 +13,14 @@ import dev.hone.train.distillation.TeacherServerStub;
 import dev.hone.train.loop.RecipeRuns;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Whole runs of a student whose teacher is behind an OpenAI-compatible endpoint. */
+@Tag("slow")
 class ServedTeacherRunTest {
     private static final Path TEACHER = Golden.path("distill", "runs").resolve("teacher");
 

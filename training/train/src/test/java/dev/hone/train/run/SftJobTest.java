@@ -21,6 +21,7 @@ import dev.hone.train.report.RunHistory;
 import dev.hone.train.settings.Methods;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Whole runs of a tiny model: what they learn, what they leave, how they end, and that a resumed one equals an
  * unbroken one.
  */
+@Tag("slow")
 public class SftJobTest {
     private static final Path MODEL = Golden.path("runs", "init");
     private final ByteArrayOutputStream told = new ByteArrayOutputStream();

@@ -8,6 +8,7 @@ import dev.hone.tensor.safetensors.SafetensorsFile;
 import dev.hone.testkit.Clone;
 import dev.hone.train.loop.RunLoop;
 import dev.hone.train.settings.Methods;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -19,6 +20,7 @@ import tools.jackson.databind.json.JsonMapper;
  * resource {@code stored} is {@code COMMIT/METHOD}; those called {@code METHOD-generation} were stopped in the middle of a
  * generation. Most runs on rewards have a constant reward; in {@code grpo-learning} the weights change.
  */
+@Tag("slow")
 class StoredRunsTest {
     private static final JsonMapper JSON = new JsonMapper();
     private static final Path STORED = Clone.path("training/train/src/test/resources/stored");

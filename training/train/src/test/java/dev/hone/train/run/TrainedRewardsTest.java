@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import module java.base;
 import dev.hone.config.ConfigException;
 import dev.hone.train.loop.RecipeRuns;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A policy learns from what Hone trained before, whatever its numbers mean: nobody has to say which they are. */
+@Tag("slow")
 class TrainedRewardsTest {
     @TempDir
     Path folder;

@@ -21,6 +21,7 @@ import dev.hone.tensor.safetensors.SafetensorsFile;
 import dev.hone.train.loop.RecipeRuns;
 import dev.hone.train.online.step.LogProbCheck;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Whole runs in which tokens before every sequence are learned: they learn, go on bit for bit, and what they leave
  * opens.
  */
+@Tag("slow")
 class VirtualRunTest {
     private static final String PROMPT = "--train_mode prompt_tuning --num_virtual_tokens 4 --prompt_tuning_init sample_vocab ";
     private static final String PREFIX = "--train_mode prefix_tuning --num_virtual_tokens 3 ";

@@ -24,9 +24,11 @@ import dev.hone.train.data.Microbatches;
 import dev.hone.train.loop.RecipeRuns;
 import dev.hone.train.loop.TrainStep;
 import dev.hone.train.online.experience.RolloutReader;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The mask policy is the policy right after it was renewed, an earlier one before, and what a checkpoint puts back. */
+@Tag("slow")
 class MaskPolicyTest {
     private static final TopMask SETTINGS = new TopMask(0.7, 3, 2);
     private static final TokenSet ENDS = TokenSet.of(505);

@@ -21,9 +21,11 @@ import dev.hone.train.loop.RecipeRuns;
 import dev.hone.train.loop.SequenceStep;
 import dev.hone.train.loop.TrainStep;
 import dev.hone.train.online.experience.RolloutReader;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A sampler, or a reference, that sees another distribution than the trainer is told before anything is learned. */
+@Tag("slow")
 class LogProbCheckTest {
     private static final int[] ANSWER = {8, 9, 10};
 
