@@ -22,10 +22,12 @@ nav:
       - Install: install.md
       - Java: java.md
       - Common questions: questions.md
+      - Recipes: recipes.md
       - Choose a method: choosing.md
       - Data: data.md
       - Data files: data-files.md
       - Chat templates: chat-templates.md
+      - Reasoning and tool calls: replies.md
   - Train:
       - A run: training.md
       - Preferences and reward models: preferences.md

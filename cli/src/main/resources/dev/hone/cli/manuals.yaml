@@ -232,7 +232,8 @@ compare:
   usage: '--runs DIR,DIR,… [--page FILE]'
   purpose: |
     Reads the results of hone evaluate for the same questions and prints a table with 95 % intervals. The rating is
-    that of Bradley and Terry: on each question, the answer with the higher reward wins.
+    that of Bradley and Terry: on each question, the answer with the higher reward wins. An evaluation with
+    --before counts as two models.
   examples:
     - hone compare --runs runs/eval-base,runs/eval-sft,runs/eval-dpo --page comparison.html
 
@@ -240,9 +241,9 @@ benchmark:
   summary: run MMLU, ARC, HellaSwag, GSM8K, IFEval and other public benchmarks
   usage: '--model DIR [--before DIR] --data FILES [--shots N --shot_data FILES] [--key value …]'
   purpose: |
-    Reads the files of a benchmark as they are published; it is recognised by its columns. Prompts and scores are those
-    of lm-evaluation-harness. Each score has a 95 % interval, and before compares another model on the same
-    questions. No data comes with hone. See docs/evaluation.md.
+    Reads the files of a benchmark as they are published; it is recognised by its columns. Prompts and scores follow
+    lm-evaluation-harness; docs/evaluation.md lists the differences. Each score has a 95 % interval, and before
+    compares another model on the same questions. No data comes with hone.
   examples:
     - hone benchmark --model models/chat --data mmlu/test --shots 5 --shot_data mmlu/dev
     - hone benchmark --model runs/sft/model --before models/base --data gsm8k/test.jsonl --shots 5 --shot_data gsm8k/train.jsonl
