@@ -16,7 +16,8 @@ class EarlierExamplesTest {
     void compileAndRun(@TempDir Path folder) throws Exception {
         List<String> words = new ArrayList<>(List.of("-proc:none", "-nowarn", "-d", folder.toString(), "-cp",
                 System.getProperty("java.class.path")));
-        for (String name : List.of("Compiler", "Dpo", "FirstChat", "GrpoRule", "PpoLoop", "RewardModel", "Sft", "ToolUse",
+        for (String name : List.of("Compiler", "Dpo", "FirstChat", "GrpoRule", "PpoLoop", "RewardModel", "Sft",
+                "ToolUse",
                 "Train")) {
             Path source = folder.resolve(name + ".java");
             Process git = new ProcessBuilder("git", "show", COMMIT + ":examples/" + name + ".java")

@@ -67,7 +67,9 @@ class ExamplesTest {
         assertThat(printed("RewardModel")).contains("accuracy 1.00");
         List<Double> scores = numbers("RewardModel", "(?m)^(\\S+) for ");
         assertThat(scores).hasSize(6);
-        for (int pair = 0; pair < 6; pair += 2) { assertThat(scores.get(pair)).isGreaterThan(scores.get(pair + 1) + 1); }
+        for (int pair = 0; pair < 6; pair += 2) {
+            assertThat(scores.get(pair)).isGreaterThan(scores.get(pair + 1) + 1);
+        }
     }
 
     @Test

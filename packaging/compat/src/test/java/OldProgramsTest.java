@@ -50,7 +50,8 @@ class OldProgramsTest {
                 out.toString(), "chat_template", "chatml", "max_steps", 1, "max_completion_length", 4, "samples", 0)),
                 TrainingJob.Surroundings.program(),
                 List.of(dev.hone.reward.NamedReward.of("odd",
-                        input -> dev.hone.reward.Score.of(input.sample() % 2)))).run();
+                        input -> dev.hone.reward.Score.of(input.sample() % 2))))
+                .run();
         assertThat(summary.metrics()).containsEntry("reward", 0.5);
     }
 

@@ -29,7 +29,8 @@ class RunKillTest {
     private enum Kind {
         SFT("sft"),
         DPO("dpo", "--learning_rate", "1e-3"),
-        GRPO("grpo", "--num_generations", "4", "--reward", "length(target=200,unit=characters)", "--max_completion_length", "6"),
+        GRPO("grpo", "--num_generations", "4", "--reward", "length(target=200,unit=characters)",
+                "--max_completion_length", "6"),
         PPO("ppo", "--reward", "length(target=200,unit=characters)", "--max_completion_length", "6"),
         LORA("sft", "--train_mode", "lora");
 

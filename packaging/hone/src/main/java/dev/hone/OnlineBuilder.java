@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
  * @param <T> your type of the prompts; for prompts from a file or a query, a map of their other columns
  */
 public abstract class OnlineBuilder<B extends OnlineBuilder<B, T>, T> extends TrainingBuilder<B>
-        implements MethodOptions.Rollout<B>, MethodOptions.Reward<B>, MethodOptions.Environment<B> {
+        implements
+            MethodOptions.Rollout<B>,
+            MethodOptions.Reward<B>,
+            MethodOptions.Environment<B> {
     private final List<Inputs.Bound<NamedReward>> rewards = new ArrayList<>();
     private final List<Inputs.Bound<NamedReward>> costs = new ArrayList<>();
     private Inputs.@Nullable Bound<EnvironmentFactory> environments;

@@ -124,7 +124,8 @@ final class RowSource<T> {
             try {
                 if (other.matches(pattern) && !other.equals(name)) { Files.delete(current.resolveSibling(other)); }
             } catch (IOException failure) {
-                Log.message("warning: " + current.resolveSibling(other) + " is unused but cannot be deleted: " + failure);
+                Log.message(
+                        "warning: " + current.resolveSibling(other) + " is unused but cannot be deleted: " + failure);
             }
         }
     }

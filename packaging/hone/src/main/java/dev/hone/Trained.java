@@ -102,5 +102,6 @@ public final class Trained {
     /** The change of the key metrics, in one sentence. */
     public String summary() { return summary.changed(); }
 
-    @Override public String toString() { return end() + " after " + steps() + " steps in " + folder + ": " + summary(); }
+    @Override
+    public String toString() { return end() + " after " + steps() + " steps in " + folder + ": " + summary(); }
 }

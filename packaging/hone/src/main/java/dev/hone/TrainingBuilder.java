@@ -22,8 +22,13 @@ import dev.hone.train.settings.TrainMode;
  * @param <B> type of the builder
  */
 public abstract class TrainingBuilder<B extends TrainingBuilder<B>>
-        implements CommonOptions.Model<B>, CommonOptions.Data<B>, CommonOptions.Training<B>, CommonOptions.Learning<B>,
-        CommonOptions.Adapter<B>, CommonOptions.Run<B> {
+        implements
+            CommonOptions.Model<B>,
+            CommonOptions.Data<B>,
+            CommonOptions.Training<B>,
+            CommonOptions.Learning<B>,
+            CommonOptions.Adapter<B>,
+            CommonOptions.Run<B> {
     final Inputs inputs = new Inputs();
     private final Objectives.Entry method;
     private final List<RunListener> listeners = new ArrayList<>();

@@ -57,7 +57,7 @@ final class Values {
     private static @Nullable Object json(String name, @Nullable Object value, int depth) {
         if (depth > DEEPEST) { throw new IllegalArgumentException(name + " has more than " + DEEPEST + " levels"); }
         return switch (present(name, value)) {
-            case String _, Boolean _, Number _ -> value;
+            case String _,Boolean _,Number _ -> value;
             case Optional<?> optional -> optional.isEmpty() ? null : json(name, optional.get(), depth);
             case Message message -> {
                 present("the content of a message in " + name, message.content());

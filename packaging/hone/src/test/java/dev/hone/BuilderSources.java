@@ -58,7 +58,8 @@ final class BuilderSources {
         records.addAll(Evaluate.SETTINGS);
         Map<String, StringBuilder> files = new TreeMap<>();
         FILES.forEach((name, doc) -> files.put(name, new StringBuilder(HEAD.formatted(doc, name))));
-        records.stream().filter(BuilderSources::hasSettings).forEach(type -> files.get(file(type)).append(options(type)));
+        records.stream().filter(BuilderSources::hasSettings)
+                .forEach(type -> files.get(file(type)).append(options(type)));
         files.get("EvaluationOptions").append("\n" + doc("    ", "All settings of an evaluation.")
                 + wrap("    ", "public interface All<B> extends " + interfaces(Evaluate.SETTINGS, "B") + " {}"));
         StringBuilder builders = new StringBuilder(
@@ -132,12 +133,14 @@ final class BuilderSources {
         String base = online ? "OnlineBuilder" : "OfflineBuilder";
         List<Class<? extends Record>> own = Methods.settings(entry);
         String implemented = interfaces(own.stream().filter(type -> !ONLINE.contains(type)).toList(), self);
-        StringBuilder text = new StringBuilder("\n" + doc("    ", "The settings of {@code hone " + entry.name() + "}."));
+        StringBuilder text = new StringBuilder(
+                "\n" + doc("    ", "The settings of {@code hone " + entry.name() + "}."));
         text.append(wrap("    ", "public static final class " + self + " extends " + base + "<" + self
                 + ", " + (online ? "T" : rows(entry)) + "> implements " + implemented + " {"));
         text.append(MEMBER + name + "() { super(\"" + entry.name() + "\"); }\n");
         for (String source : online ? List.of("Collection", "Stream") : List.<String>of()) {
-            text.append(doc(MEMBER, "Trains on a prompt for each object. Rewards that you add afterwards get the object."))
+            text.append(
+                    doc(MEMBER, "Trains on a prompt for each object. Rewards that you add afterwards get the object."))
                     .append(method(MEMBER, "public <U> " + name + "<U> prompts(" + source
                             + "<? extends U> rows, Function<? super U, String> prompt)",
                             "return prompts(RowSource.<U>of(rows), prompt);"));
@@ -229,7 +232,8 @@ final class BuilderSources {
 
     private static String doc(String indent, String text) {
         if (indent.length() + text.length() + 7 <= WIDTH) { return indent + "/** " + text + " */\n"; }
-        return indent + "/** " + String.join("\n" + indent + "    ", lines(text, WIDTH - indent.length() - 7)) + " */\n";
+        return indent + "/** " + String.join("\n" + indent + "    ", lines(text, WIDTH - indent.length() - 7))
+                + " */\n";
     }
 
     private static String wrap(String indent, String code) {
@@ -237,7 +241,8 @@ final class BuilderSources {
     }
 
     private static List<String> lines(String text, int width) {
-        return text.replaceAll("\\s+", " ").replaceAll("(.{1," + width + "})(?<!@code|@link)( |$)", "$1\n").lines().toList();
+        return text.replaceAll("\\s+", " ").replaceAll("(.{1," + width + "})(?<!@code|@link)( |$)", "$1\n").lines()
+                .toList();
     }
 
     private static String escape(String text) {

@@ -62,7 +62,8 @@ class BuildersTest {
 
     @Test
     void shortFormsAndKeys() {
-        assertThat(Hone.grpo("m").data("d").with("out", Path.of("o")).qlora(lora -> lora.rank(4).useDora(true)).epochs(2)
+        assertThat(Hone.grpo("m").data("d").with("out", Path.of("o")).qlora(lora -> lora.rank(4).useDora(true))
+                .epochs(2)
                 .batchSize(16).optim(OptimizerKind.MUON).reward("exact_match").reward("numeric_match:2").settings())
                 .containsAllEntriesOf(Map.of("out", "o", "train_mode", "qlora", "lora_r", 4, "use_dora", true,
                         "num_train_epochs", 2.0, "per_device_train_batch_size", 16, "optim", "muon", "reward",
@@ -93,7 +94,8 @@ class BuildersTest {
                 "Hone.grpo(\"m\").prompts(List.of(1), row -> \"a\").reward((row, reply) -> row.length());",
                 "} }");
         StringWriter errors = new StringWriter();
-        ToolProvider.findFirst("javac").orElseThrow().run(new PrintWriter(errors), new PrintWriter(errors), "-proc:none",
+        ToolProvider.findFirst("javac").orElseThrow().run(new PrintWriter(errors), new PrintWriter(errors),
+                "-proc:none",
                 "-d", folder.toString(), "-cp", System.getProperty("java.class.path"),
                 Files.write(folder.resolve("Mistakes.java"), lines).toString());
         assertThat(Pattern.compile("java:(\\d+): ").matcher(errors.toString()).results()
@@ -102,7 +104,8 @@ class BuildersTest {
     }
 
     private static TrainingBuilder<?> builder(Objectives.Entry entry) throws ReflectiveOperationException {
-        return ((TrainingBuilder<?>) Hone.class.getMethod(BuilderSources.factory(entry), String.class).invoke(null, "m"))
+        return ((TrainingBuilder<?>) Hone.class.getMethod(BuilderSources.factory(entry), String.class).invoke(null,
+                "m"))
                 .data("d").out(Path.of("o"));
     }
 

@@ -37,20 +37,23 @@ class ProgramDataTest {
                 .map(order -> "{\"prompt\": \"%s\", \"completion\": \"%s\"}".formatted(order.question(), order.item()))
                 .toList());
         Path expected = weights(sft("file").data(file).run());
-        assertThat(weights(sft("stream").data(Tiny.demonstrations(12).parallel()).run())).hasSameBinaryContentAs(expected);
+        assertThat(weights(sft("stream").data(Tiny.demonstrations(12).parallel()).run()))
+                .hasSameBinaryContentAs(expected);
         assertThat(weights(sft("records").records(Tiny.orders(12).stream()
                 .map(order -> new Ticket(order.question(), Optional.empty(), order.item()))).run()))
                 .hasSameBinaryContentAs(expected);
         try (Connection database = database()) {
             assertThat(weights(sft("query").data(Query.of(database, "select 'Where is order ' || id || '?' as QUESTION,"
-                    + " item as ANSWER from orders where id < ? order by id", 12)).run())).hasSameBinaryContentAs(expected);
+                    + " item as ANSWER from orders where id < ? order by id", 12)).run()))
+                    .hasSameBinaryContentAs(expected);
         }
     }
 
     @Test
     void eachTypeOfRowTrainsItsMethods() {
         List<Order> orders = Tiny.orders(8);
-        List<Preference> pairs = orders.stream().map(order -> Preference.of(order.question(), order.item(), "no")).toList();
+        List<Preference> pairs = orders.stream().map(order -> Preference.of(order.question(), order.item(), "no"))
+                .toList();
         assertThat(steps(1, Hone.dpo(MODEL), folder.resolve("dpo")).data(pairs).evalData(pairs.stream().limit(2)).run()
                 .metrics()).containsKeys("rewards/margins", "eval_loss");
         assertThat(steps(1, Hone.reward(MODEL), folder.resolve("reward")).data(pairs).run().metrics())
@@ -59,7 +62,8 @@ class ProgramDataTest {
                 .map(order -> LabelledAnswer.of(order.question(), order.item(), order.id() % 2 == 0))).run().metrics())
                 .containsKeys("rewards/chosen", "rewards/rejected");
         assertThat(steps(1, Hone.rewardRanked(MODEL), folder.resolve("ranked")).data(orders.stream()
-                .map(order -> Ranking.of(order.question(), order.item(), "soon", "no"))).run().metric("loss")).isPositive();
+                .map(order -> Ranking.of(order.question(), order.item(), "soon", "no"))).run().metric("loss"))
+                .isPositive();
         List<ScoredAnswer> scored = orders.stream()
                 .map(order -> ScoredAnswer.of(order.question(), order.item(), order.id())).toList();
         assertThat(steps(1, Hone.rewardRegression(MODEL), folder.resolve("scores")).data(scored).run()
@@ -136,7 +140,8 @@ class ProgramDataTest {
 
     @Test
     void evaluatesAgainstAnotherModel() {
-        List<Demonstration> rows = Tiny.orders(8).stream().map(order -> Demonstration.of(order.question(), "no")).toList();
+        List<Demonstration> rows = Tiny.orders(8).stream().map(order -> Demonstration.of(order.question(), "no"))
+                .toList();
         Trained trained = sft("run").data(rows).maxSteps(60).run();
         Evaluation.Result result = Hone.evaluate(trained).against(MODEL).questions(rows).chatTemplate("chatml")
                 .maxCompletionLength(4).run();
@@ -165,14 +170,17 @@ class ProgramDataTest {
         assertRefused(sft("bad").data(Stream.of("a", null).map(answer -> Demonstration.of("q", answer))),
                 "data, row 2", "completion is null");
         assertRefused(sft("bad").data(Arrays.asList(Demonstration.of("a", "b"), null)), "row 2", "the row is null");
-        assertRefused(sft("bad").records(List.of(new Ticket(null, Optional.empty(), "a"))), "row 1", "user_input is null");
+        assertRefused(sft("bad").records(List.of(new Ticket(null, Optional.empty(), "a"))), "row 1",
+                "user_input is null");
         assertRefused(sft("bad").data(List.of()), "data has no rows");
         assertRefused(steps(1, Hone.grpo(MODEL), folder).prompts(Tiny.orders(3), Order::question)
                 .column("answer", order -> order.id() == 2 ? null : "a"), "row 3", "answer is null");
         try (Connection database = database()) {
             assertRefused(sft("bad").data(Query.of(database, "select nonsense")), "select nonsense");
-            assertRefused(sft("bad").data(Query.of(database, "select 'a' as prompt, nullif(item, 'item 3') as completion"
-                    + " from orders order by id")), "line 4", "completion", "null");
+            assertRefused(
+                    sft("bad").data(Query.of(database, "select 'a' as prompt, nullif(item, 'item 3') as completion"
+                            + " from orders order by id")),
+                    "line 4", "completion", "null");
         }
     }
 
@@ -181,7 +189,8 @@ class ProgramDataTest {
         Builders.Grpo<Order> grpo = steps(1, Hone.grpo(MODEL), folder).prompts(Tiny.orders(3), Order::question)
                 .reward((order, reply) -> order.id());
         assertThatIllegalStateException().isThrownBy(() -> grpo.prompts(List.of("a"), text -> text));
-        assertThatIllegalStateException().isThrownBy(grpo.evalData("held.jsonl")::run).withMessageContaining("evalPrompts");
+        assertThatIllegalStateException().isThrownBy(grpo.evalData("held.jsonl")::run)
+                .withMessageContaining("evalPrompts");
     }
 
     private static void assertRefused(TrainingBuilder<?> builder, String... words) {

@@ -80,11 +80,14 @@ class TrainingTest {
         static void main() throws IOException, InterruptedException {
             LOGGER.setUseParentHandlers(false);
             LOGGER.addHandler(new Handler() {
-                @Override public void publish(LogRecord line) { IO.println(line.getLevel() + " " + line.getMessage()); }
+                @Override
+                public void publish(LogRecord line) { IO.println(line.getLevel() + " " + line.getMessage()); }
 
-                @Override public void flush() {}
+                @Override
+                public void flush() {}
 
-                @Override public void close() {}
+                @Override
+                public void close() {}
             });
             Set<Thread> before = Thread.getAllStackTraces().keySet();
             Path out = Files.createTempDirectory("host");
@@ -93,7 +96,9 @@ class TrainingTest {
                     .maxCompletionLength(4).environment(ProgramDataTest.Desk::new)
                     .reward((order, reply) -> reply.raw().hashCode() % 100).run();
             Hone.evaluate(grpo).questions(Tiny.demonstrations(2).toList()).maxCompletionLength(4).run();
-            try (LocalModel model = Hone.open(grpo)) { model.answer("Hi"); }
+            try (LocalModel model = Hone.open(grpo)) {
+                model.answer("Hi");
+            }
             List<Thread> added = Thread.getAllStackTraces().keySet().stream().filter(thread -> !before.contains(thread)
                     && thread.getThreadGroup() == Thread.currentThread().getThreadGroup()).toList();
             for (Thread thread : added) { thread.join(Duration.ofSeconds(10)); } // it may be about to end

@@ -6,7 +6,8 @@ import java.lang.management.ManagementFactory;
 /** Starts Java programs in processes with the class path and JVM options of this one. */
 public final class JavaProcess {
     /** The launcher's options that keep a server small. They would slow a training down. */
-    private static final List<String> SERVER_OPTIONS = List.of("-XX:InitialRAMPercentage", "-XX:TrimNativeHeapInterval");
+    private static final List<String> SERVER_OPTIONS = List.of("-XX:InitialRAMPercentage",
+            "-XX:TrimNativeHeapInterval");
     /** The exit codes after SIGHUP, SIGINT and SIGTERM. */
     private static final Set<Integer> SIGNALLED = Set.of(129, 130, 143);
 

@@ -23,7 +23,8 @@ public final class TestTimes implements BeforeAllCallback, AfterAllCallback, Aft
     private final Map<String, Instant> starts = new ConcurrentHashMap<>();
     private final Map<String, Thread> watchdogs = new ConcurrentHashMap<>();
 
-    @Override public void beforeAll(ExtensionContext context) { starts.put(context.getUniqueId(), Instant.now()); }
+    @Override
+    public void beforeAll(ExtensionContext context) { starts.put(context.getUniqueId(), Instant.now()); }
 
     @Override public void afterEach(ExtensionContext context) { ended(context); }
 

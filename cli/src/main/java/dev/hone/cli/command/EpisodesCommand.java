@@ -205,7 +205,8 @@ public final class EpisodesCommand extends Command {
     /** Whether a conversation can have calls apart from its text. */
     private static boolean writesCalls(ChatTemplate template) {
         String name = "probe_7f3a";
-        Message call = Message.assistant("").withToolCalls(List.of(new Message.Call(Message.Call.id(0), name, Map.of())));
+        Message call = Message.assistant("")
+                .withToolCalls(List.of(new Message.Call(Message.Call.id(0), name, Map.of())));
         try {
             return template.render(List.of(Message.user("Question"), call), ChatTemplate.Options.WHOLE).text()
                     .contains(name);

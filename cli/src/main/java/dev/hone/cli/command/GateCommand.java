@@ -78,8 +78,9 @@ public final class GateCommand extends StageCommand {
     @Override public void requireData(Config config) { pairs(config.get(Settings.class)); }
 
     private static ScoreSettings scoring(Settings gate) {
-        return ConfigReader.record(ScoreSettings.class, Map.of("data", gate.data(), "chat_template", gate.chatTemplate(),
-                "chat_template_kwargs", gate.chatTemplateKwargs()))
+        return ConfigReader
+                .record(ScoreSettings.class, Map.of("data", gate.data(), "chat_template", gate.chatTemplate(),
+                        "chat_template_kwargs", gate.chatTemplateKwargs()))
                 .of(new ModelSettings(gate.rewardModel(), gate.dtype(), gate.device(), 0));
     }
 

@@ -105,7 +105,9 @@ public final class LabelCommand extends Command {
 
     /** A plain text is a task itself. */
     private static String task(Sample sample) {
-        return (sample.prompt().isBlank() && !sample.answers().isEmpty() ? sample.answers().getFirst() : sample.prompt())
+        return (sample.prompt().isBlank() && !sample.answers().isEmpty()
+                ? sample.answers().getFirst()
+                : sample.prompt())
                 .text();
     }
 

@@ -89,7 +89,8 @@ record ScoreSettings(
         return dialogueFormat != DialogueFormat.AUTO || template
                 ? this
                 : new ScoreSettings(data, out, score, datasetTextField, messagesField, promptField, completionField,
-                        DialogueFormat.NONE, skipBadRows, chatTemplate, chatTemplateKwargs, maxLength, microbatchTokens);
+                        DialogueFormat.NONE, skipBadRows, chatTemplate, chatTemplateKwargs, maxLength,
+                        microbatchTokens);
     }
 
     /** A reward model reads complete rows, so the choice of tokens does not apply. */

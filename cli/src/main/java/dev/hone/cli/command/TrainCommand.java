@@ -34,7 +34,9 @@ public final class TrainCommand extends StageCommand {
     }
 
     @Override public Manual manual() {
-        if (!Objectives.commands().contains(entry)) { return Manual.of("plug-in", name(), Optional.of(entry.summary())); }
+        if (!Objectives.commands().contains(entry)) {
+            return Manual.of("plug-in", name(), Optional.of(entry.summary()));
+        }
         return switch (entry.kind()) {
             case DEMONSTRATIONS, DISTILLATION -> super.manual();
             case PAIRS, LABELS, OFFLINE_RL, REWARD_MODEL -> Manual.of("labelled", name(), Optional.of(entry.summary()));

@@ -28,7 +28,8 @@ final class PluginCommands {
             } catch (IllegalArgumentException invalid) {
                 throw Plugins.refuse(plugin, "has invalid settings: " + invalid.getMessage() + ".");
             } catch (LinkageError missing) {
-                throw Plugins.refuse(plugin, "cannot be loaded: " + missing + ". Add the missing jar to HONE_CLASSPATH.");
+                throw Plugins.refuse(plugin,
+                        "cannot be loaded: " + missing + ". Add the missing jar to HONE_CLASSPATH.");
             }
         }
         return new Commands(all);

@@ -106,9 +106,11 @@ public final class RecipeCommand extends Command {
                 ? "Use --size laptop, or edit the file."
                 : "Use a smaller --model or --max_length.";
         int devices = plan.stages().stream().mapToInt(plan::devices).max().orElse(1);
-        new Checks().require(devices == 1 || devices <= Engine.cudaDevices(), "size", name + " for " + devices + " GPUs",
-                "a recipe for this machine, which has " + Engine.cudaDevices(),
-                "Give their number with --devices. " + smaller).done();
+        new Checks()
+                .require(devices == 1 || devices <= Engine.cudaDevices(), "size", name + " for " + devices + " GPUs",
+                        "a recipe for this machine, which has " + Engine.cudaDevices(),
+                        "Give their number with --devices. " + smaller)
+                .done();
         Device device = Device.best();
         double room = Machine.memory(device);
         // All types of GPUs need the same memory.

@@ -35,7 +35,8 @@ final class StageLaunch {
                 .flatMap(List::stream).toList();
         int code = launch.run(new Command.Call(launch.reader().parse(own), words, commands), terminal);
         if (code != 0 && code <= SIGNALLED) {
-            throw new FailedException("the stage " + stage.name() + " has ended with exit code " + code + " (see above)");
+            throw new FailedException(
+                    "the stage " + stage.name() + " has ended with exit code " + code + " (see above)");
         }
         if (code != 0 || !Files.isDirectory(stage.model())) { return new Outcome(false, Map.of()); }
         RunHistory history = RunHistory.read(new RunFolder(stage.folder()).metrics());

@@ -57,7 +57,8 @@ class ServedScoresTest {
         Path data = Files.write(folder.resolve("rows.jsonl"), ANSWERS.stream().map(row).map(Json::text).toList());
         Cli score = Cli.run("score", "--reward", reward(), "--data", data.toString(), "--dtype", "fp32");
         assertThat(score.code()).as(score.err()).isZero();
-        return score.out().lines().mapToDouble(line -> Json.MAPPER.readTree(line).path("score").doubleValue()).toArray();
+        return score.out().lines().mapToDouble(line -> Json.MAPPER.readTree(line).path("score").doubleValue())
+                .toArray();
     }
 
     @Test
@@ -67,11 +68,14 @@ class ServedScoresTest {
         try (RunningCommand server = serve()) {
             assertThat(numbers(post(server, "/v1/score", Map.of("text_1", "Capital?", "text_2", ANSWERS)).path("data"),
                     "/score")).containsExactly(pairs, within(1e-5));
-            assertThat(numbers(post(server, "/classify", Map.of("input", ANSWERS, "use_activation", false)).path("data"),
-                    "/probs/0")).containsExactly(texts, within(1e-5));
+            assertThat(
+                    numbers(post(server, "/classify", Map.of("input", ANSWERS, "use_activation", false)).path("data"),
+                            "/probs/0"))
+                    .containsExactly(texts, within(1e-5));
             double[] rising = Arrays.stream(pairs).sorted().toArray();
             assertThat(numbers(post(server, "/v1/rerank", Map.of("query", "Capital?", "documents", ANSWERS, "top_n", 2))
-                    .path("results"), "/relevance_score")).containsExactly(new double[]{rising[2], rising[1]}, within(1e-5));
+                    .path("results"), "/relevance_score"))
+                    .containsExactly(new double[]{rising[2], rising[1]}, within(1e-5));
             assertThat(post(server, "/v1/score", Map.of("text_1", List.of("a", "b"), "text_2", ANSWERS))
                     .at("/error/param").asString()).isEqualTo("text_1");
             assertThat(post(server, "/v1/completions", Map.of("prompt", "a")).at("/error/message").asString())

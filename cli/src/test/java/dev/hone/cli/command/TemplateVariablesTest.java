@@ -31,7 +31,8 @@ class TemplateVariablesTest {
         Path place = Files.createTempDirectory(folder, "run");
         Path data = Files.write(place.resolve("rows.jsonl"),
                 IntStream.range(0, 4).mapToObj(i -> "{" + ROWS.get(rows).formatted(i) + column + "}").toList());
-        List<String> words = new ArrayList<>(List.of(command.replace("OUT", place.resolve("out").toString()).split(" ")));
+        List<String> words = new ArrayList<>(
+                List.of(command.replace("OUT", place.resolve("out").toString()).split(" ")));
         words.addAll(List.of("--data", data.toString(), "--chat_template",
                 Files.writeString(place.resolve("turns.jinja"), TEMPLATE).toString()));
         words.addAll(List.of(more));

@@ -91,7 +91,8 @@ class PluginCommandsTest {
     @BeforeAll
     static void build() throws IOException {
         Path source = Files.writeString(folder.resolve("Shop.java"), SOURCE);
-        tool("javac", "-proc:none", "-cp", System.getProperty("java.class.path"), "-d", folder + "/classes", "" + source);
+        tool("javac", "-proc:none", "-cp", System.getProperty("java.class.path"), "-d", folder + "/classes",
+                "" + source);
         Files.delete(folder.resolve("classes/shop/Gone.class"));
         shop = jar("my shop", Map.of(REWARD, "Fixed", "dev.hone.reward.metric.MetricPlugin", "Seven",
                 "dev.hone.environment.EnvironmentPlugin", "Warehouse", OBJECTIVE, "Method",

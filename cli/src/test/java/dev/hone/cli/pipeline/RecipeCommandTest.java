@@ -86,8 +86,9 @@ class RecipeCommandTest {
     private static Path classifier() { return shared.resolve("classifier/model"); }
 
     static Stream<Arguments> files() {
-        return RecipeFile.ALL.stream().flatMap(recipe -> Stream.of(Size.values()).map(size -> Arguments.of(recipe.name(),
-                size)));
+        return RecipeFile.ALL.stream()
+                .flatMap(recipe -> Stream.of(Size.values()).map(size -> Arguments.of(recipe.name(),
+                        size)));
     }
 
     static Stream<String> names() { return RecipeFile.ALL.stream().map(RecipeFile::name); }
@@ -97,7 +98,8 @@ class RecipeCommandTest {
     }
 
     private static String withLocalData(String recipe) {
-        return DATA.matcher(recipe).replaceAll(found -> Matcher.quoteReplacement(found.group(1) + rows(found.group(2))));
+        return DATA.matcher(recipe)
+                .replaceAll(found -> Matcher.quoteReplacement(found.group(1) + rows(found.group(2))));
     }
 
     @ParameterizedTest
@@ -188,7 +190,5 @@ class RecipeCommandTest {
     }
 
     @Test
-    void listsAllRecipes() {
-        assertThat(Cli.run("recipe").out()).contains(names().toList());
-    }
+    void listsAllRecipes() { assertThat(Cli.run("recipe").out()).contains(names().toList()); }
 }

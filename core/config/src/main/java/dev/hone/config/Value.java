@@ -41,7 +41,7 @@ sealed interface Value {
             case null -> new Nothing();
             case Boolean truth -> new Scalar(Kind.TRUTH, truth.toString());
             case Number number -> new Scalar(Kind.NUMBER, number.toString());
-            case CharSequence _, Path _, File _, URI _ -> new Scalar(Kind.TEXT, plain.toString());
+            case CharSequence _,Path _,File _,URI _ -> new Scalar(Kind.TEXT, plain.toString());
             case Enum<?> constant -> new Scalar(Kind.TEXT, Show.choice(constant));
             case Duration duration -> new Time(duration);
             case Optional<?> optional -> of(optional.orElse(null));

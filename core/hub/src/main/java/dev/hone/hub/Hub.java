@@ -74,9 +74,7 @@ public final class Hub {
     public static Path made() { return cache().resolveSibling("hone"); }
 
     /** Returns the files of a data set, given as a path or as a name on the hub. */
-    public static List<String> data(String name) {
-        return here(Log::message).places(Setting.Names.DATASET, name);
-    }
+    public static List<String> data(String name) { return here(Log::message).places(Setting.Names.DATASET, name); }
 
     /**
      * Returns the hub name of a cached folder or file: {@code org/name}, its commit as revision, and the file of a data

@@ -56,9 +56,7 @@ public final class DefaultConfigs {
         if (QWEN_VL.containsKey(type)) {
             text.put("model_type", QWEN_VL.get(type)).remove("architectures");
             Stream.of("rope_parameters", "rope_scaling").forEach(key -> withoutAxes(text.path(key)));
-        } else if (!text.has("model_type")) {
-            text.put("model_type", type + "_text");
-        }
+        } else if (!text.has("model_type")) { text.put("model_type", type + "_text"); }
         ObjectNode config = all().get(text.path("model_type").asString("")) instanceof ObjectNode defaults
                 ? defaults
                 : text.objectNode();
@@ -93,5 +91,6 @@ public final class DefaultConfigs {
      *
      * @deprecated Similar keys do not mean equal computations, so errors no longer suggest another family.
      */
-    @Deprecated public static String nearest(HubConfig config) { return ""; }
+    @Deprecated
+    public static String nearest(HubConfig config) { return ""; }
 }

@@ -60,7 +60,7 @@ public final class HubConfig {
     public static HubConfig readFile(Path file) {
         try {
             return of(JSON.readTree(file.toFile()), file.toString(),
-                     Optional.ofNullable(file.toAbsolutePath().getParent()));
+                    Optional.ofNullable(file.toAbsolutePath().getParent()));
         } catch (JacksonException e) {
             throw new ModelException(file + " is not JSON: " + e.getOriginalMessage(), e);
         }
@@ -300,7 +300,8 @@ public final class HubConfig {
                     required(given, "high_freq_factor"), (int) required(given, "original_max_position_embeddings"));
             case "yarn" -> yarn(given, positions);
             case "longrope", "su" -> longRope(given, pairs, positions);
-            default -> throw wrong("rope_type", given, "default, linear, dynamic, llama3, yarn, longrope or proportional");
+            default ->
+                throw wrong("rope_type", given, "default, linear, dynamic, llama3, yarn, longrope or proportional");
         };
     }
 

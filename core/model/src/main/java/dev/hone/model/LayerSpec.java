@@ -22,7 +22,7 @@ public record LayerSpec(Optional<Mixer> mixer, int width) {
     /**
      * Attention with the heads, window and rotary positions of {@link ModelSpec.Attention}.
      *
-     * @param gated whether the query projection also computes a sigmoid gate for the result 
+     * @param gated whether the query projection also computes a sigmoid gate for the result
      * @param source the layer whose keys and values this one reads: its own index, or that of an earlier layer
      */
     public record SelfAttention(int keyHeads, int headSize, boolean gated, Values values, int source,

@@ -48,7 +48,8 @@ enum MixedGguf {
     Optional<String> inFolder(String name) {
         Matcher layer = OF_FILE.matcher(name);
         return layer.matches()
-                ? Optional.ofNullable(names.get(layer.group(2))).map(own -> "model.layers." + layer.group(1) + "." + own)
+                ? Optional.ofNullable(names.get(layer.group(2)))
+                        .map(own -> "model.layers." + layer.group(1) + "." + own)
                 : Optional.ofNullable(names.get(name));
     }
 
@@ -62,7 +63,9 @@ enum MixedGguf {
     }
 
     /** Whether a Hugging Face tensor is the weight [C, 1, W] of a convolution, which GGUF stores as [C, W]. */
-    static boolean isConvolution(String name) { return name.endsWith(".conv1d.weight") || name.endsWith(".conv.weight"); }
+    static boolean isConvolution(String name) {
+        return name.endsWith(".conv1d.weight") || name.endsWith(".conv.weight");
+    }
 
     /** Converts the values of a tensor with its Hugging Face name. */
     Tensor changed(String name, Tensor values, HubConfig config, boolean toFile) {
@@ -73,7 +76,9 @@ enum MixedGguf {
 
     /** GGUF stores the norms' factors and −exp(A), and orders the value heads so that the key heads repeat. */
     private static Tensor qwen(String name, Tensor values, HubConfig config, boolean toFile) {
-        if (name.endsWith("norm.weight")) { return name.contains(".linear_attn.") ? values : values.add(toFile ? 1 : -1); }
+        if (name.endsWith("norm.weight")) {
+            return name.contains(".linear_attn.") ? values : values.add(toFile ? 1 : -1);
+        }
         if (!name.contains(".linear_attn.")) { return values; }
         long keyHeads = config.count("linear_num_key_heads");
         long each = config.count("linear_num_value_heads") / keyHeads;

@@ -39,9 +39,7 @@ public record ModelSpec(Architecture architecture, Size size, Attention attentio
          * @param scaled whether each layer ends by multiplying its output by a stored number
          */
         record Mixed(List<LayerSpec> layers, boolean scaled, Optional<LayerInputs> inputs) implements Architecture {
-            public Mixed {
-                layers = List.copyOf(layers);
-            }
+            public Mixed { layers = List.copyOf(layers); }
         }
 
         /**
@@ -183,9 +181,7 @@ public record ModelSpec(Architecture architecture, Size size, Attention attentio
      */
     public record Experts(int count, int chosen, int width, boolean normalised, int shared, List<Boolean> layers,
             double lossCoefficient, Optional<Grouped> grouped, Form form) {
-        public Experts {
-            layers = List.copyOf(layers);
-        }
+        public Experts { layers = List.copyOf(layers); }
 
         public Experts(int count, int chosen, int width, boolean normalised, int shared, List<Boolean> layers,
                 double lossCoefficient, Optional<Grouped> grouped) {

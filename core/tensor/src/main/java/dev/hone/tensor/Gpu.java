@@ -87,7 +87,8 @@ public record Gpu(boolean natives, boolean loaded, List<String> missing, Optiona
         }
         if (!missing.isEmpty()) { return Optional.of(missingLibraries()); }
         if (!loaded) {
-            return Optional.of(new Problem("libtorch for GPUs did not load: a CUDA library is too old or of another kind",
+            return Optional.of(new Problem(
+                    "libtorch for GPUs did not load: a CUDA library is too old or of another kind",
                     "Install the libraries of CUDA 13.1 or newer and name their folder in " + CudaLibraries.SETTING));
         }
         return Optional.of(new Problem("libtorch sees none of the " + gpus(found) + " of this machine",

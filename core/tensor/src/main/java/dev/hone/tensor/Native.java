@@ -153,7 +153,8 @@ public final class Native {
         DType type = wider(x, weight);
         try (TensorOptional factors = new TensorOptional(as(weight, type).raw());
                 DoubleOptional least = new DoubleOptional(epsilon)) {
-            return as(Tensor.wrap(torch.rms_norm(as(x, type).raw(), new long[]{x.size(-1)}, factors, least)), x.dtype());
+            return as(Tensor.wrap(torch.rms_norm(as(x, type).raw(), new long[]{x.size(-1)}, factors, least)),
+                    x.dtype());
         }
     }
 

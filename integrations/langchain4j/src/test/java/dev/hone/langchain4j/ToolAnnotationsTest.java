@@ -134,7 +134,8 @@ class ToolAnnotationsTest {
             Map<String, Object> to = Map.of("to", Map.of("town", "Ulm", "code", 7));
             assertThat(tool(post, "send").parameters()).containsEntry("required", List.of("to"));
             assertThat(post.call(new ToolCall("send", to)).text()).isEqualTo("2 to Ulm by air, false, 0");
-            assertThat(JSON.readTree(post.call(new ToolCall("echo", to)).text())).isEqualTo(JSON.valueToTree(to.get("to")));
+            assertThat(JSON.readTree(post.call(new ToolCall("echo", to)).text()))
+                    .isEqualTo(JSON.valueToTree(to.get("to")));
             assertThatThrownBy(() -> post.call(new ToolCall("send", Map.of("to", Map.of("code", -1)))))
                     .hasMessage("no such code");
         }

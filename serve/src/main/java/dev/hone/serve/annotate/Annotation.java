@@ -240,7 +240,7 @@ public final class Annotation implements AutoCloseable {
 
     public List<Route> routes() {
         return List.of(Route.get("/annotate/task", "Describes the task and its guidelines.",
-                        _ -> Response.json(about())),
+                _ -> Response.json(about())),
                 Route.get("/annotate/status", "Returns the progress of `?annotator=`.",
                         request -> Response.json(status(annotator(request.query("annotator"))))),
                 Route.get("/annotate/latest", "Returns the latest annotations of `?annotator=`.",

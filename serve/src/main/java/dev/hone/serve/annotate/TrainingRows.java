@@ -50,9 +50,7 @@ final class TrainingRows {
     private static List<Map<String, Object>> reply(String text) { return Item.turns(List.of(Message.assistant(text))); }
 
     /** Whether a text may be a good example. A truncated one would teach the model to stop within a sentence. */
-    private boolean mayTeach(Item item, String text) {
-        return keepTruncated || !item.truncated().contains(text);
-    }
+    private boolean mayTeach(Item item, String text) { return keepTruncated || !item.truncated().contains(text); }
 
     /** The indices of the answers that may be good examples. */
     private List<Integer> usable(Item item) {

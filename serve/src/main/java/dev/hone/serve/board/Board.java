@@ -39,7 +39,7 @@ public final class Board {
 
     public List<Route> routes() {
         List<Route> watching = List.of(Route.get("/board/runs", "Lists the runs with their states.",
-                        _ -> Response.json(list())),
+                _ -> Response.json(list())),
                 Route.get("/board/curves", "Returns the metrics and warnings of `?run=`.",
                         request -> Response.json(curves(run(request)))),
                 Route.get("/board/answers", "Returns the latest completions of `?run=`.",
@@ -106,9 +106,7 @@ public final class Board {
 
     private ListedRun run(Request request) { return run(request.query("run").orElse("")); }
 
-    private ListedRun run(String id) {
-        return Optional.ofNullable(finder.runs().get(id)).orElseThrow(() -> gone(id));
-    }
+    private ListedRun run(String id) { return Optional.ofNullable(finder.runs().get(id)).orElseThrow(() -> gone(id)); }
 
     private static ApiException gone(String id) {
         return ApiException.notFound("there is no run '" + id + "' any more: it was deleted or moved")

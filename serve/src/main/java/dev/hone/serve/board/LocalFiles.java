@@ -67,8 +67,9 @@ record LocalFiles(SortedSet<String> models, SortedSet<String> data) {
     }
 
     private static boolean isModel(Path folder) {
-        return AdapterFolder.isAdapter(folder) || Files.exists(folder.resolve("config.json")) && children(folder).stream()
-                .anyMatch(file -> file.toString().endsWith(".safetensors") || file.toString().endsWith(".bin"));
+        return AdapterFolder.isAdapter(folder)
+                || Files.exists(folder.resolve("config.json")) && children(folder).stream()
+                        .anyMatch(file -> file.toString().endsWith(".safetensors") || file.toString().endsWith(".bin"));
     }
 
     private static List<Path> children(Path folder) {

@@ -59,7 +59,7 @@ public final class RunStarter {
                         entry -> Json.object("name", entry.name(), "summary", entry.summary())).toList())),
                 Route.get("/board/methods/{name}", "Returns the settings of a method as a JSON schema.",
                         request -> Response.json(Json.MAPPER.readTree(
-                        Descriptions.jsonSchema(Methods.reader(method(request.part("name"))))))),
+                                Descriptions.jsonSchema(Methods.reader(method(request.part("name"))))))),
                 Route.get("/board/files", "Lists the models and data files that the form offers.",
                         _ -> Response.json(LocalFiles.in(List.of(folder, files)))),
                 Route.post("/board/command", "Checks a form and returns its command line.",
@@ -75,9 +75,7 @@ public final class RunStarter {
                         request -> Response.json(resume(runs.apply(request.json().requiredText("run"))))));
     }
 
-    private static Stream<Objectives.Entry> methods() {
-        return Objectives.commands().stream();
-    }
+    private static Stream<Objectives.Entry> methods() { return Objectives.commands().stream(); }
 
     private static Objectives.Entry method(String name) {
         return methods().filter(entry -> entry.name().equals(name)).findFirst()
@@ -193,7 +191,9 @@ public final class RunStarter {
 
     /** The state of a run that was started or stopped here, if its files do not show it. */
     Optional<String> state(ListedRun run) {
-        if (!stopping.isEmpty() && process(run).filter(stopping::contains).isPresent()) { return Optional.of("stopping"); }
+        if (!stopping.isEmpty() && process(run).filter(stopping::contains).isPresent()) {
+            return Optional.of("stopping");
+        }
         return Optional.ofNullable(started.get(run.folder().root())).flatMap(process -> {
             if (run.model().isPresent()) { return Optional.empty(); }
             if (process.isAlive()) { return Optional.of(run.process().isPresent() ? "running" : "starting"); }

@@ -40,7 +40,9 @@ public record JobRoutes(FineTuning jobs) {
                     throw noProjects();
                 }),
                 Route.delete(PERMISSIONS + "/{permission}", "Always fails, because the server has no projects.",
-                        _ -> { throw noProjects(); }));
+                        _ -> {
+                            throw noProjects();
+                        }));
         return Stream.concat(own.stream(), new GraderRoutes(jobs).routes().stream()).toList();
     }
 

@@ -39,7 +39,8 @@ record RunPlan(String method, Map<String, Object> settings, Optional<JsonNode> g
     private static final int GENERATIONS = 8;
     private static final double ADAPTER_RATE = 10;
     private static final int DIGITS = 12;
-    private static final Pattern SETTING = Pattern.compile("(?<![\\w/.-])(?:--)?([a-z]+(?:_[a-z0-9]+)+)(?![\\w/]|\\.\\w)");
+    private static final Pattern SETTING = Pattern
+            .compile("(?<![\\w/.-])(?:--)?([a-z]+(?:_[a-z0-9]+)+)(?![\\w/]|\\.\\w)");
     /** The hyperparameters of requests by the settings that they determine. */
     private static final Map<String, String> HYPERPARAMETERS = Map.of("num_train_epochs", "n_epochs",
             "per_device_train_batch_size", "batch_size", "learning_rate", "learning_rate_multiplier", "eval_data",

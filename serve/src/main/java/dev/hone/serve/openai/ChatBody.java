@@ -59,7 +59,8 @@ final class ChatBody {
         }
         List<Fields> calls = message.objects("tool_calls");
         return new Message(role(message), text(message, "content"), extras).withToolCalls(calls.stream()
-                .map(call -> call(call.text("id").orElse(Message.Call.id(0)), call.requiredObject("function"))).toList());
+                .map(call -> call(call.text("id").orElse(Message.Call.id(0)), call.requiredObject("function")))
+                .toList());
     }
 
     static Role role(Fields message) {

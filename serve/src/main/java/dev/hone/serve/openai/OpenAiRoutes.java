@@ -61,7 +61,8 @@ public final class OpenAiRoutes {
             // the Agents SDK sends one of OpenAI's names if an agent names no model
             boolean unnamed = body.text("model").filter(name -> name.startsWith("gpt-"))
                     .filter(name -> !models.names().contains(name)).isPresent();
-            return responses.answer(body, ChatRoute.Answerer.of(unnamed ? models.first() : models.requested(body)), store);
+            return responses.answer(body, ChatRoute.Answerer.of(unnamed ? models.first() : models.requested(body)),
+                    store);
         });
         return Stream.concat(Stream.of(answer), ResponsesRoute.stored("/v1", _ -> store).stream()).toList();
     }

@@ -61,7 +61,8 @@ record ResponseBody(Fields fields, List<JsonNode> items, ChatRequest chat, boole
                     .forEach(item -> items.add(Fields.of(item, PREVIOUS)));
         });
         if (body.node("input").filter(JsonNode::isString).isPresent()) {
-            items.add(Fields.of(Json.MAPPER.valueToTree(Json.object("role", "user", "content", body.requiredText("input"))),
+            items.add(Fields.of(
+                    Json.MAPPER.valueToTree(Json.object("role", "user", "content", body.requiredText("input"))),
                     "input"));
             return items;
         }

@@ -13,7 +13,8 @@ public final class ResponseFormat {
     public static final String FIELD = "response_format";
     private static final String NESTED = "structured_outputs";
     /** Each field with the name of its kind in {@code structured_outputs}. */
-    private static final Map<String, String> KINDS = Map.of("guided_json", "json", "json_schema", "json", "guided_regex",
+    private static final Map<String, String> KINDS = Map.of("guided_json", "json", "json_schema", "json",
+            "guided_regex",
             "regex", "guided_choice", "choice", "guided_grammar", "grammar", "grammar", "grammar");
     static final Set<String> FIELDS = Stream.concat(Stream.of(FIELD, NESTED), KINDS.keySet().stream())
             .collect(Collectors.toUnmodifiableSet());
@@ -34,7 +35,8 @@ public final class ResponseFormat {
         return switch (format.requiredText("type")) {
             case "text" -> Optional.empty();
             case "json_object" -> format.node("schema").or(() -> Optional.of(anyObject())); // llama.cpp has a schema
-            case "json_schema" -> Optional.of(holder.get().node("schema").orElseThrow(() -> holder.get().missing("schema")));
+            case "json_schema" ->
+                Optional.of(holder.get().node("schema").orElseThrow(() -> holder.get().missing("schema")));
             default -> throw format.wrong("type", "text, json_object or json_schema");
         };
     }

@@ -86,7 +86,9 @@ final class ResponseWriter {
     }
 
     /** Sends the whole response in an event that is named like its status. */
-    void sendStatus() throws IOException { send("response." + response.get("status"), Json.object("response", response)); }
+    void sendStatus() throws IOException {
+        send("response." + response.get("status"), Json.object("response", response));
+    }
 
     void fail(ApiException error) throws IOException {
         response.put("status", "failed");
@@ -207,7 +209,9 @@ final class ResponseWriter {
 
     private Map<String, Object> part(Kind kind) {
         Map<String, Object> part = Json.object("type", kind.part, "text", text.toString());
-        if (kind == Kind.MESSAGE) { part.putAll(Json.object("annotations", List.of(), "logprobs", List.copyOf(logProbs))); }
+        if (kind == Kind.MESSAGE) {
+            part.putAll(Json.object("annotations", List.of(), "logprobs", List.copyOf(logProbs)));
+        }
         return part;
     }
 

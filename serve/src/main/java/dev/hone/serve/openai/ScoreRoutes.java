@@ -40,7 +40,8 @@ record ScoreRoutes(ServedModels models) {
             try {
                 return model.encode(prompt, answer);
             } catch (DataException | ModelException mistake) {
-                throw ApiException.badRequest("the text at index " + index + " cannot be scored: " + mistake.getMessage());
+                throw ApiException
+                        .badRequest("the text at index " + index + " cannot be scored: " + mistake.getMessage());
             }
         }
 
@@ -50,7 +51,9 @@ record ScoreRoutes(ServedModels models) {
             boolean activated = body.flag(ACTIVATION).orElse(false);
             if (label.isEmpty() && model.meaning().kind() != ScoreMeaning.Kind.LABELS) {
                 if (activated) { throw body.wrong(ACTIVATION, "false for a model with bins or steps"); }
-                return model.judgesSteps() ? steps -> Arrays.stream(steps).min().orElseThrow() : model.meaning()::number;
+                return model.judgesSteps()
+                        ? steps -> Arrays.stream(steps).min().orElseThrow()
+                        : model.meaning()::number;
             }
             int index = label.map(labels::indexOf).orElse(labels.size() == 1 ? 0 : -1);
             if (index < 0 || model.judgesSteps()) {
@@ -141,7 +144,9 @@ record ScoreRoutes(ServedModels models) {
         List<Example> rows = new ArrayList<>();
         List<Optional<Integer>> places = new ArrayList<>();
         for (int i = 0; i < completions.size(); i++) {
-            List<Message> messages = dialogues.isEmpty() ? List.of() : messages(dialogues.get(i), "messages[" + i + "]");
+            List<Message> messages = dialogues.isEmpty()
+                    ? List.of()
+                    : messages(dialogues.get(i), "messages[" + i + "]");
             try {
                 rows.add(messages.isEmpty()
                         ? call.model.encode(new Passage.Plain(prompts.get(i)), new Passage.Plain(completions.get(i)))

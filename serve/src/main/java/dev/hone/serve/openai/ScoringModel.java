@@ -43,7 +43,9 @@ public final class ScoringModel implements AutoCloseable {
 
     /** Whether a folder has a model or an adapter with a score head. */
     public static boolean isIn(Path folder) {
-        return AdapterFolder.isAdapter(folder) ? AdapterFolder.scores(folder) : ScoreConfig.scores(HubConfig.read(folder));
+        return AdapterFolder.isAdapter(folder)
+                ? AdapterFolder.scores(folder)
+                : ScoreConfig.scores(HubConfig.read(folder));
     }
 
     List<String> labels() { return model.labelNames(); }

@@ -18,7 +18,9 @@ final class TokenRoutes {
     TokenRoutes(ServedModels models) { this.models = models; }
 
     /** Returns the named model, or by default the first one. */
-    private ServedModels.Served served(Optional<String> name) { return name.map(models::require).orElseGet(models::first); }
+    private ServedModels.Served served(Optional<String> name) {
+        return name.map(models::require).orElseGet(models::first);
+    }
 
     /** Encodes a text with the tokenizer's special tokens, unless the request switches them off. */
     static int[] encode(Fields body, LocalModel model, String text) {
@@ -49,7 +51,8 @@ final class TokenRoutes {
         }
         int[] tokens = ids.stream().mapToInt(JsonNode::intValue).toArray();
         return Response.json(
-                Json.object("prompt", Answering.begun(() -> served(body.text("model")).model().tokenizer().decode(tokens))));
+                Json.object("prompt",
+                        Answering.begun(() -> served(body.text("model")).model().tokenizer().decode(tokens))));
     }
 
     Response info(Request request) {

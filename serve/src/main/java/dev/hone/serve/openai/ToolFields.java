@@ -47,7 +47,9 @@ record ToolFields(List<Map<String, Object>> tools, ToolChoice choice) {
     }
 
     /** The number of calls that an answer may contain. */
-    static int mostCalls(Fields body) { return body.flag("parallel_tool_calls").orElse(true) ? Integer.MAX_VALUE : 1; }
+    static int mostCalls(Fields body) {
+        return body.flag("parallel_tool_calls").orElse(true) ? Integer.MAX_VALUE : 1;
+    }
 
     private static Fields details(Fields object, String type, boolean nested) {
         return nested ? object.requiredObject(type) : object;
@@ -62,7 +64,9 @@ record ToolFields(List<Map<String, Object>> tools, ToolChoice choice) {
             throw function.wrong("name", "letters, digits, _ and -");
         }
         function.object("parameters").filter(schema -> !schema.json().path("type").asString("object").equals("object"))
-                .ifPresent(schema -> { throw schema.wrong("type", "object"); });
+                .ifPresent(schema -> {
+                    throw schema.wrong("type", "object");
+                });
         return function;
     }
 

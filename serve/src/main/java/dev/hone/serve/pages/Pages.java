@@ -11,7 +11,8 @@ public final class Pages {
     private static final Map<String, String> LIBRARIES = Map.of("uplot.js", UPLOT + "uPlot.esm.js", "uplot.css",
             UPLOT + "uPlot.min.css", "markdown-it.js", MARKDOWN);
     private static final List<String> SHARED = List.of("hone.css", "dom.js");
-    private static final List<String> CHAT = List.of("chat.css", "chat.js", "markdown.js", "markdown-it.js", "board.css",
+    private static final List<String> CHAT = List.of("chat.css", "chat.js", "markdown.js", "markdown-it.js",
+            "board.css",
             "board.js", "curves.js", "uplot.js", "uplot.css");
     private static final Map<String, String> TYPES = Map.of("html", "text/html", "css", "text/css", "js",
             "text/javascript");

@@ -30,7 +30,8 @@ final class SessionRoutes {
     }
 
     List<Route> routes() {
-        List<Route> own = List.of(Route.post("/sessions", "Takes a task and returns the base URL and key of its episode.",
+        List<Route> own = List.of(
+                Route.post("/sessions", "Takes a task and returns the base URL and key of its episode.",
                         this::take),
                 Route.get(SESSION, "Returns the calls and tokens of an episode.",
                         request -> Response.json(session(request).json())),
@@ -45,7 +46,8 @@ final class SessionRoutes {
                         request, (body, model) -> responses.answer(body, model, session(request).responses()))),
                 Route.get(SESSION + "/v1/models", "Lists the policy as the only model.",
                         request -> Response.json(Json.object("object", "list", "data",
-                        List.of(Json.object("id", MODEL, "object", "model", "created", 0, "owned_by", "hone"))))),
+                                List.of(Json.object("id", MODEL, "object", "model", "created", 0, "owned_by",
+                                        "hone"))))),
                 Route.get("/health", "Reports that the server is running.",
                         _ -> Response.json(Map.of("status", "ok"))));
         return Stream.concat(own.stream(),

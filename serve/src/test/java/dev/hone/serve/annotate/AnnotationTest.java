@@ -115,7 +115,8 @@ class AnnotationTest {
             assertThat(server.post("/annotate/next", Map.of("annotator", "Eve")).path("item").isNull()).isTrue();
             server.post("/annotate/judge", judgement(ada, "Ada", "groups", ranked(ada, "good", "bad", "<b>worst</b>")));
             JsonNode same = Json.MAPPER.readTree(Json.text(Json.object("item", ada.path("item"), "answers",
-                    new Item(ada.path("item").asString(""), List.of(), List.of("good", "bad", "<b>worst</b>"), "", Set.of())
+                    new Item(ada.path("item").asString(""), List.of(), List.of("good", "bad", "<b>worst</b>"), "",
+                            Set.of())
                             .order("Bob").stream().map(List.of("good", "bad", "<b>worst</b>")::get).toList())));
             server.post("/annotate/judge",
                     judgement(same, "Bob", "groups", ranked(same, "bad", "good", "<b>worst</b>")));
@@ -176,7 +177,7 @@ class AnnotationTest {
         Path lines = Files.writeString(folder.resolve("prompts.txt"), "Hello\nGood morning\n");
         assertThat(ItemReader.read(List.of(lines.toString()), ColumnSettings.defaults(), _ -> {}).stream()
                 .map(Item::prompt)).containsExactly(
-                List.of(Message.user("Hello")), List.of(Message.user("Good morning")));
+                        List.of(Message.user("Hello")), List.of(Message.user("Good morning")));
     }
 
     @Test
@@ -187,10 +188,12 @@ class AnnotationTest {
             for (boolean prefersTruncated : List.of(true, false)) {
                 JsonNode next = waiting(server, "m");
                 int cut = next.at("/answers/0").asString().equals("m 2") ? 0 : 1;
-                assertThat(next.path("truncated").valueStream().map(JsonNode::asBoolean)).containsExactly(cut == 0, cut == 1);
+                assertThat(next.path("truncated").valueStream().map(JsonNode::asBoolean)).containsExactly(cut == 0,
+                        cut == 1);
                 int best = prefersTruncated ? cut : 1 - cut;
                 server.post("/annotate/judge", Map.of("id", "j" + prefersTruncated, "annotator", "Eve", "item",
-                        next.path("item").asString(), "state", "done", "groups", List.of(List.of(best), List.of(1 - best))));
+                        next.path("item").asString(), "state", "done", "groups",
+                        List.of(List.of(best), List.of(1 - best))));
             }
         }
         assertThat(Files.readAllLines(out.resolve("pairs.jsonl"))).singleElement().asString()

@@ -100,8 +100,9 @@ class JobProcessTest {
     @Test
     void messagesNameTheFieldsOfRequests() {
         assertThat(RunPlan.inClientTerms(Method.SUPERVISED, "raise num_train_epochs or --max_length for my_rows.jsonl"))
-                .isEqualTo("raise n_epochs or max_length for my_rows.jsonl (Only the server's operator can set max_length,"
-                        + " in job_settings.)");
+                .isEqualTo(
+                        "raise n_epochs or max_length for my_rows.jsonl (Only the server's operator can set max_length,"
+                                + " in job_settings.)");
     }
 
     @Test

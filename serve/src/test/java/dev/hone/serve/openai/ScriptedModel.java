@@ -32,12 +32,14 @@ public final class ScriptedModel {
 
     /** The routes for chats and responses, with the models zeta and alpha. */
     public List<Route> routes() {
-        ChatRoute.Answerer model = new ChatRoute.Answerer("zeta", Optional.empty(), this::ask, protocol::bytes, _ -> {});
+        ChatRoute.Answerer model = new ChatRoute.Answerer("zeta", Optional.empty(), this::ask, protocol::bytes,
+                _ -> {});
         ResponseStore store = new ResponseStore();
         List<Route> routes = new ArrayList<>(ResponsesRoute.stored("/v1", _ -> store));
         routes.add(Route.post("/v1/responses",
                 request -> new ResponsesRoute(new Metrics()).answer(request.json(), model, store)));
-        routes.add(Route.post("/v1/chat/completions", request -> new ChatRoute(new Metrics()).answer(request.json(), model)));
+        routes.add(Route.post("/v1/chat/completions",
+                request -> new ChatRoute(new Metrics()).answer(request.json(), model)));
         routes.add(Route.get("/v1/models",
                 _ -> Response.json(Map.of("data", List.of(Map.of("id", "zeta"), Map.of("id", "alpha"))))));
         return routes;
@@ -52,7 +54,8 @@ public final class ScriptedModel {
                     .limit(request.generation().maxNewTokens()).toArray();
             for (int id : ids) { listener.onToken(new Token(id, -1, -1, new int[0], new float[0], 0)); }
             return CompletableFuture.completedFuture(new Rollout(0, 0, request.ids(), ids, new float[ids.length],
-                    new float[ids.length], List.of(), ids[ids.length - 1] == END ? StopReason.END_TOKEN : StopReason.LENGTH,
+                    new float[ids.length], List.of(),
+                    ids[ids.length - 1] == END ? StopReason.END_TOKEN : StopReason.LENGTH,
                     Optional.empty()));
         });
     }

@@ -46,10 +46,12 @@ class RoutesPageTest {
     }
 
     private String text() throws IOException {
-        Path data = Files.writeString(folder.resolve("data.jsonl"), "{\"prompt\": \"p\", \"responses\": [\"a\", \"b\"]}");
+        Path data = Files.writeString(folder.resolve("data.jsonl"),
+                "{\"prompt\": \"p\", \"responses\": [\"a\", \"b\"]}");
         try (ServedModels models = new ServedModels(_ -> { throw new AssertionError(); }, ServedModels.Offer.NONE);
                 FineTuningService jobs = new FineTuningService(
-                        ConfigReader.record(FineTuningSettings.class, Map.of("jobs", folder.resolve("jobs").toString())),
+                        ConfigReader.record(FineTuningSettings.class,
+                                Map.of("jobs", folder.resolve("jobs").toString())),
                         ConfigReader.record(JudgeSettings.class, Map.of()), _ -> {});
                 Annotation annotation = new Annotation(ConfigReader.record(AnnotationSettings.class,
                         Map.of("data", data.toString(), "out", folder.resolve("out").toString())), Optional.empty(),
@@ -61,7 +63,8 @@ class RoutesPageTest {
                     + section("Files and fine-tuning jobs",
                             "`hone serve` has these routes if it offers [fine-tuning jobs](from-openai.md).",
                             jobs.routes())
-                    + section("Recorded agents", "A run has these routes while it [trains an agent](serve.md#train-an-agent).",
+                    + section("Recorded agents",
+                            "A run has these routes while it [trains an agent](serve.md#train-an-agent).",
                             new SessionRoutes(new Sessions(), new Metrics()).routes())
                     + section("Board", "The page of [`hone board`](board.md) uses these routes.", board.routes())
                     + section("Annotation", "The page of [`hone annotate`](annotate.md) uses these routes.",

@@ -28,9 +28,7 @@ final class ObjectivePage {
     }
 
     /** Objectives on labelled data, then the objectives on rewards that have a command. */
-    static List<Objectives.Entry> objectives() {
-        return Objectives.commands();
-    }
+    static List<Objectives.Entry> objectives() { return Objectives.commands(); }
 
     private static Stream<Class<? extends Record>> records(Objectives.Entry entry) {
         return Stream.concat(Stream.of(entry.type()), entry.extraSettings().stream());

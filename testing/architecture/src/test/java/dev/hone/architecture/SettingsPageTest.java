@@ -53,14 +53,14 @@ class SettingsPageTest {
 
     private static String text() {
         String text = """
-                        # Settings of training
+                # Settings of training
 
-                        Each setting is a key of the YAML file and a flag of the same name: `max_length: 512` or `--max_length 512`.
-                        Settings that name a model, an adapter or a data set also accept a hub name (`org/name`).
-                        `hone help COMMAND` lists the settings of a command. Each [method](objectives/README.md) has additional settings.
+                Each setting is a key of the YAML file and a flag of the same name: `max_length: 512` or `--max_length 512`.
+                Settings that name a model, an adapter or a data set also accept a hub name (`org/name`).
+                `hone help COMMAND` lists the settings of a command. Each [method](objectives/README.md) has additional settings.
 
-                        This page is generated from the code.
-                        """;
+                This page is generated from the code.
+                """;
         List<Class<? extends Record>> types = new ArrayList<>(JobSettings.types(List.of()));
         types.addAll(List.of(LabelledSettings.class, ReferenceSettings.class, ReferenceSync.class,
                 TeacherSettings.class, TeacherServer.class, RolloutSettings.class, RewardSettings.class,

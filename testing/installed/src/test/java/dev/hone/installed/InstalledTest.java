@@ -93,7 +93,8 @@ class InstalledTest {
         List<String> hone = List.of("env", "HONE_CLASSPATH=target/shop-1.jar", CLONE.resolve("hone").toString());
         assertThat(run(project, command(hone, "help"))).contains("brief", "shop-1.jar");
         run(project, command(hone, "grpo", "--model", "model", "--data", CLONE + "/examples/capitals.jsonl", "--reward",
-                "brief", "--chat_template", "chatml", "--max_completion_length", "8", "--max_steps", "1", "--out", "run"));
+                "brief", "--chat_template", "chatml", "--max_completion_length", "8", "--max_steps", "1", "--out",
+                "run"));
         assertThat(project.resolve("run/rollouts.jsonl")).content().contains("\"brief\":");
     }
 

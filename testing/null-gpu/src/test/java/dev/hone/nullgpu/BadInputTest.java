@@ -42,7 +42,8 @@ class BadInputTest {
     private Map<String, String> without(String library) throws IOException {
         try (Stream<Path> files = Stream.concat(Files.list(FOLDER.resolve("wheels/nvidia/cu13/lib")),
                 Files.list(FOLDER.resolve("wheels/nvidia/cudnn/lib")))) {
-            for (Path file : files.filter(each -> !each.endsWith(library) && !each.endsWith("libcudart.so.13")).toList()) {
+            for (Path file : files.filter(each -> !each.endsWith(library) && !each.endsWith("libcudart.so.13"))
+                    .toList()) {
                 Files.createSymbolicLink(folder.resolve(file.getFileName()), file);
             }
         }
@@ -111,7 +112,8 @@ class BadInputTest {
     /** Runs a command in this JVM while only some gigabytes of the GPU are free. */
     private static Ran withFree(double gigabytes, List<String> command) {
         try (Scope scope = Scope.open()) {
-            Tensors.empty(DType.UINT8, NullDevice.GPU, Machine.memoryAvailable(NullDevice.GPU) - (long) (gigabytes * 1e9));
+            Tensors.empty(DType.UINT8, NullDevice.GPU,
+                    Machine.memoryAvailable(NullDevice.GPU) - (long) (gigabytes * 1e9));
             return NullDevice.run(command, "");
         }
     }

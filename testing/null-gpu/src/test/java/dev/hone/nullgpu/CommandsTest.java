@@ -116,16 +116,19 @@ class CommandsTest {
     void modelsGenerateAndAreEvaluated() throws IOException {
         succeeds("generate --model %s --data %s --max_new_tokens 4 --temperature 1 --top_p 0.9 --top_k 5", MODEL,
                 rows(QUESTION));
-        succeeds("generate --model %s --prompt Hello --max_new_tokens 4", Golden.path("gguf", "llama_bpe", "model.gguf"));
+        succeeds("generate --model %s --prompt Hello --max_new_tokens 4",
+                Golden.path("gguf", "llama_bpe", "model.gguf"));
         succeeds("chat --model %s --max_new_tokens 4", MODEL);
         succeeds("score --model %s --data %s", MODEL, rows(ANSWERED));
         succeeds("score --reward %s %s", rewardModel(), rows(PAIR));
         assertThat(NullDevice.run(words("gate --reward_model %s --data %s", rewardModel(), rows(PAIR)), "").text())
                 .as("equal scores fail the gate").contains("ties 100.0 %", "gate_accuracy");
-        succeeds("evaluate --model %s --data %s --reward exact_match --max_new_tokens 4 --out %s", MODEL, rows(QUESTION),
+        succeeds("evaluate --model %s --data %s --reward exact_match --max_new_tokens 4 --out %s", MODEL,
+                rows(QUESTION),
                 folder.resolve("evaluation"));
         succeeds("benchmark --model %s --data %s --out %s", MODEL,
-                rows("\"question\": \"Say #.\", \"choices\": [\"a\", \"b\"], \"answer\": 1"), folder.resolve("benchmark"));
+                rows("\"question\": \"Say #.\", \"choices\": [\"a\", \"b\"], \"answer\": 1"),
+                folder.resolve("benchmark"));
     }
 
     @Test
@@ -191,8 +194,10 @@ class CommandsTest {
 
     private static String post(String address, String json) {
         try (HttpClient client = HttpClient.newHttpClient()) {
-            return client.sendAsync(HttpRequest.newBuilder(URI.create(address)).header("Content-Type", "application/json")
-                    .POST(HttpRequest.BodyPublishers.ofString(json)).build(), HttpResponse.BodyHandlers.ofString())
+            return client
+                    .sendAsync(HttpRequest.newBuilder(URI.create(address)).header("Content-Type", "application/json")
+                            .POST(HttpRequest.BodyPublishers.ofString(json)).build(),
+                            HttpResponse.BodyHandlers.ofString())
                     .join().body();
         }
     }
@@ -216,10 +221,13 @@ class CommandsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"sft", "rloo --sharding zero3 --train_mode lora --max_completion_length 4 --reward numeric_match"})
+    @ValueSource(strings = {"sft",
+            "rloo --sharding zero3 --train_mode lora --max_completion_length 4 --reward numeric_match"})
     void twoRanksConnectByNcclAndEndWithoutAWarning(String command) throws IOException, InterruptedException {
-        Ran ran = NullDevice.child(words("launch --devices 2 " + command + " --model %s --data %s --out %s" + STEPS, MODEL,
-                rows(command.equals("sft") ? ANSWERED : QUESTION), folder.resolve("run")), Map.of("NULL_DEVICES", "2"), false);
+        Ran ran = NullDevice.child(
+                words("launch --devices 2 " + command + " --model %s --data %s --out %s" + STEPS, MODEL,
+                        rows(command.equals("sft") ? ANSWERED : QUESTION), folder.resolve("run")),
+                Map.of("NULL_DEVICES", "2"), false);
         assertThat(ran.code()).as(ran.text()).isZero();
         assertThat(ran.text()).doesNotContain("destroy_process_group", "through main memory", "on the CPU");
         assertThat(folder.resolve("run/model")).isNotEmptyDirectory();

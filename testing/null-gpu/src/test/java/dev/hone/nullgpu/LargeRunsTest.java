@@ -49,9 +49,7 @@ class LargeRunsTest {
     }
 
     @Test
-    void ppoWithARewardModel() throws IOException {
-        online("ppo", SparseModel.POLICY_6_7B, SparseModel.REWARD_2B, "");
-    }
+    void ppoWithARewardModel() throws IOException { online("ppo", SparseModel.POLICY_6_7B, SparseModel.REWARD_2B, ""); }
 
     @Test
     void fullSftOnEightGpus() throws IOException {
@@ -79,8 +77,10 @@ class LargeRunsTest {
         long peak = peak(gpus, NullDevice.words((gpus.count > 1 ? "launch --devices " + gpus.count + " " : "") + method
                 + " --model %s --data %s --out %s --device cuda --per_device_train_batch_size 8 --max_steps 4"
                 + " --logging_steps 1 --samples 0 " + both + " " + ofRun, model, data, folder.resolve("run")));
-        String plan = NullDevice.run(NullDevice.words("plan --model %s --objective %s --device %s --devices %s --rows 8 "
-                + both + " " + ofPlan, model, method, gpus.name, gpus.count), "").text();
+        String plan = NullDevice
+                .run(NullDevice.words("plan --model %s --objective %s --device %s --devices %s --rows 8 "
+                        + both + " " + ofPlan, model, method, gpus.name, gpus.count), "")
+                .text();
         Matcher forecast = FORECAST.matcher(plan);
         assertThat(forecast.find()).as(plan).isTrue();
         System.out.printf(Locale.ROOT, "%s%n%s on %s: peak %.2f GB, forecast %s GB%n", plan, method, gpus, peak / 1e9,

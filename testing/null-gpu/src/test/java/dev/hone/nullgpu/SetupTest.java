@@ -12,7 +12,8 @@ import org.junit.jupiter.api.io.TempDir;
 class SetupTest {
     @Test
     void aFullDiskSkipsTheNullDevice(@TempDir Path folder) throws IOException, InterruptedException {
-        Path df = Files.writeString(folder.resolve("df"), "#!/bin/sh\necho header\necho disk 9000000 7000000 2000000\n");
+        Path df = Files.writeString(folder.resolve("df"),
+                "#!/bin/sh\necho header\necho disk 9000000 7000000 2000000\n");
         assertThat(df.toFile().setExecutable(true)).isTrue();
         ProcessBuilder setup = new ProcessBuilder(Clone.path("testing/null-gpu/setup.sh").toString(),
                 folder.resolve("device").toString(), "1", "1").redirectErrorStream(true);

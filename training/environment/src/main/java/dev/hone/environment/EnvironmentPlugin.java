@@ -13,5 +13,7 @@ public interface EnvironmentPlugin extends Plugin {
     EnvironmentFactory factory();
 
     /** All environment plug-ins on the class path, by name. */
-    static SortedMap<String, EnvironmentPlugin> all() { return Plugins.load(EnvironmentPlugin.class, Set.of("tools")); }
+    static SortedMap<String, EnvironmentPlugin> all() {
+        return Plugins.load(EnvironmentPlugin.class, Set.of("tools"));
+    }
 }

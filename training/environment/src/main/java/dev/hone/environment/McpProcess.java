@@ -73,7 +73,8 @@ final class McpProcess implements McpClientTransport {
     /** A banner without a line end stands before the first message. */
     private Optional<JSONRPCMessage> message(String line) {
         try {
-            return Optional.of(McpSchema.deserializeJsonRpcMessage(JSON, line.substring(Math.max(0, line.indexOf('{')))));
+            return Optional
+                    .of(McpSchema.deserializeJsonRpcMessage(JSON, line.substring(Math.max(0, line.indexOf('{')))));
         } catch (IOException | RuntimeException other) {
             keep(line);
             return Optional.empty();

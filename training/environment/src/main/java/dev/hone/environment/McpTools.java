@@ -56,8 +56,10 @@ final class McpTools implements Environment {
         McpTools server = new McpTools(transport);
         try {
             server.await(server.client.initialize());
-            server.tools = server.await(server.client.listTools()).tools().stream().map(tool -> new ToolSpec(tool.name(),
-                    Objects.requireNonNullElse(tool.description(), ""), tool.inputSchema())).toList();
+            server.tools = server.await(server.client.listTools()).tools().stream()
+                    .map(tool -> new ToolSpec(tool.name(),
+                            Objects.requireNonNullElse(tool.description(), ""), tool.inputSchema()))
+                    .toList();
             return server;
         } catch (InterruptedException late) {
             server.process.map(McpProcess::output).filter(output -> !output.isEmpty()).ifPresent(
@@ -117,7 +119,9 @@ final class McpTools implements Environment {
         return switch (part) {
             case McpSchema.TextContent words -> words.text();
             case McpSchema.EmbeddedResource embedded -> embedded
-                    .resource() instanceof McpSchema.TextResourceContents file ? file.text() : embedded.resource().uri();
+                    .resource() instanceof McpSchema.TextResourceContents file
+                            ? file.text()
+                            : embedded.resource().uri();
             case McpSchema.ResourceLink link -> link.uri();
             default -> "[" + part.type() + "]";
         };

@@ -197,7 +197,8 @@ final class OpenEnvironment implements Environment {
             socket.sendText(message, true).get();
             return answers.take();
         } catch (ExecutionException closed) {
-            return Objects.requireNonNullElse(answers.poll(PATIENCE.toMillis(), TimeUnit.MILLISECONDS), Listener.CLOSED);
+            return Objects.requireNonNullElse(answers.poll(PATIENCE.toMillis(), TimeUnit.MILLISECONDS),
+                    Listener.CLOSED);
         }
     }
 

@@ -56,7 +56,8 @@ record ToolMethod(Method method, ToolSpec spec, List<String> names, List<Boolean
     }
 
     private static boolean overrides(Method one, Method other) {
-        return one.getName().equals(other.getName()) && Arrays.equals(one.getParameterTypes(), other.getParameterTypes());
+        return one.getName().equals(other.getName())
+                && Arrays.equals(one.getParameterTypes(), other.getParameterTypes());
     }
 
     private static ToolMethod of(Method method, Annotation mark) {

@@ -137,7 +137,8 @@ class EnvironmentsTest {
                     return counter.reward();
                 }
             };
-            for (Future<Optional<Score>> each : threads.invokeAll(Collections.nCopies(16, episode), 2, TimeUnit.MINUTES)) {
+            for (Future<Optional<Score>> each : threads.invokeAll(Collections.nCopies(16, episode), 2,
+                    TimeUnit.MINUTES)) {
                 assertThat(each.get()).contains(Score.of(4));
             }
         }
@@ -162,11 +163,13 @@ class EnvironmentsTest {
 
     @Test
     void resetGetsTheTypesAndTheSeedOfTheRow() throws Exception {
-        Map<String, String> row = new RowTexts(Map.of("size", "5", "code", "5", "rules", "{\"hard\":true}", "seed", "11"),
+        Map<String, String> row = new RowTexts(
+                Map.of("size", "5", "code", "5", "rules", "{\"hard\":true}", "seed", "11"),
                 Set.of("size", "rules"));
         try (SmallOpenEnvServer server = new SmallOpenEnvServer();
                 Environment _ = Environments.named(server.address()).create(task(row), 7)) {
-            assertThat(server.reset).contains("\"size\":5", "\"code\":\"5\"", "\"rules\":{\"hard\":true}", "\"seed\":11");
+            assertThat(server.reset).contains("\"size\":5", "\"code\":\"5\"", "\"rules\":{\"hard\":true}",
+                    "\"seed\":11");
         }
     }
 }

@@ -153,9 +153,7 @@ class EpisodePlayerTest {
     /** Explains its errors after the first line, like Python's servers. */
     public static class Picky {
         @Tool("Adds pieces")
-        public String add(@Arg("article") String article, @Arg("pieces") int pieces) {
-            throw new IllegalArgumentException("1 validation error\npieces: must be odd");
-        }
+        public String add(@Arg("article") String article, @Arg("pieces") int pieces) { throw new IllegalArgumentException("1 validation error\npieces: must be odd"); }
     }
 
     /** A class with one tool that does what a test needs. */

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 class McpToolsTest {
     private static Environment start(String server) throws Exception {
-        return Environments.named("mcp:" + server).create(new Task(0, List.of(Message.user("Go")), new int[]{1}, Map.of()),
+        return Environments.named("mcp:" + server).create(
+                new Task(0, List.of(Message.user("Go")), new int[]{1}, Map.of()),
                 0);
     }
 

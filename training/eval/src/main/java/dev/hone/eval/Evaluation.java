@@ -252,7 +252,8 @@ public final class Evaluation {
         for (int i = 0; i < questions.size(); i++) {
             groups.computeIfAbsent(Columns.text(questions.get(i).facts(), settings.groupBy())
                     .map(group -> Normalizer.normalize(group, Normalizer.Form.NFKC).strip())
-                    .filter(group -> !group.isEmpty()).orElse("(no " + settings.groupBy() + ")"), group -> new ArrayList<>()).add(i);
+                    .filter(group -> !group.isEmpty()).orElse("(no " + settings.groupBy() + ")"),
+                    group -> new ArrayList<>()).add(i);
         }
         Set<String> names = new LinkedHashSet<>();
         result.answers().forEach(answer -> names.addAll(answer.scores().keySet()));

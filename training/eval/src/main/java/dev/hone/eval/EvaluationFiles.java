@@ -35,7 +35,8 @@ final class EvaluationFiles {
     static Models models(Path folder) {
         Path file = folder.resolve("evaluation.json");
         try {
-            JsonNode json = CheckpointJson.MAPPER.readTree(Files.isRegularFile(file) ? RunFiles.read(file) : new byte[0]);
+            JsonNode json = CheckpointJson.MAPPER
+                    .readTree(Files.isRegularFile(file) ? RunFiles.read(file) : new byte[0]);
             boolean two = !json.path("before").isEmpty(); // an earlier evaluation gives no metrics
             return new Models(json.path("model").asString(""),
                     Optional.of(json.path("before_model").asString("before")).filter(name -> two));

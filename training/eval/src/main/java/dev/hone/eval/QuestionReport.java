@@ -37,7 +37,8 @@ final class QuestionReport {
                                         .allMatch(text -> tokenizer.encode(text).length > longest))
                                 .map(Question::place).toList()),
                 Finding.of("questions or answers with decomposed accents (Unicode NFD) or no-break spaces, which a"
-                        + " model reads as other characters", questions.stream()
+                        + " model reads as other characters",
+                        questions.stream()
                                 .filter(question -> LOOKALIKE.matcher(question.text() + question.expected()).find())
                                 .map(Question::place).toList()),
                 Finding.of("repeated questions, which count several times", repeated),

@@ -115,7 +115,8 @@ class EvaluationTest {
     /** A judge that always prefers the first answer gives ties, because it sees each pair in both orders. */
     @Test
     void aJudgeReportsTheWinRateDuringTraining() throws IOException {
-        Path rows = Files.writeString(folder.resolve("rows.jsonl"), "{\"prompt\": \"Who?\", \"completion\": \" we\"}\n");
+        Path rows = Files.writeString(folder.resolve("rows.jsonl"),
+                "{\"prompt\": \"Who?\", \"completion\": \" we\"}\n");
         HttpServer judge = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         judge.createContext("/", exchange -> {
             byte[] reply = "{\"choices\": [{\"message\": {\"content\": \"[[A]]\"}, \"finish_reason\": \"stop\"}]}"

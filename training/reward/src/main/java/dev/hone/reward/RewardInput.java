@@ -74,7 +74,9 @@ public record RewardInput(List<Message> messages, String prompt, String completi
      */
     public static RewardInput of(Passage prompt, Rollout rollout, Map<String, String> facts, ReplyDecoder replies) {
         RewardInput input = of(prompt.messages(), rollout, facts);
-        ReplyDecoder decoder = prompt instanceof Passage.Dialogue dialogue ? replies.withTools(dialogue.tools()) : replies;
+        ReplyDecoder decoder = prompt instanceof Passage.Dialogue dialogue
+                ? replies.withTools(dialogue.tools())
+                : replies;
         return new RewardInput(input.messages, input.prompt, input.completion, input.completionIds, input.logProbs,
                 input.stop, facts, input.sample, opening(replies.promptEnd(rollout.promptIds())),
                 decoder.read(rollout));

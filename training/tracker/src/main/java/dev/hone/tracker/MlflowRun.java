@@ -67,7 +67,8 @@ final class MlflowRun implements RunListener {
         if (given.isPresent()) {
             JsonNode known = server.find("runs/get", "run_id", given.get()).orElseThrow(
                     () -> new MlflowServer.RefusedException("MLFLOW_RUN_ID is " + given.get() + ", but "
-                            + server.address() + " has no such run")).path("run");
+                            + server.address() + " has no such run"))
+                    .path("run");
             reopen(known.path("info"));
             needsParams = known.at("/data/params").valueStream() // MLflow refuses to change them
                     .noneMatch(param -> run.configuration().containsKey(param.path("key").asString("")));
@@ -112,8 +113,9 @@ final class MlflowRun implements RunListener {
         String name = named.orElse("hone");
         Optional<JsonNode> known = server.find("experiments/get-by-name", "experiment_name", name);
         if (known.filter(found -> found.at("/experiment/lifecycle_stage").asString("").equals("deleted")).isPresent()) {
-            throw new MlflowServer.RefusedException("the experiment " + name + " is deleted: restore it, or name another"
-                    + " with --project");
+            throw new MlflowServer.RefusedException(
+                    "the experiment " + name + " is deleted: restore it, or name another"
+                            + " with --project");
         }
         return known.isPresent()
                 ? known.get().path("experiment").path("experiment_id").asString()

@@ -57,7 +57,8 @@ final class PythonRun implements RunListener {
      */
     private Map<String, String> trackioRun(String folder) {
         if (!settings.resume() || new CheckpointFolder(settings.out(), warning -> {}).steps().isEmpty()) {
-            return Map.of("name", settings.runName().orElse(folder + "-" + UUID.randomUUID().toString().substring(0, 6)));
+            return Map.of("name",
+                    settings.runName().orElse(folder + "-" + UUID.randomUUID().toString().substring(0, 6)));
         }
         Path file = settings.out().resolve(NAME_FILE);
         return Map.of("resume", "allow", "name", Files.isRegularFile(file)

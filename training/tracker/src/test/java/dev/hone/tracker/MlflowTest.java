@@ -52,7 +52,8 @@ class MlflowTest {
                 case "experiments/get-by-name" -> deleted
                         ? "{\"experiment\": {\"experiment_id\": \"3\", \"lifecycle_stage\": \"deleted\"}}"
                         : "{\"message\": \"no such experiment\"}";
-                case "runs/get" -> "{\"run\": {\"info\": {\"run_id\": \"given\", \"artifact_uri\": \"s3://bucket/7\"}}}";
+                case "runs/get" ->
+                    "{\"run\": {\"info\": {\"run_id\": \"given\", \"artifact_uri\": \"s3://bucket/7\"}}}";
                 case "experiments/create" -> "{\"experiment_id\": \"7\"}";
                 case "runs/create" ->
                     "{\"run\": {\"info\": {\"run_id\": \"r1\", \"artifact_uri\": \"mlflow-artifacts:/7/r1/artifacts\"}}}";
@@ -66,7 +67,8 @@ class MlflowTest {
                         body.length == 0 || body[0] != '{' ? JSON.createObjectNode() : JSON.readTree(body)));
             }
             byte[] bytes = answer.getBytes(StandardCharsets.UTF_8);
-            exchange.sendResponseHeaders(fails ? 503 : path.endsWith("get-by-name") && !deleted ? 404 : 200, bytes.length);
+            exchange.sendResponseHeaders(fails ? 503 : path.endsWith("get-by-name") && !deleted ? 404 : 200,
+                    bytes.length);
             exchange.getResponseBody().write(bytes);
             exchange.close();
         });

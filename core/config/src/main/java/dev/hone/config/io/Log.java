@@ -8,7 +8,9 @@ public final class Log {
     private Log() {}
 
     /** Logs a failure that no caller receives. */
-    public static void error(String text, Throwable failure) { LOGGER.log(System.Logger.Level.ERROR, text, failure); }
+    public static void error(String text, Throwable failure) {
+        LOGGER.log(System.Logger.Level.ERROR, text, failure);
+    }
 
     /** Logs a message: as a warning if it begins with {@code warning:}, otherwise as information. */
     public static void message(String text) {

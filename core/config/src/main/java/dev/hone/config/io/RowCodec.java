@@ -38,7 +38,8 @@ final class RowCodec {
     private record Shape(List<Method> accessors, Constructor<?> constructor) {
         static Shape of(Class<?> type) {
             try {
-                List<Method> accessors = Stream.of(type.getRecordComponents()).map(RecordComponent::getAccessor).toList();
+                List<Method> accessors = Stream.of(type.getRecordComponents()).map(RecordComponent::getAccessor)
+                        .toList();
                 Constructor<?> constructor = type
                         .getDeclaredConstructor(accessors.stream().map(Method::getReturnType).toArray(Class<?>[]::new));
                 accessors.forEach(accessor -> accessor.setAccessible(true));
@@ -169,5 +170,7 @@ final class RowCodec {
     }
 
     /** Returns the position before the skipped bytes. */
-    private static int skip(ByteBuffer in, int bytes) { return in.position(in.position() + bytes).position() - bytes; }
+    private static int skip(ByteBuffer in, int bytes) {
+        return in.position(in.position() + bytes).position() - bytes;
+    }
 }

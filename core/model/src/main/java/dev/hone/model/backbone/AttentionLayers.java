@@ -67,7 +67,9 @@ final class AttentionLayers implements AutoCloseable {
 
     /** Creates attention from one new token of some rows of a cache's batch. */
     @FunctionalInterface
-    interface Step { Attending of(int first, int rows); }
+    interface Step {
+        Attending of(int first, int rows);
+    }
 
     /** @param newest as in {@link LayerStack#step} */
     Step step(KvCache cache, Tensor newest) {

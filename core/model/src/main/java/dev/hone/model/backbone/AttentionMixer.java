@@ -45,7 +45,8 @@ record AttentionMixer(LayerSpec.SelfAttention spec, int heads, double epsilon, L
                 all.scores().sinks()
                         ? Optional.of(source.make(prefix + "self_attn.sinks", Start.constant(0), all.heads()))
                         : Optional.empty(),
-                Linear.make(source, Linear.Shape.of(prefix + names.output(), hidden, queries, all.outputBias()), start));
+                Linear.make(source, Linear.Shape.of(prefix + names.output(), hidden, queries, all.outputBias()),
+                        start));
     }
 
     /**

@@ -196,7 +196,8 @@ record CacheReader(Decoder model) {
     private boolean routesOnDevice() {
         return model.dtype() == DType.BFLOAT16 && Gpu.hasGroupedProducts(model.device())
                 && model.stack().stream().allMatch(layer -> !(layer instanceof TransformerLayer own
-                        && own.mlp() instanceof MixtureOfExperts mixture) || GroupedExperts.supports(mixture.experts()));
+                        && own.mlp() instanceof MixtureOfExperts mixture)
+                        || GroupedExperts.supports(mixture.experts()));
     }
 
     /** @param input [2·batch] int64: the tokens, then their positions */

@@ -58,7 +58,8 @@ final class EncoderDecoderStack implements LayerStack {
 
         @Override public Stream<Parameter> parameters() {
             return Stream.of(positionBias.stream(), layer.parameters(),
-                    crossAttention.stream().flatMap(CrossAttention::parameters), end.stream().flatMap(NormLayer::parameters))
+                    crossAttention.stream().flatMap(CrossAttention::parameters),
+                    end.stream().flatMap(NormLayer::parameters))
                     .flatMap(stream -> stream);
         }
 
@@ -321,9 +322,8 @@ final class EncoderDecoderStack implements LayerStack {
 
     @Override public long cacheBytes(int tokens) { return KvCache.slotBytes(cached(), tokens, dtype); }
 
-    @Override public long cachedPerToken() {
-        return 2L * cached().windows().size() * cached().keyHeads() * cached().size();
-    }
+    @Override
+    public long cachedPerToken() { return 2L * cached().windows().size() * cached().keyHeads() * cached().size(); }
 
     @Override public boolean sharesPrefixes() { return false; }
 

@@ -31,7 +31,8 @@ record LayerInputs(int size, Embedding table, Linear projection, NormLayer norm)
         return Optional.of(new LayerInputs(inputs.size(),
                 new Embedding(source.make(root + TensorNames.LAYER_INPUTS, start, inputs.vocabulary(), width)),
                 Linear.make(source::make,
-                        Linear.Shape.of(root + "per_layer_model_projection", width, spec.size().hidden(), false), start),
+                        Linear.Shape.of(root + "per_layer_model_projection", width, spec.size().hidden(), false),
+                        start),
                 NormLayer.make(source, root + "per_layer_projection_norm", inputs.size(), spec.norm())));
     }
 

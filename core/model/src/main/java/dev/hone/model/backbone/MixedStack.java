@@ -55,7 +55,8 @@ final class MixedStack implements LayerStack {
                 .mapToObj(index -> MixedLayer.make(index, spec, mixed, names.layer(), source)).toList();
         this.stateMixers = layers.stream().flatMap(layer -> layer.stateMixer().stream()).toList();
         this.taps = mixed.layers().stream().mapToInt(
-                layer -> layer.mixer().orElse(null) instanceof LayerSpec.StateMixer own ? own.taps() : 0).max().orElse(0);
+                layer -> layer.mixer().orElse(null) instanceof LayerSpec.StateMixer own ? own.taps() : 0).max()
+                .orElse(0);
         this.groupOf = new int[count];
         this.cachedAt = new int[count];
         this.lastReader = new int[count];
@@ -132,7 +133,8 @@ final class MixedStack implements LayerStack {
             long later = size * (layers.size() - 1 - layer);
             int[] sources = sources(layer);
             LongStream shared = IntStream.of(sources).mapToObj(MixedStack.this::attention)
-                    .mapToLong(own -> (long) own.keyHeads() * own.headSize()).flatMap(each -> LongStream.of(each, each));
+                    .mapToLong(own -> (long) own.keyHeads() * own.headSize())
+                    .flatMap(each -> LongStream.of(each, each));
             long[] widths = LongStream.concat(LongStream.of(spec.size().hidden(), size, later), shared)
                     .filter(width -> width > 0).toArray();
             Iterator<Tensor> parts = (widths.length == 1 ? List.of(x) : RowOps.split(tape, x, widths)).iterator();
@@ -213,7 +215,8 @@ final class MixedStack implements LayerStack {
                 + states().stream().mapToLong(state -> StateCache.slotBytes(stateMixers.size(), state, 0, dtype)).sum();
     }
 
-    @Override public long cachedPerToken() { return groups.stream().mapToLong(AttentionLayers::cachedPerToken).sum(); }
+    @Override
+    public long cachedPerToken() { return groups.stream().mapToLong(AttentionLayers::cachedPerToken).sum(); }
 
     @Override public void reserve(int tokens) { groups.forEach(group -> group.reserve(tokens)); }
 

@@ -51,9 +51,8 @@ record MixtureOfExperts(int layer, ModelSpec.Experts spec, Linear router, Option
         return new MixtureOfExperts(layer, spec, router, correction, experts, shared, latent);
     }
 
-    @Override public Tensor apply(Tape tape, Tensor x, Optional<RouterLoss> loss) {
-        return apply(tape, x, loss, groups(x));
-    }
+    @Override
+    public Tensor apply(Tape tape, Tensor x, Optional<RouterLoss> loss) { return apply(tape, x, loss, groups(x)); }
 
     /** Whether it is faster to compute all experts together than one after another. */
     boolean groups(Tensor x) { return !x.device().isCpu() && GroupedExperts.supports(experts); }

@@ -47,9 +47,8 @@ final class TransformerStack implements LayerStack {
         return (first, rows) -> pass(step.of(first, rows));
     }
 
-    @Override public KvCache cache(int slots, int capacity, int before) {
-        return attention.cache(slots, capacity, before);
-    }
+    @Override
+    public KvCache cache(int slots, int capacity, int before) { return attention.cache(slots, capacity, before); }
 
     @Override public long cacheBytes(int tokens) { return attention.cacheBytes(tokens); }
 

@@ -20,7 +20,8 @@ final class EncoderFamilies {
             "modernbert", encoder(EncoderFamilies::modernBert, TensorNames.MODERNBERT, "ModernBert",
                     EncoderFamilies::modernBertHead),
             "roberta", encoder(EncoderFamilies::roberta, TensorNames.ROBERTA, "Roberta", EncoderFamilies::robertaHead),
-            "xlm-roberta", encoder(EncoderFamilies::roberta, TensorNames.ROBERTA, "XLMRoberta", EncoderFamilies::robertaHead),
+            "xlm-roberta",
+            encoder(EncoderFamilies::roberta, TensorNames.ROBERTA, "XLMRoberta", EncoderFamilies::robertaHead),
             "distilbert", encoder(EncoderFamilies::distilbert, TensorNames.DISTILBERT, "DistilBert", config -> head(
                     "pre_classifier", Activation.RELU, false, config.probability("seq_classif_dropout", 0.2),
                     "classifier"))));

@@ -31,7 +31,9 @@ public enum ExpertLayout {
     public String stacked(String projection) { return projection.equals(GATE_UP) ? gateUp : down; }
 
     /** Reorders alternating rows of gate and up, so that those of the gate come first. */
-    public static Tensor gateFirst(Tensor alternating) { return regrouped(alternating, alternating.size(0) / 2, 2); }
+    public static Tensor gateFirst(Tensor alternating) {
+        return regrouped(alternating, alternating.size(0) / 2, 2);
+    }
 
     /** The reverse of {@link #gateFirst}. */
     public static Tensor alternating(Tensor gateFirst) { return regrouped(gateFirst, 2, gateFirst.size(0) / 2); }

@@ -14,7 +14,7 @@ final class ForeignKeys {
     private static final List<String> OFF = List.of("add_cross_attention", "altup_num_inputs",
             "apply_residual_connection_post_layernorm", "attention_chunk_size", "attention_k_eq_v",
             "attention_multiplier", "attn_logit_softcapping", "attn_output_gate", "attn_temperature_tuning", "clip_qkv",
-             "enable_moe_block", "final_logit_softcapping", "hidden_size_per_layer_input",
+            "enable_moe_block", "final_logit_softcapping", "hidden_size_per_layer_input",
             "index_topk", "logits_soft_cap", "moe_latent_size", "no_rope_layer_interval", "num_kv_shared_layers",
             "per_layer_config", "qk_layernorm", "rope_interleaved", "scale_attn_by_inverse_layer_idx", "scale_depth",
             "sparse_config", "swiglu_limit", "use_bidirectional_attention", "use_double_wide_mlp", "use_dynamic_ntk",
@@ -22,7 +22,7 @@ final class ForeignKeys {
     /** Keys that change nothing if they are true or 1. */
     private static final List<String> ON = List.of("embedding_multiplier", "is_causal", "layer_norm_elementwise_affine",
             "logit_scale", "logits_scaling", "moe_layer_freq", "residual_multiplier", "rope_ratio",
-             "scale_attn_weights", "scale_emb");
+            "scale_attn_weights", "scale_emb");
 
     private ForeignKeys() {}
 

@@ -27,7 +27,8 @@ final class MixedFamilies {
     static final TensorNames QWEN = TensorNames.LLAMA.with(layer -> layer.stateMixer("linear_attn."));
     static final TensorNames QWEN_NEXT = TensorNames.QWEN_MOE.with(layer -> layer.stateMixer("linear_attn."));
     static final TensorNames QWEN_MOE = QWEN.with(Experts.stacked("mlp.gate", "mlp.",
-            QWEN_NEXT.layer().inner().experts().orElseThrow().shared(), "mlp.shared_expert_gate"), ExpertLayout.STACKED);
+            QWEN_NEXT.layer().inner().experts().orElseThrow().shared(), "mlp.shared_expert_gate"),
+            ExpertLayout.STACKED);
     static final TensorNames GPT_OSS = TensorNames.LLAMA.with(Experts.stacked("mlp.router", "mlp.", NO_SHARED, ""),
             ExpertLayout.TRANSPOSED);
     static final TensorNames LFM2 = TensorNames.decoder("model.", "embed_tokens", "embedding_norm", TensorNames.HEAD,
@@ -158,7 +159,8 @@ final class MixedFamilies {
         String pattern = config.text("hybrid_override_pattern").orElse("");
         String key = config.named("layers_block_type", TYPES);
         if (config.texts(key).isEmpty() && pattern.length() != spec.layers) {
-            throw config.wrong("hybrid_override_pattern", "\"" + pattern + "\"", spec.layers + " letters, one per layer");
+            throw config.wrong("hybrid_override_pattern", "\"" + pattern + "\"",
+                    spec.layers + " letters, one per layer");
         }
         List<String> kinds = spec.kinds(key, layer -> pattern.substring(layer, layer + 1));
         IntPredicate sparse = layer -> List.of("moe", "E").contains(kinds.get(layer));
@@ -193,7 +195,8 @@ final class MixedFamilies {
     static Family granite(HubConfig config) {
         Inner shared = new Inner("shared_mlp.input_linear", "shared_mlp.output_linear");
         TensorNames names = TensorNames.LLAMA.with(layer -> layer.inner(shared).stateMixer("mamba.")).with(
-                Experts.stacked("block_sparse_moe.router.layer", "block_sparse_moe.", shared, ""), ExpertLayout.GRANITE);
+                Experts.stacked("block_sparse_moe.router.layer", "block_sparse_moe.", shared, ""),
+                ExpertLayout.GRANITE);
         return Families.decoder("GraniteMoeHybrid", names, MixedFamilies::granite);
     }
 
@@ -209,9 +212,10 @@ final class MixedFamilies {
         int shared = config.count("shared_intermediate_size", 1024);
         int experts = config.wholeNumber("num_local_experts", 8);
         if (experts > 0) {
-            spec.experts = Optional.of(new ModelSpec.Experts(experts, config.count("num_experts_per_tok", 2), spec.width,
-                    true, shared, spec.everywhere(true), config.number("router_aux_loss_coef", 0.001),
-                    Optional.empty()));
+            spec.experts = Optional
+                    .of(new ModelSpec.Experts(experts, config.count("num_experts_per_tok", 2), spec.width,
+                            true, shared, spec.everywhere(true), config.number("router_aux_loss_coef", 0.001),
+                            Optional.empty()));
         }
         spec.width = shared;
         int inner = config.count("mamba_expand", 2) * spec.hidden;
@@ -275,8 +279,9 @@ final class MixedFamilies {
                     new Form.Parallel()));
         }
         List<SelfAttention> attention = spec.each(layer -> gemmaAttention(spec, layer));
-        spec.ropes = spec.each(layer -> Optional.of(config.rope(spec.windows.get(layer) == 0 ? FULL : "sliding_attention",
-                attention.get(layer).headSize(), spec.positions, 1)));
+        spec.ropes = spec
+                .each(layer -> Optional.of(config.rope(spec.windows.get(layer) == 0 ? FULL : "sliding_attention",
+                        attention.get(layer).headSize(), spec.positions, 1)));
         int wideFrom = config.flag("use_double_wide_mlp", false) ? firstSharing(config) : spec.layers;
         spec.architecture = new ModelSpec.Architecture.Mixed(
                 spec.each(layer -> new LayerSpec(Optional.of(attention.get(layer)),

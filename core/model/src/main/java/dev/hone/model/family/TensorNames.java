@@ -288,9 +288,7 @@ public record TensorNames(StoredNames stored, String words, Optional<String> wor
                                 layer.feedForward, layer.inner));
     }
 
-    private static TensorNames experts(Experts experts) {
-        return LLAMA.with(experts, ExpertLayout.SEPARATE);
-    }
+    private static TensorNames experts(Experts experts) { return LLAMA.with(experts, ExpertLayout.SEPARATE); }
 
     private static StoredNames stored(String root, String head) {
         return new StoredNames(root, List.of(head), List.of(".attn.bias", ".attn.masked_bias", ".attention.bias",

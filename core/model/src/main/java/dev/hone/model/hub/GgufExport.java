@@ -162,12 +162,14 @@ public final class GgufExport {
             String name = architecture.inFile(tensor.name()).orElseThrow(() -> new ModelException(tensor.name()
                     + " cannot be stored in a GGUF file: expected the tensors of a plain " + config.modelType()));
             entries.add(new GgufWriter.Entry(kind.of(name, tensor.shape()),
-                    new SafetensorsEntry(name, DType.FLOAT32, GgufArchitecture.shapeInFile(tensor.name(), tensor.shape()), reader -> tensor.source().lend(memory -> {
-                        try (Scope scope = Scope.open()) {
-                            reader.accept(architecture.toFile(tensor.name(),
-                                    Tensors.view(memory, DType.FLOAT32, tensor.shape()), config).memory());
-                        }
-                    }))));
+                    new SafetensorsEntry(name, DType.FLOAT32,
+                            GgufArchitecture.shapeInFile(tensor.name(), tensor.shape()),
+                            reader -> tensor.source().lend(memory -> {
+                                try (Scope scope = Scope.open()) {
+                                    reader.accept(architecture.toFile(tensor.name(),
+                                            Tensors.view(memory, DType.FLOAT32, tensor.shape()), config).memory());
+                                }
+                            }))));
         }
         Map<String, long[]> shapes = entries.stream().map(GgufWriter.Entry::values)
                 .collect(Collectors.toMap(SafetensorsEntry::name, SafetensorsEntry::shape));

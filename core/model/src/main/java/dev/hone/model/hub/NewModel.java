@@ -143,7 +143,8 @@ public final class NewModel {
         HubConfig config = HubConfig.read(model);
         TensorNames names = Families.decoder(config).names();
         List<String> tables = List.of(names.words(), names.head().orElseThrow(),
-                names.head().orElseThrow().replace(".weight", ".bias"), names.stored().root() + TensorNames.LAYER_INPUTS);
+                names.head().orElseThrow().replace(".weight", ".bias"),
+                names.stored().root() + TensorNames.LAYER_INPUTS);
         Predicate<String> ofTokens = name -> tables.stream()
                 .anyMatch(table -> names.stored().find(table, name::equals).isPresent());
         try (StoredTensors file = StoredTensors.ofModel(model)) {

@@ -31,9 +31,7 @@ public final class ExpertTensors {
             Matcher gate = GATE.matcher(name);
             if (stacked.matches() && stored.info(name).shape().length == (stacked.group(3) == null ? 3 : 2)) {
                 split(all, stored, stacked, layout);
-            } else if (layout != ExpertLayout.SEPARATE && gate.matches()) {
-                join(all, stored, gate.group(1));
-            }
+            } else if (layout != ExpertLayout.SEPARATE && gate.matches()) { join(all, stored, gate.group(1)); }
         }
         return all;
     }
@@ -99,7 +97,8 @@ public final class ExpertTensors {
      * separate gate come from a file and stay as they are.
      */
     public static List<SafetensorsEntry> stacked(List<SafetensorsEntry> entries, ExpertLayout layout) {
-        if (layout == ExpertLayout.SEPARATE || entries.stream().anyMatch(entry -> GATE.matcher(entry.name()).matches())) {
+        if (layout == ExpertLayout.SEPARATE
+                || entries.stream().anyMatch(entry -> GATE.matcher(entry.name()).matches())) {
             return entries;
         }
         List<SafetensorsEntry> all = new ArrayList<>();
@@ -107,7 +106,8 @@ public final class ExpertTensors {
         for (SafetensorsEntry entry : entries) {
             Matcher own = OWN.matcher(entry.name());
             if (own.matches()) {
-                String name = own.group(1) + layout.stacked(own.group(2)) + (own.group(3).equals("bias") ? "_bias" : "");
+                String name = own.group(1) + layout.stacked(own.group(2))
+                        + (own.group(3).equals("bias") ? "_bias" : "");
                 stacks.computeIfAbsent(name, any -> new ArrayList<>()).add(entry);
             } else {
                 all.add(entry);

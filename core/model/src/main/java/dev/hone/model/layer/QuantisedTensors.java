@@ -26,7 +26,8 @@ final class QuantisedTensors {
     private static final JsonMapper JSON = new JsonMapper();
     private static final Pattern ACTIVATIONS = Pattern
             .compile(".*\\.(activation_scale|input_(global_)?scale|input_zero_point|[qkv]_scale)");
-    private static final Pattern BITSANDBYTES = Pattern.compile("(.*\\.weight)\\.quant_state\\.bitsandbytes__(nf4|fp4)");
+    private static final Pattern BITSANDBYTES = Pattern
+            .compile("(.*\\.weight)\\.quant_state\\.bitsandbytes__(nf4|fp4)");
     private static final Pattern MXFP4 = Pattern.compile("(.*\\.experts\\.)(gate_up_proj|down_proj)_blocks");
     /** The nibble of an AWQ word that holds each of its eight columns. */
     private static final int[] AWQ_ORDER = {0, 4, 1, 5, 2, 6, 3, 7};
@@ -58,9 +59,7 @@ final class QuantisedTensors {
                 case FP8, COMPRESSED_TENSORS -> {
                     if (ending.equals("weight_packed")) {
                         packed(module);
-                    } else if (ending.equals("weight") && stored.info(name).dtype().bytes() == 1) {
-                        eightBits(module);
-                    }
+                    } else if (ending.equals("weight") && stored.info(name).dtype().bytes() == 1) { eightBits(module); }
                 }
             }
         }
@@ -222,9 +221,8 @@ final class QuantisedTensors {
                     Tensor zeros = unpacked(stored.read(module + "qzeros"), bits);
                     if (awq) {
                         zeros = inColumnOrder(zeros);
-                    } else if (format.lowersZeros()) {
-                        zeros = zeros.add(1).maskedFill(zeros.eq((1 << bits) - 1.0), 0);
-                    }
+                    } else if (format
+                            .lowersZeros()) { zeros = zeros.add(1).maskedFill(zeros.eq((1 << bits) - 1.0), 0); }
                     return new GroupedMatrix(bits == 4 ? Levels.UINT4 : Levels.UINT8,
                             awq ? nibbles(inColumnOrder(unpacked(weights, bits)).t()) : bytes(weights.t()), group,
                             stored.read(module + "scales").t(), Optional.of(zeros.t().to(DType.UINT8)),

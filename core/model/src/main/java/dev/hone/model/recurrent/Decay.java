@@ -28,7 +28,9 @@ record Decay(Parameter logRate, Parameter stepBias) {
     }
 
     /** log α from Δ. */
-    static Tensor logDecays(Tensor steps, Tensor logRate) { return steps.mul(logRate.to(steps.dtype()).exp().neg()); }
+    static Tensor logDecays(Tensor steps, Tensor logRate) {
+        return steps.mul(logRate.to(steps.dtype()).exp().neg());
+    }
 
     List<Parameter> parameters() { return List.of(logRate, stepBias); }
 }

@@ -98,7 +98,6 @@ record DeltaRuleMixer(LayerSpec.DeltaRule spec, Linear in, Linear rates, Convolu
 
     @Override public Stream<NormLayer> norms() { return Stream.of(norm); }
 
-    @Override public Stream<Parameter> others() {
-        return Stream.concat(convolution.parameters(), decay.parameters().stream());
-    }
+    @Override
+    public Stream<Parameter> others() { return Stream.concat(convolution.parameters(), decay.parameters().stream()); }
 }

@@ -31,7 +31,8 @@ record MambaMixer(LayerSpec.Mamba spec, double epsilon, Linear in, Convolution c
         Start start = Start.normal(model.initialDeviation());
         return new MambaMixer(spec, model.norm().epsilon(),
                 Linear.make(source,
-                        Linear.Shape.of(prefix + "in_proj", inner + channels + spec.heads(), hidden, spec.bias()), start),
+                        Linear.Shape.of(prefix + "in_proj", inner + channels + spec.heads(), hidden, spec.bias()),
+                        start),
                 Convolution.make(source, prefix + "conv1d", channels, spec.taps(), spec.convolutionBias()),
                 Decay.make(source, prefix, spec.heads()), source.make(prefix + "D", Start.constant(1), spec.heads()),
                 source.make(prefix + "norm.weight", Start.constant(1), inner),

@@ -174,7 +174,9 @@ class MixedModelsTest {
     @MethodSource("models")
     void bfloat16TrainsAndDecodes(Path folder) {
         try (Decoder model = Decoder.load(folder, DType.BFLOAT16, TestDevice.HERE);
-                DecodeCache cache = model.cache(1, 20); Fixture golden = fixture(folder); Scope scope = Scope.open()) {
+                DecodeCache cache = model.cache(1, 20);
+                Fixture golden = fixture(folder);
+                Scope scope = Scope.open()) {
             int[] ids = golden.ints("single.input_ids");
             Tensor logProbs = backward(model, pack(List.of(ids)), 0).to(Device.CPU);
             assertThat(logProbs.sub(golden.get("single.logprobs").squeeze(0)).abs().mean().item()).isLessThan(0.3);

@@ -84,12 +84,10 @@ class FamiliesTest {
 
     /** transformers has no ChatGLM, but converts its weights to those of GLM. */
     @Test
-    void chatGlmHasTheComputationOfGlm() {
-        assertThat(spec(DefaultConfigs.of("chatglm"))).isEqualTo(spec(json("""
-                {"model_type": "glm", "vocab_size": 65024, "hidden_size": 4096, "intermediate_size": 13696,
-                 "num_hidden_layers": 28, "num_attention_heads": 32, "num_key_value_heads": 2, "attention_bias": true,
-                 "rms_norm_eps": 1e-5, "max_position_embeddings": 8192}""")));
-    }
+    void chatGlmHasTheComputationOfGlm() { assertThat(spec(DefaultConfigs.of("chatglm"))).isEqualTo(spec(json("""
+            {"model_type": "glm", "vocab_size": 65024, "hidden_size": 4096, "intermediate_size": 13696,
+             "num_hidden_layers": 28, "num_attention_heads": 32, "num_key_value_heads": 2, "attention_bias": true,
+             "rms_norm_eps": 1e-5, "max_position_embeddings": 8192}"""))); }
 
     @Test
     void theLayerForMultiTokenPredictionAndTheProcessorAreSavedAgain() throws IOException {

@@ -43,8 +43,10 @@ class QuantisedFolderTest {
     @ParameterizedTest
     @MethodSource("folders")
     void theMatricesStayQuantisedAndGiveTheLogitsOfTheirValues(Path folder) {
-        try (Decoder model = Models.decoder(folder, DType.FLOAT32, TestDevice.HERE); Fixture golden = golden(folder);
-                DecodeCache cache = model.cache(1, 64); Scope scope = Scope.open()) {
+        try (Decoder model = Models.decoder(folder, DType.FLOAT32, TestDevice.HERE);
+                Fixture golden = golden(folder);
+                DecodeCache cache = model.cache(1, 64);
+                Scope scope = Scope.open()) {
             assertThat(model.quantised()).isNotEmpty();
             requireLogits(model, folder);
             int[] ids = golden.ints("single.input_ids");

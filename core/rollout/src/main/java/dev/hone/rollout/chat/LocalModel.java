@@ -79,7 +79,9 @@ public final class LocalModel implements AutoCloseable {
     public Optional<ChatTemplate> template() { return protocol.prompts().template(); }
 
     /** The chat template of an adapter, or of the model if no adapter is named. */
-    public Optional<ChatTemplate> template(Optional<String> adapter) { return protocol(adapter).prompts().template(); }
+    public Optional<ChatTemplate> template(Optional<String> adapter) {
+        return protocol(adapter).prompts().template();
+    }
 
     public GenerationDefaults defaults() { return defaults; }
 

@@ -13,7 +13,8 @@ public final class GbnfGrammar {
     private static final Pattern NAME = Pattern.compile("[\\w-]++");
     private static final Pattern RULE = Pattern.compile("([\\w-]++)\\s*+::=");
     private static final Pattern COUNTS = Pattern.compile("\\{ *(\\d{1,5}) *(,?) *(\\d{0,5}) *}");
-    private static final Pattern CODE = Pattern.compile("x\\p{XDigit}{2}|u\\p{XDigit}{4}|U00(0\\p{XDigit}|10)\\p{XDigit}{4}");
+    private static final Pattern CODE = Pattern
+            .compile("x\\p{XDigit}{2}|u\\p{XDigit}{4}|U00(0\\p{XDigit}|10)\\p{XDigit}{4}");
 
     private final String source;
     private final Map<String, Grammar.Reference> rules = new LinkedHashMap<>();

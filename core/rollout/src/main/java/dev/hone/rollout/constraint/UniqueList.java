@@ -120,7 +120,9 @@ final class UniqueList extends Grammar.Terminal {
                 : null;
     }
 
-    private static boolean isNew(Item item, Set<String> former) { return item.isWhole() && !former.contains(item.text); }
+    private static boolean isNew(Item item, Set<String> former) {
+        return item.isWhole() && !former.contains(item.text);
+    }
 
     /** Searches the continuations of an item until one differs from all former items. */
     private static boolean canBeNew(Item start, Set<String> former) {

@@ -73,7 +73,8 @@ class ChatProtocolTest {
                 Map.of("name", "f"))), ChatRequest.ToolChoice.REQUIRED);
         Reply reply = own.ask(own.prompt(request), request.options(), answering("{\"name\": \"f\", \"arguments\": {}}"))
                 .await(event -> {}).getFirst();
-        assertThat(TOKENIZER.decode(requests.getFirst().ids())).endsWith("assistant:<think>\n\n</think>\n\n<tool_call>");
+        assertThat(TOKENIZER.decode(requests.getFirst().ids()))
+                .endsWith("assistant:<think>\n\n</think>\n\n<tool_call>");
         assertThat(reply.text()).isEmpty();
         assertThat(reply.calls()).extracting(call -> call.name()).containsExactly("f");
     }

@@ -8,7 +8,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class RegexGrammarTest {
     @ParameterizedTest
-    @ValueSource(strings = {"(a|ab)(1|b1)*", "^(?!\\.)(?!.*\\.\\.)[ab.]*[ab]$", "(?=.*1)(?=.*a)[ab1]{2,4}", "a?(b$|1)a?",
+    @ValueSource(strings = {"(a|ab)(1|b1)*", "^(?!\\.)(?!.*\\.\\.)[ab.]*[ab]$", "(?=.*1)(?=.*a)[ab1]{2,4}",
+            "a?(b$|1)a?",
             "^$|^(?<pair>a[\\d-.]){1,2}$", "(a*b?){2}1+?", "a(?!b)[^a]?"})
     void agreesWithJavaOnAllShortTexts(String pattern) {
         Automaton automaton = new Automaton(RegexGrammar.text(pattern));

@@ -29,7 +29,8 @@ class ToolCallReaderTest {
             "<|python_tag|>{\"name\": \"weather\", \"parameters\": {\"city\": \"12\", \"days\": 3}}",
             "[TOOL_CALLS] [{\"name\": \"weather\", \"arguments\": {\"city\": \"12\", \"days\": 3}, \"id\": \"abcdefghi\"}]",
             "[TOOL_CALLS]weather[ARGS]{\"city\": \"12\", \"days\": 3}",
-            "<code>weather(city=\"12\", days=3)</code>", "<|tool_call_start|>[weather(city='12', days=3)]<|tool_call_end|>",
+            "<code>weather(city=\"12\", days=3)</code>",
+            "<|tool_call_start|>[weather(city='12', days=3)]<|tool_call_end|>",
             "<|tool_call>call:weather{city:<|\"|>12<|\"|>,days:3}<tool_call|>",
             "<｜tool▁calls▁begin｜><｜tool▁call▁begin｜>function<｜tool▁sep｜>weather\n```json\n{\"city\": \"12\", \"days\": 3}\n```<｜tool▁call▁end｜><｜tool▁calls▁end｜>",
             "<｜tool▁calls▁begin｜><｜tool▁call▁begin｜>weather<｜tool▁sep｜>{\"city\": \"12\", \"days\": 3}<｜tool▁call▁end｜><｜tool▁calls▁end｜>"})

@@ -26,9 +26,7 @@ public record AttentionShape(int heads, int keyHeads, int size, List<Integer> wi
      *     these H scores, after its values
      */
     public record Scores(double factor, double cap, List<Double> slopes, boolean sinks) {
-        public Scores {
-            slopes = List.copyOf(slopes);
-        }
+        public Scores { slopes = List.copyOf(slopes); }
 
         public Scores(double factor, double cap, List<Double> slopes) { this(factor, cap, slopes, false); }
 

@@ -94,8 +94,10 @@ final class VectorQuantised {
     static void dequantise(QuantisedMatrix matrix, long first, Tensor target) {
         switch (matrix) {
             case Int8Matrix int8 -> dequantise(int8.columns(), () -> decoder(int8), first, target);
-            case BlockMatrix blocks -> dequantise(blocks.columns(), () -> decoder(blocks, blocks.reader()), first, target);
-            case GroupedMatrix codes -> dequantise(codes.columns(), () -> decoder(codes, codes.reader()), first, target);
+            case BlockMatrix blocks ->
+                dequantise(blocks.columns(), () -> decoder(blocks, blocks.reader()), first, target);
+            case GroupedMatrix codes ->
+                dequantise(codes.columns(), () -> decoder(codes, codes.reader()), first, target);
             case Nf4Matrix nf4 -> dequantise(nf4, first * nf4.columns(), target);
         }
     }

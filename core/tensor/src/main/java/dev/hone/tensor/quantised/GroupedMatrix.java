@@ -91,7 +91,8 @@ public record GroupedMatrix(Levels levels, Tensor codes, int group, Tensor scale
         }
         BinaryOperator<Tensor> join = (first, second) -> Scope.owned(() -> Tensors.cat(List.of(first, second), 0));
         return Optional.of(new GroupedMatrix(levels, join.apply(codes, other.codes), group,
-                join.apply(scales, other.scales), zeros.map(own -> join.apply(own, other.zeros.orElseThrow())), groups));
+                join.apply(scales, other.scales), zeros.map(own -> join.apply(own, other.zeros.orElseThrow())),
+                groups));
     }
 
     @Override public List<Tensor> tensors() {

@@ -68,9 +68,7 @@ public record Chunks(int size, long[] levels, Tensor rows, Tensor places, Tensor
     /** @param chunkOf receives the chunk of each row */
     private static List<Chunk> split(int[] predecessors, int[] chunkOf) {
         int[] successors = new int[predecessors.length];
-        for (int before : predecessors) {
-            if (before >= 0) { successors[before]++; }
-        }
+        for (int before : predecessors) { if (before >= 0) { successors[before]++; } }
         List<Chunk> chunks = new ArrayList<>();
         for (int row = 0; row < predecessors.length; row++) {
             int before = predecessors[row];

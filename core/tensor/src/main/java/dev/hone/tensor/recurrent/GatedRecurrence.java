@@ -56,7 +56,8 @@ public record GatedRecurrence(int keyHeads, int heads, int keySize, int valueSiz
         Tensor allKeys = byHead(keys);
         List<Tensor> erased = List.of();
         if (delta) {
-            Tensor inverse = Scope.tidy(() -> inverse(byHead(keys.matmul(keys.transpose(2, 3))).mul(between).mul(rates)));
+            Tensor inverse = Scope
+                    .tidy(() -> inverse(byHead(keys.matmul(keys.transpose(2, 3))).mul(between).mul(rates)));
             updates = inverse.matmul(updates);
             erased = chunks.byLevel(Scope.tidy(
                     () -> inverse.mul(rates.mul(fromStart).transpose(2, 3)).matmul(allKeys)));

@@ -52,7 +52,5 @@ public record Dataset(List<Sample> samples, Schema schema, Skipped skipped) {
     public int size() { return samples.size(); }
 
     /** The dataset with a subset of its samples. */
-    public Dataset part(int[] places) {
-        return new Dataset(RowList.part(samples, places), schema, skipped);
-    }
+    public Dataset part(int[] places) { return new Dataset(RowList.part(samples, places), schema, skipped); }
 }

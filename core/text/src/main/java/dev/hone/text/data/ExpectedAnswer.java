@@ -27,7 +27,8 @@ public final class ExpectedAnswer {
     private static final List<String> COLUMNS = Stream.of(
             List.of(FACT, "answers", "expected", "reference", "completion", "references", "response", "output",
                     "solution", "target", "expected_answer", "expected_output", "correct_answer", "ground_truth"),
-            Part.COMPLETION.names(), List.of("chosen", "preferred_output", "chosen_response", "assistant", "bot", "tgt"))
+            Part.COMPLETION.names(),
+            List.of("chosen", "preferred_output", "chosen_response", "assistant", "bot", "tgt"))
             .flatMap(List::stream).distinct().toList();
     /** The place of the answer in the data sets of verl. */
     private static final String NESTED = "reward_model.ground_truth";
@@ -62,7 +63,9 @@ public final class ExpectedAnswer {
                 .map(Supplier::get).filter(text -> !text.isBlank()).findFirst().orElse("");
     }
 
-    private Stream<String> named(List<String> names) { return names.stream().map(columns::get).filter(Objects::nonNull); }
+    private Stream<String> named(List<String> names) {
+        return names.stream().map(columns::get).filter(Objects::nonNull);
+    }
 
     private String first(List<String> names) {
         return named(names).map(this::in).filter(text -> !text.isBlank()).findFirst().orElse("");

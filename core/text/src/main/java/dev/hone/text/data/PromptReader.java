@@ -45,6 +45,7 @@ final class PromptReader extends PassageReader {
             throw row.bad(field, "the two answers have no common beginning, expected a prompt before both or in a"
                     + " column of its own; name that column with prompt_field");
         }
-        return Optional.of(List.of(Message.user(text.substring(0, end)), Message.assistant(text.substring(end).strip())));
+        return Optional
+                .of(List.of(Message.user(text.substring(0, end)), Message.assistant(text.substring(end).strip())));
     }
 }

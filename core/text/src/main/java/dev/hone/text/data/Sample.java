@@ -87,7 +87,9 @@ public record Sample(Passage prompt, List<Passage> answers, Map<Label, List<Doub
     }
 
     /** The same sample with another prompt. */
-    public Sample withPrompt(Passage other) { return new Sample(other, answers, numbers, fields, origin, expected); }
+    public Sample withPrompt(Passage other) {
+        return new Sample(other, answers, numbers, fields, origin, expected);
+    }
 
     /** The same sample with other answers. */
     public Sample withAnswers(List<Passage> others) {

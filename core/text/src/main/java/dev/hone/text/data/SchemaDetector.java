@@ -67,7 +67,8 @@ public final class SchemaDetector {
      * @throws DataException if the columns fit no kind
      */
     Schema any(Columns columns) {
-        boolean whole = columns.demonstrations().containsKey("text") || columns.demonstrations().containsKey("messages");
+        boolean whole = columns.demonstrations().containsKey("text")
+                || columns.demonstrations().containsKey("messages");
         List<DataKind> kinds = whole
                 ? List.of(DataKind.DEMONSTRATIONS)
                 : List.of(DataKind.PREFERENCES, DataKind.DEMONSTRATIONS, DataKind.GRADED, DataKind.PROMPTS);

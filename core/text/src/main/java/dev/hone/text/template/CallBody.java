@@ -49,8 +49,9 @@ sealed interface CallBody {
     record Wrapped(Literals syntax) implements CallBody {
         private static final List<String> NAMES = List.of("name", "tool_name");
         private static final List<String> ARGUMENTS = List.of("arguments", "parameters", "args");
-        private static final Pattern START = Pattern.compile("\\s*+\\{\\s*+(?:\"type\"\\s*+:\\s*+\"function\"\\s*+,\\s*+)?"
-                + "\"name\"\\s*+:\\s*+\"([^\"]*+)\"?+(?:\\s*+,\\s*+\"(arguments|parameters)\"|([\\s,\"a-z]*+$))");
+        private static final Pattern START = Pattern
+                .compile("\\s*+\\{\\s*+(?:\"type\"\\s*+:\\s*+\"function\"\\s*+,\\s*+)?"
+                        + "\"name\"\\s*+:\\s*+\"([^\"]*+)\"?+(?:\\s*+,\\s*+\"(arguments|parameters)\"|([\\s,\"a-z]*+$))");
 
         @Override public Optional<Read> read(String text, int from, Map<String, JsonNode> tools, boolean announced) {
             Optional<Literals.Value> value = syntax.read(text, from);

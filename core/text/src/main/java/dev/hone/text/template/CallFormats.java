@@ -95,7 +95,8 @@ final class CallFormats {
         Map<String, JsonNode> tools = Map.of(NAME, MissingNode.getInstance());
         List<Message.Call> expected = List.of(new Message.Call("", NAME, new LinkedHashMap<>(PROBE.arguments())));
         return candidates.stream().map(candidate -> format(candidate, one, two))
-                .filter(format -> format.read(one, 0, tools).filter(found -> found.calls().equals(expected)).isPresent())
+                .filter(format -> format.read(one, 0, tools).filter(found -> found.calls().equals(expected))
+                        .isPresent())
                 .findFirst();
     }
 
@@ -103,14 +104,17 @@ final class CallFormats {
         List<Candidate> candidates = new ArrayList<>();
         for (int at = one.indexOf('{'); at >= 0 && at < key; at = one.indexOf('{', at + 1)) {
             Optional<Literals.Value> object = syntax.read(one, at);
-            if (object.isPresent()) { candidates.add(new Candidate(new CallBody.Wrapped(syntax), at, object.get().end())); }
+            if (object.isPresent()) {
+                candidates.add(new Candidate(new CallBody.Wrapped(syntax), at, object.get().end()));
+            }
         }
         int name = one.lastIndexOf(NAME, key);
         int bracket = Math.max(one.lastIndexOf('{', key), one.lastIndexOf('(', key));
         if (name >= 0 && bracket > name) {
             Marks afterName = Marks.of(one.substring(name + NAME.length(), bracket));
             syntax.arguments(one, bracket).ifPresent(
-                    arguments -> candidates.add(new Candidate(new CallBody.Named(afterName, syntax), name, arguments.end())));
+                    arguments -> candidates
+                            .add(new Candidate(new CallBody.Named(afterName, syntax), name, arguments.end())));
         }
         return candidates;
     }

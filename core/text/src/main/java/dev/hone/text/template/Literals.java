@@ -22,7 +22,8 @@ record Literals(boolean json, String quote, boolean raw) {
             .disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).build();
     private static final Pattern KEY = Pattern.compile("[^:=,(){}\\[\\]\\n]++");
     private static final Pattern WORD = Pattern.compile("True|true|False|false|None|null");
-    private static final Pattern NUMBER = Pattern.compile("[+-]?+(?:\\d{1,400}+\\.?+\\d*+|\\.\\d++)(?:[eE][+-]?+\\d++)?+");
+    private static final Pattern NUMBER = Pattern
+            .compile("[+-]?+(?:\\d{1,400}+\\.?+\\d*+|\\.\\d++)(?:[eE][+-]?+\\d++)?+");
     /** What follows the last quote of a string without escapes: the next argument, the next call, or the end. */
     private static final Pattern AFTER_RAW = Pattern
             .compile(",\\s*+[\\p{L}_][\\p{L}\\p{N}_.-]*+=|\\)\\s*+(?:,\\s*+[\\w./-]++\\(|]?+\\s*+(?:<|$))");

@@ -27,8 +27,9 @@ public final class TemplateVariables {
                 + " without a chat template: choose one with chat_template, or remove " + NAME));
         for (String name : setting.keySet()) {
             if (!chosen.mentions(name) && WARNED.add(name)) {
-                LOG.log(System.Logger.Level.WARNING, NAME + " sets " + name + ", but the chat template does not use this"
-                        + " variable: check its name in the template");
+                LOG.log(System.Logger.Level.WARNING,
+                        NAME + " sets " + name + ", but the chat template does not use this"
+                                + " variable: check its name in the template");
             }
         }
         return Optional.of(chosen.withVariables(of(setting)));
@@ -48,7 +49,8 @@ public final class TemplateVariables {
      */
     public static Map<String, Object> checked(Map<?, ?> variables) {
         Map<String, Object> copy = new LinkedHashMap<>();
-        variables.forEach((name, value) -> copy.put(String.valueOf(name), value == null ? JinjaValue.None.NONE : value));
+        variables
+                .forEach((name, value) -> copy.put(String.valueOf(name), value == null ? JinjaValue.None.NONE : value));
         for (String name : RESERVED) {
             if (copy.containsKey(name)) {
                 throw new TemplateException(NAME + " contains " + name + ", which Hone sets from the conversation:"

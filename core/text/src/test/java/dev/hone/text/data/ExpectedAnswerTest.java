@@ -67,7 +67,8 @@ class ExpectedAnswerTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"['Kiel', 'Kiel Harbour']", "['Kiel' 'Kiel Harbour']", "[\"\"Kiel\"\", \"\"Kiel Harbour\"\"]",
+    @ValueSource(strings = {"['Kiel', 'Kiel Harbour']", "['Kiel' 'Kiel Harbour']",
+            "[\"\"Kiel\"\", \"\"Kiel Harbour\"\"]",
             "{'text': array(['Kiel', 'Kiel Harbour'], dtype=object), 'answer_start': array([0, 0], dtype=int32)}"})
     void cellsOfTablesCanHaveLists(String cell) throws IOException {
         assertThat(ExpectedAnswer.texts(read("rows.csv", "question;answer\nWhich port?;\"" + cell + "\"\n", PROMPTS)
@@ -78,11 +79,13 @@ class ExpectedAnswerTest {
     void aNamedColumnWinsAndCanBeNested() throws IOException {
         String row = "{'translation': {'en': 'harbour', 'de': 'Hafen'}, 'answer': 'no'}";
         Sample prompt = row(row,
-                PROMPTS.withColumns(Columns.ofParts(Map.of("prompt", "translation.en", "completion", "Translation.DE"))));
+                PROMPTS.withColumns(
+                        Columns.ofParts(Map.of("prompt", "translation.en", "completion", "Translation.DE"))));
         assertThat(prompt.prompt().text()).isEqualTo("harbour");
         assertThat(prompt.facts()).containsEntry("answer", "Hafen");
         assertThat(Columns.text(prompt.fields(), "translation.de")).hasValue("Hafen");
-        assertThat(row(row, ReadOptions.defaults().withColumns(new Columns("", "", "translation.en", "translation.de", "")))
+        assertThat(row(row,
+                ReadOptions.defaults().withColumns(new Columns("", "", "translation.en", "translation.de", "")))
                 .messages()).extracting(turn -> turn.content()).containsExactly("harbour", "Hafen");
         assertThatThrownBy(() -> row(row, PROMPTS.withColumns(Columns.ofParts(Map.of("prompt", "translation.fr")))))
                 .hasMessageContainingAll("no column translation.fr", "translation has en, de");

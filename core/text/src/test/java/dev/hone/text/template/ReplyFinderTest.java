@@ -75,7 +75,8 @@ class ReplyFinderTest {
 
     @Test
     void aCallKeepsItsOwnEndToken() {
-        String source = LOOP + "<start>{{ m.role }}:{{ m.content }}{% if m.tool_calls %}{{ m.tool_calls[0].function.name }}"
+        String source = LOOP
+                + "<start>{{ m.role }}:{{ m.content }}{% if m.tool_calls %}{{ m.tool_calls[0].function.name }}"
                 + "<call>{% else %}<end>{% endif %}{% endfor %}{{ '<start>assistant:' if add_generation_prompt }}";
         assertThat(learned(source, WITH_CALL)).isEqualTo("<start>user:Sum?<end><start>assistant:⟦add<call>⟧"
                 + "<start>tool:4<end><start>assistant:⟦Four.<end>⟧");

@@ -30,9 +30,11 @@ class ReplyFormatTest {
     }
 
     private static ReplyFormat format(ChatTemplate template, String schemaOfWhat) {
-        return template.replyFormat().withTools(List.of(JsonMapper.shared().readValue("{\"name\": \"ship\", \"parameters\":"
-                + " {\"$defs\": {\"word\": {\"type\": \"string\"}}, \"properties\": {\"what\": " + schemaOfWhat + "}}}",
-                Object.class)));
+        return template.replyFormat()
+                .withTools(List.of(JsonMapper.shared().readValue("{\"name\": \"ship\", \"parameters\":"
+                        + " {\"$defs\": {\"word\": {\"type\": \"string\"}}, \"properties\": {\"what\": " + schemaOfWhat
+                        + "}}}",
+                        Object.class)));
     }
 
     private static ReplyFormat format(String call) { return format(template(call), "{\"type\": \"string\"}"); }
@@ -96,7 +98,8 @@ class ReplyFormatTest {
     void semicolonsSeparateBareCallsOnlyOutsideOfStrings() {
         String call = "{\"name\": \"ship\", \"parameters\": {\"what\": \"cd src; ls\"}}";
         Message.Call read = new Message.Call("", "ship", Map.of("what", "cd src; ls"));
-        assertThat(format(BARE_CALL).read("", "<|python_tag|>" + call + "; " + call).calls()).containsExactly(read, read);
+        assertThat(format(BARE_CALL).read("", "<|python_tag|>" + call + "; " + call).calls()).containsExactly(read,
+                read);
     }
 
     @Test
@@ -122,7 +125,8 @@ class ReplyFormatTest {
             """)
     void theSchemaGivesValuesWithoutQuotesTheirType(String schema, String written, String json) {
         ReplyParts parts = format(template(XML_CALL), schema).read("",
-                "<tool_call>\n<function=ship>\n<parameter=what>\n" + written + "\n</parameter>\n</function>\n</tool_call>");
+                "<tool_call>\n<function=ship>\n<parameter=what>\n" + written
+                        + "\n</parameter>\n</function>\n</tool_call>");
         assertThat(JsonMapper.shared().writeValueAsString(parts.calls().getFirst().arguments().get("what")))
                 .isEqualTo(json);
     }

@@ -22,7 +22,8 @@ class ReplyRoundTripTest {
             + "|<turn\\|>|</s>|<｜end▁of▁sentence｜>)\\s*$");
     private static final List<String> WORDS = List.of("cd src; ls", "it's", "\"quoted\"", "a\\nb", "C:\\dir\\", "\n",
             "\t", " ", "True", "None", "null", "12", "1.50", "[1, 2]", "{\"a\": 1}", "}", ")", "]", ", ", ": ", "a < b",
-            "&amp;", "<b>", "Südbeet", "温度", "🌱", "```", "$1", "<code>close()</code>", "</parameter>.", "</tool_call>.",
+            "&amp;", "<b>", "Südbeet", "温度", "🌱", "```", "$1", "<code>close()</code>", "</parameter>.",
+            "</tool_call>.",
             "\u00a0", "\u0007");
     private static final List<String> ANSWERS = List.of("Call <code>run_it()</code> at the end.", "run_it(a=1)",
             "{\"name\": \"Ada\", \"age\": 36}", "[1, 2, 3]", "[{\"name\": \"run_it\"}]", "See [the manual](x).",
@@ -127,11 +128,13 @@ class ReplyRoundTripTest {
                     String prompt = renderer.render(List.of(QUESTION), true).text();
                     int start = Arrays.mismatch(prompt.toCharArray(), whole.toCharArray());
                     if (start < 0) { return Optional.empty(); }
-                    if (start < prompt.length() && prompt.lastIndexOf('<', start) > prompt.lastIndexOf('>', start - 1)) {
+                    if (start < prompt.length()
+                            && prompt.lastIndexOf('<', start) > prompt.lastIndexOf('>', start - 1)) {
                         start = prompt.lastIndexOf('<', start);
                     }
-                    return Optional.of(new Written(whole.startsWith("</think>", start) ? prompt : whole.substring(0, start),
-                            END.matcher(whole.substring(start)).replaceFirst("")));
+                    return Optional
+                            .of(new Written(whole.startsWith("</think>", start) ? prompt : whole.substring(0, start),
+                                    END.matcher(whole.substring(start)).replaceFirst("")));
                 } catch (TemplateException refused) {
                     // the template needs the next form
                 }
@@ -178,7 +181,8 @@ class ReplyRoundTripTest {
         return switch (type) {
             case "string" -> Stream.generate(() -> pick(WORDS, random)).limit(random.nextInt(4))
                     .collect(Collectors.joining());
-            case "integer" -> random.nextBoolean() ? (Object) (random.nextInt(200) - 100) : (Object) (random.nextLong() | 1L << 40);
+            case "integer" ->
+                random.nextBoolean() ? (Object) (random.nextInt(200) - 100) : (Object) (random.nextLong() | 1L << 40);
             case "number" -> random.nextGaussian() * Math.pow(10, random.nextInt(50) - 25);
             case "boolean" -> random.nextBoolean();
             case "array" -> Stream.generate(() -> value(pick(TYPES, random), random, depth - 1)).limit(size).toList();

@@ -148,7 +148,8 @@ public final class Benchmark {
             List<Message> messages = new ArrayList<>();
             if (!descriptions.get(item).isBlank()) { messages.add(Message.system(descriptions.get(item).strip())); }
             messages.add(Message.user(shots.get(item) + question));
-            return template.get().withVariables(variables.get(item)).render(messages, ChatTemplate.Options.PROMPT).text();
+            return template.get().withVariables(variables.get(item)).render(messages, ChatTemplate.Options.PROMPT)
+                    .text();
         }
 
         /** The separator between question and answer; empty in a conversation. */

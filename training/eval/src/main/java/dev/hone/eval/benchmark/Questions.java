@@ -35,7 +35,8 @@ record Questions(Suite suite, List<Item> items, List<Item> seconds, List<String>
                 .done();
         List<Row> rows = all.stream().map(PublishedRow::of).toList();
         rows.stream().filter(row -> DECOMPOSED.matcher(row.fields().toString()).find()).findFirst()
-                .ifPresent(row -> notes.accept("warning: " + row.origin() + " has decomposed accents (Unicode NFD), which"
+                .ifPresent(row -> notes.accept("warning: " + row.origin()
+                        + " has decomposed accents (Unicode NFD), which"
                         + " a model reads as other characters; if the published file has none, save it as NFC"));
         List<Item> items = new ArrayList<>();
         List<Optional<Item>> seconds = new ArrayList<>();

@@ -91,8 +91,10 @@ public enum Suite {
         } catch (DataException wrong) {
             throw new BadRowException(row.origin(), String.valueOf(wrong.getMessage()));
         } catch (NullPointerException | IndexOutOfBoundsException missing) {
-            throw new BadRowException(row.origin(), "found the fields " + String.join(", ", row.fields().propertyNames())
-                    + ", expected a question of " + key() + "; name the benchmark with suite if it is another one");
+            throw new BadRowException(row.origin(),
+                    "found the fields " + String.join(", ", row.fields().propertyNames())
+                            + ", expected a question of " + key()
+                            + "; name the benchmark with suite if it is another one");
         }
     }
 
@@ -158,7 +160,8 @@ public enum Suite {
             case MMLU_PRO -> {
                 List<String> options = texts(row.get("options"));
                 yield written(row, "Question:\n" + row.path("question").asString("") + "\nOptions:\n" + listed(options)
-                        + "\nAnswer: Let's think step by step.", index(row, "answer", options, 0).stream()
+                        + "\nAnswer: Let's think step by step.",
+                        index(row, "answer", options, 0).stream()
                                 .mapToObj(right -> LETTERS.substring(right, right + 1)).toList(),
                         row.path("category").asString(subject));
             }

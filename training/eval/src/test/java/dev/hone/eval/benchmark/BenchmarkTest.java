@@ -51,8 +51,10 @@ class BenchmarkTest {
         for (UsedJson sample : expected.get("samples")) {
             JsonNode row = sample.get("document").json();
             assertThat(suite == Suite.LAMBADA ? suite : detected(row)).isEqualTo(suite);
-            Choice question = (Choice) (task.endsWith("mc2") ? suite.second(row).orElseThrow() : suite
-                    .items(PublishedRow.of(Row.of(row, Origin.NOWHERE)), "").getFirst());
+            Choice question = (Choice) (task.endsWith("mc2")
+                    ? suite.second(row).orElseThrow()
+                    : suite
+                            .items(PublishedRow.of(Row.of(row, Origin.NOWHERE)), "").getFirst());
             List<Found> found = found(sample, question, 0, suite.description(question.group()));
             if (!Set.of(Suite.LAMBADA, Suite.WINOGRANDE).contains(suite) && !question.several()) {
                 assertThat(question.right()).containsExactly(sample.get("target").intValue());
@@ -115,7 +117,9 @@ class BenchmarkTest {
 
     private static Suite detected(JsonNode row) { return Suite.of(List.of(Row.of(row, Origin.NOWHERE))); }
 
-    private Questions questions(Path data, Map<String, ?> more) { return Questions.read(settings(data, more), _ -> {}); }
+    private Questions questions(Path data, Map<String, ?> more) {
+        return Questions.read(settings(data, more), _ -> {});
+    }
 
     private BenchmarkSettings settings(Path data, Map<String, ?> more) {
         Map<String, Object> settings = new HashMap<>(Map.of("data", List.of(data.toString()), "out",
@@ -206,7 +210,8 @@ class BenchmarkTest {
         Benchmark.Result both = benchmark(ships,
                 Map.of("suite", "text", "data", List.of(ships.toString(), sums.toString()))).run(line -> {});
         assertThat(both.files()).containsOnlyKeys(ships.toString(), sums.toString());
-        double[] bytes = both.files().values().stream().mapToDouble(scores -> Math.log(scores.get(1).value())).toArray();
+        double[] bytes = both.files().values().stream().mapToDouble(scores -> Math.log(scores.get(1).value()))
+                .toArray();
         assertThat(bytes[0]).isNotEqualTo(bytes[1]);
         assertThat(Math.log(both.score("byte_perplexity").value()))
                 .isCloseTo((25 * bytes[0] + 9 * bytes[1]) / 34, within(1e-9));

@@ -34,8 +34,9 @@ class HumanEvalTest {
                 case BODY -> body;
                 case WHOLE_FUNCTION -> whole;
                 case FENCED_BODY -> "```python\n" + body + "\n```";
-                case FENCED_WITH_USAGE -> "Here it is:\n```python\n" + whole + "\n```\nUse it so:\n```python\nprint(" + name
-                        + "(...))\n```";
+                case FENCED_WITH_USAGE ->
+                    "Here it is:\n```python\n" + whole + "\n```\nUse it so:\n```python\nprint(" + name
+                            + "(...))\n```";
                 case CONSTANT -> "    return 0\n";
             };
         }
@@ -45,7 +46,8 @@ class HumanEvalTest {
     static void close() { PYTHON.close(); }
 
     private static List<Written> questions() throws IOException {
-        try (InputStream in = new GZIPInputStream(Files.newInputStream(Path.of(System.getProperty("hone.humaneval"))))) {
+        try (InputStream in = new GZIPInputStream(
+                Files.newInputStream(Path.of(System.getProperty("hone.humaneval"))))) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8).lines()
                     .map(line -> (Written) Suite.HUMANEVAL.item(JsonMapper.shared().readTree(line), "")).toList();
         }

@@ -44,16 +44,15 @@ class ProgramTestsTest {
         }
     }
 
-    private static Written total(String test) {
-        return question(Suite.HUMANEVAL, new JsonMapper().writeValueAsString(Map.of("entry_point", "total", "prompt", """
-                from typing import List
+    private static Written total(String test) { return question(Suite.HUMANEVAL,
+            new JsonMapper().writeValueAsString(Map.of("entry_point", "total", "prompt", """
+                    from typing import List
 
-                def size(x): return abs(x)
+                    def size(x): return abs(x)
 
-                def total(xs: List[int]):
-                    '''Sums the sizes.'''
-                """, "test", "def check(candidate):\n    " + test + "\n")));
-    }
+                    def total(xs: List[int]):
+                        '''Sums the sizes.'''
+                    """, "test", "def check(candidate):\n    " + test + "\n"))); }
 
     @Test
     void everyFormOfAnAnswerHasTheImportsAndHelpersOfThePrompt() {

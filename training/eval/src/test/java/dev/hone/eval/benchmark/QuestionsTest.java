@@ -64,8 +64,10 @@ class QuestionsTest {
 
     @Test
     void chineseTablesAreCEvalOrCmmlu() throws IOException {
-        assertThat(read("a.csv", "id,question,A,B,C,D,answer\n0,船?,1,2,3,4,B\n", Map.of()).suite()).isEqualTo(Suite.CEVAL);
-        assertThat(read("a.csv", ",Question,A,B,C,D,Answer\n0,船?,1,2,3,4,B\n", Map.of()).suite()).isEqualTo(Suite.CMMLU);
+        assertThat(read("a.csv", "id,question,A,B,C,D,answer\n0,船?,1,2,3,4,B\n", Map.of()).suite())
+                .isEqualTo(Suite.CEVAL);
+        assertThat(read("a.csv", ",Question,A,B,C,D,Answer\n0,船?,1,2,3,4,B\n", Map.of()).suite())
+                .isEqualTo(Suite.CMMLU);
     }
 
     @Test

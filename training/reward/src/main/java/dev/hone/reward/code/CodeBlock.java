@@ -6,7 +6,8 @@ import module java.base;
 final class CodeBlock {
     private static final Pattern FENCE = Pattern.compile("(\\s*+)(`{3,}+|~{3,}+)\\s*([^\\s`]*)[^`]*");
     /** The start of a text that is code, not a sentence. */
-    private static final Pattern CODE = Pattern.compile("(?:[ \\t]*+\\n)*+(?: {2}|\\t|(?:def|class|import|from|function) )");
+    private static final Pattern CODE = Pattern
+            .compile("(?:[ \\t]*+\\n)*+(?: {2}|\\t|(?:def|class|import|from|function) )");
     /** A definition of a function or class. One of the groups has its name. */
     private static final Pattern DEFINITION = Pattern.compile("\\b(?:def|class|function|fn|func|struct)\\s++(\\w++)"
             + "|\\b(\\w++)\\s*+=\\s*+(?:lambda\\b|function\\b|async\\b|(?:\\([^()]*+\\)|\\w++)\\s*+=>)"

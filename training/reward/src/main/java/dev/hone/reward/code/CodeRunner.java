@@ -40,7 +40,9 @@ public final class CodeRunner implements AutoCloseable {
     public static CodeRunner of(String language) { return new CodeRunner(CodeSettings.of(language)); }
 
     /** The last code block of the language after any reasoning; an answer without blocks is code as a whole. */
-    public String codeIn(String answer) { return CodeBlock.of(ReplyFormat.DEFAULT.read(answer).answer(), toolchain.labels()); }
+    public String codeIn(String answer) {
+        return CodeBlock.of(ReplyFormat.DEFAULT.read(answer).answer(), toolchain.labels());
+    }
 
     /**
      * The code in an answer that these tests call. Unlike {@link #codeIn(String)}, it passes over examples of usage, and
@@ -48,7 +50,9 @@ public final class CodeRunner implements AutoCloseable {
      *
      * @param answer without reasoning, such as {@link dev.hone.reward.RewardInput#answer}
      */
-    public String codeIn(String answer, String tests) { return CodeBlock.forTests(answer, toolchain.labels(), tests); }
+    public String codeIn(String answer, String tests) {
+        return CodeBlock.forTests(answer, toolchain.labels(), tests);
+    }
 
     /** Compiles or checks a program without running it. The errors are in {@link ProgramResult#errors}. */
     public ProgramResult compile(String source) {

@@ -45,9 +45,7 @@ record TestCases(List<Run> runs, List<String> checks) {
                 : Optional.empty();
         if (json.isPresent()) {
             cases.add(json.get());
-        } else if (!stripped.isEmpty()) {
-            cases.checks().add(text);
-        }
+        } else if (!stripped.isEmpty()) { cases.checks().add(text); }
         entry.filter(name -> !name.isBlank()).ifPresent(name -> cases.checks().replaceAll(
                 test -> CHECK.matcher(test).find() ? test + "\ncheck(" + name + ")" : test));
         if (cases.size() == 0) { throw new IllegalArgumentException("the row has no tests"); }

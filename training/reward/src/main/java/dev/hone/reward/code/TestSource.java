@@ -59,13 +59,15 @@ final class TestSource {
         }
         List<MatchResult> functions = FUNCTION.matcher(tests).results().toList();
         if (functions.isEmpty()) {
-            return found(imports, tests, "\n") + "\n" + main + " {\n" + imports.matcher(tests).replaceAll("") + "\n;}\n";
+            return found(imports, tests, "\n") + "\n" + main + " {\n" + imports.matcher(tests).replaceAll("")
+                    + "\n;}\n";
         }
         List<String> calls = functions.stream().filter(each -> each.group(2).strip().matches("(?:void)?"))
                 .filter(each -> each.group().matches("(?s)(?:\\w+ +)*void .*")).map(each -> each.group(1) + "();")
                 .toList();
         if (calls.isEmpty()) {
-            throw new UnusableTestsException("they have neither a main function nor a void function without parameters");
+            throw new UnusableTestsException(
+                    "they have neither a main function nor a void function without parameters");
         }
         return tests + "\n" + main + " { " + String.join(" ", calls) + " }\n";
     }

@@ -208,7 +208,8 @@ public final class HttpService implements AutoCloseable {
         try {
             return header.matches("\\d+(\\.\\d+)?")
                     ? seconds(Double.parseDouble(header))
-                    : Duration.between(Instant.now(), ZonedDateTime.parse(header, DateTimeFormatter.RFC_1123_DATE_TIME));
+                    : Duration.between(Instant.now(),
+                            ZonedDateTime.parse(header, DateTimeFormatter.RFC_1123_DATE_TIME));
         } catch (DateTimeParseException unknown) {
             return Duration.ZERO;
         }

@@ -102,7 +102,9 @@ public final class RewardRules {
     }
 
     /** The reward plug-ins on the class path, by name. */
-    public static SortedMap<String, RewardPlugin> plugins() { return Plugins.load(RewardPlugin.class, KINDS.keySet()); }
+    public static SortedMap<String, RewardPlugin> plugins() {
+        return Plugins.load(RewardPlugin.class, KINDS.keySet());
+    }
 
     /**
      * Parses selections. A selection can be split over several texts, because list settings are split at commas.

@@ -41,7 +41,8 @@ public record JsonRule(
     private static boolean accepts(String text, Optional<Schema> check) {
         try {
             JsonNode node = JSON.readTree(text);
-            return !node.isMissingNode() && check.map(schema -> schema.validate(node, OutputFormat.BOOLEAN)).orElse(true);
+            return !node.isMissingNode()
+                    && check.map(schema -> schema.validate(node, OutputFormat.BOOLEAN)).orElse(true);
         } catch (JacksonException notJson) {
             return false;
         }

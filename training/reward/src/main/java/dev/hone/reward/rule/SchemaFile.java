@@ -34,7 +34,8 @@ final class SchemaFile {
         try {
             String draft = SpecificationVersion.fromSchemaNode(schema).orElse(DEFAULT).getDialectId();
             Map<String, Problem> problems = new TreeMap<>();
-            for (var error : registry(new DefaultDialectRegistry()).getSchema(SchemaLocation.of(draft)).validate(schema)) {
+            for (var error : registry(new DefaultDialectRegistry()).getSchema(SchemaLocation.of(draft))
+                    .validate(schema)) {
                 String at = "schema" + error.getInstanceLocation().toString().substring(1);
                 problems.putIfAbsent(at, new Problem(at, String.valueOf(error.getInstanceNode()),
                         "a valid value of JSON Schema", where, error.getMessage()));

@@ -73,7 +73,8 @@ record Binidx(MemorySegment ids, int width) {
             throw new DataException(given + " is read as binidx tokens, but " + file + " does not exist: put the .bin"
                     + " and the .idx file into the same folder", missing);
         } catch (IOException unreadable) {
-            throw new DataException(file + " cannot be read (" + unreadable.getMessage() + "): copy it again", unreadable);
+            throw new DataException(file + " cannot be read (" + unreadable.getMessage() + "): copy it again",
+                    unreadable);
         }
     }
 }

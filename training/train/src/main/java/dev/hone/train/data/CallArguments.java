@@ -54,7 +54,8 @@ final class CallArguments {
     private static Passage changed(Passage passage) {
         return passage instanceof Passage.Dialogue dialogue
                 ? dialogue.with(
-                        dialogue.messages().stream().map(turn -> turn.withArgumentsAsText(CallArguments::text)).toList())
+                        dialogue.messages().stream().map(turn -> turn.withArgumentsAsText(CallArguments::text))
+                                .toList())
                 : passage;
     }
 

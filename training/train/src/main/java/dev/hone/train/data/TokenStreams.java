@@ -36,9 +36,11 @@ final class TokenStreams {
     TokenStreams(DataSettings data, Tokenizer tokenizer, int window) {
         this.tokenizer = tokenizer;
         this.window = window;
-        new Checks().require(Stream.concat(data.parts().stream(), data.evalParts().stream()).allMatch(DataPart::isStream),
-                "data", data.data(), "only streams in data and eval_data, or none",
-                "Streams are binidx files and texts with (stream=true).").done();
+        new Checks()
+                .require(Stream.concat(data.parts().stream(), data.evalParts().stream()).allMatch(DataPart::isStream),
+                        "data", data.data(), "only streams in data and eval_data, or none",
+                        "Streams are binidx files and texts with (stream=true).")
+                .done();
     }
 
     /** The rows of some files, as texts for reports. */
@@ -60,7 +62,8 @@ final class TokenStreams {
     EncodedDataset encode(Dataset rows) {
         List<Origin> origins = RowList.map(rows.samples(), Sample::origin);
         int[] lengths = origins.stream().mapToInt(origin -> ids(origin).length).toArray();
-        return new EncodedDataset(RowList.map(origins, this::example), IntStream.range(0, rows.size()).toArray(), origins,
+        return new EncodedDataset(RowList.map(origins, this::example), IntStream.range(0, rows.size()).toArray(),
+                origins,
                 new EncodedDataset.Counts(rows.size(), 0, 0, 0, 0, lengths, List.of()));
     }
 

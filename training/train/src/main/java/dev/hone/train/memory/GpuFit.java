@@ -56,7 +56,8 @@ public record GpuFit(JobSettings settings, int bytes, int ranks) {
         others.put("optim_offload true", new Choice(own.mode, own.optimizer, true));
         others.put("train_mode lora", new Choice(TrainMode.LORA, own.optimizer, own.offloads));
         others.put("train_mode qlora", new Choice(TrainMode.QLORA, own.optimizer, own.offloads));
-        String fitting = others.entrySet().stream().filter(other -> least(other.getValue()) <= MemoryPlan.GPU_SHARE * free)
+        String fitting = others.entrySet().stream()
+                .filter(other -> least(other.getValue()) <= MemoryPlan.GPU_SHARE * free)
                 .map(other -> String.format(Locale.ROOT, "%s (%.1f GB)", other.getKey(), least(other.getValue()) / 1e9))
                 .collect(Collectors.joining(" or "));
         throw GpuWeights.refusal("this run needs at least", needed, device, free, all,
@@ -78,7 +79,8 @@ public record GpuFit(JobSettings settings, int bytes, int ranks) {
                 && settings.find(RolloutSettings.class).isPresent()) {
             sum += weights(policy, bytes);
         }
-        Optional<ParameterCount> reward = scorer(settings.find(RewardSettings.class).flatMap(RewardSettings::rewardModel));
+        Optional<ParameterCount> reward = scorer(
+                settings.find(RewardSettings.class).flatMap(RewardSettings::rewardModel));
         Optional<CriticSettings> critic = settings.find(CriticSettings.class)
                 .filter(own -> own.critic() == CriticSettings.Kind.SEPARATE && needs.contains(Need.VALUES));
         if (critic.isPresent()) {

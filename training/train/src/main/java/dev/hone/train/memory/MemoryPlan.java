@@ -93,7 +93,8 @@ public record MemoryPlan(int microbatchTokens, int stepTokens, int checkpointedL
         int again = step.again(available, tokens);
         MemoryPlan plan = new MemoryPlan(wanted, tokens, again, fixed, step.bytes(tokens, again));
         if (device.kind() == Device.Kind.CUDA && plan.stepBytes > ERROR * free / cut.ranks().gpuSharers()) {
-            throw GpuWeights.refusal("in addition to weights and optimizer, a micro-batch of " + tokens + " tokens needs",
+            throw GpuWeights.refusal(
+                    "in addition to weights and optimizer, a micro-batch of " + tokens + " tokens needs",
                     plan.stepBytes, device, free, free + fixed, step.remedy(tokens, again));
         }
         return plan;
@@ -215,7 +216,9 @@ public record MemoryPlan(int microbatchTokens, int stepTokens, int checkpointedL
             if (again < policy.backbone().load().layers() - models.getFirst().frozen()) {
                 changes.add("gradient_checkpointing on");
             }
-            changes.add(tokens > Math.max(SMALLEST, cut.longestRow()) ? "a smaller microbatch_tokens" : "a smaller max_length");
+            changes.add(tokens > Math.max(SMALLEST, cut.longestRow())
+                    ? "a smaller microbatch_tokens"
+                    : "a smaller max_length");
             changes.add(policy.adapter().isEmpty()
                     ? "train_mode lora, optim adamw_8bit or optim_offload true"
                     : policy.quantised().isEmpty() ? "train_mode qlora" : "a smaller model");

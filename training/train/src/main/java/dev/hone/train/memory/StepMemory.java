@@ -154,7 +154,9 @@ record StepMemory(TokenCost load, Adapting adapter, int bytes, Sequences sequenc
     /** Elements that the attention of a layer stores. */
     private long scores(long through) {
         if (sequences.fused()) { // queries, keys and values: the activations besides the feed-forward and four rows
-            return load.heads() == 0 ? 0 : Math.max(0, load.activations() - load.inner() - 4L * load.hidden()) * through;
+            return load.heads() == 0
+                    ? 0
+                    : Math.max(0, load.activations() - load.inner() - 4L * load.hidden()) * through;
         }
         long all = load.scores(sequences.length()) * through / sequences.length();
         return all <= TokenCost.mostScores() ? all : sequences.uniform() ? 0 : TokenCost.mostScores();

@@ -27,7 +27,6 @@ public record ColumnSettings(
         DialogueFormat dialogueFormat,
         @Setting(value = "false", doc = "Skip and count unusable rows instead of stopping.")
         boolean skipBadRows) {
-
     public ColumnSettings {
         columns = Map.copyOf(columns);
         LabelledSettings.requireRoles(columns, new Checks())

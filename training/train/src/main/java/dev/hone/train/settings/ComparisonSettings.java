@@ -53,7 +53,8 @@ public record ComparisonSettings(
                     "no value without eval_questions", "Set eval_questions to a file with questions.")
                     .require(!evalQuestions.isEmpty() || evalMetrics.isEmpty(), "eval_metrics", evalMetrics,
                             "no value without eval_questions", "Set eval_questions to a file with questions.")
-                    .require(!evalQuestions.isEmpty() || evalJudge.isEmpty() && evalJudgeUrl.isEmpty(), "eval_questions",
+                    .require(!evalQuestions.isEmpty() || evalJudge.isEmpty() && evalJudgeUrl.isEmpty(),
+                            "eval_questions",
                             "nothing", "a file with questions", "The judge compares the answers to these questions.")
                     .done();
         }

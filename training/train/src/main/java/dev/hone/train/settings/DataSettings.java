@@ -177,7 +177,8 @@ public record DataSettings(
 
     private DataSettings with(List<String> files, String completionField) {
         return new DataSettings(files, evalData, evalSplit, datasetTextField, messagesField, promptField,
-                completionField, promptTokens, dialogueFormat, skipBadRows, chatTemplate, chatTemplateKwargs, systemPrompt, maxLength, truncationMode,
+                completionField, promptTokens, dialogueFormat, skipBadRows, chatTemplate, chatTemplateKwargs,
+                systemPrompt, maxLength, truncationMode,
                 completionOnlyLoss, assistantOnlyLoss, packing, packingStrategy, shuffleDataset, properties,
                 propertyDropout);
     }
@@ -187,7 +188,8 @@ public record DataSettings(
      * maximum length.
      */
     public DataSettings demonstrations(List<String> files) {
-        return new DataSettings(files, List.of(), 0, "", "", "", "", 0, dialogueFormat, skipBadRows, chatTemplate, chatTemplateKwargs,
+        return new DataSettings(files, List.of(), 0, "", "", "", "", 0, dialogueFormat, skipBadRows, chatTemplate,
+                chatTemplateKwargs,
                 systemPrompt, maxLength,
                 Truncation.KEEP_START, Optional.empty(), Optional.empty(), false, packingStrategy, shuffleDataset,
                 List.of(), 0);

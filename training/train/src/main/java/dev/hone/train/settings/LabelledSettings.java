@@ -126,7 +126,7 @@ public record LabelledSettings(
         checks.require(!data.hasStreams(), "data", data.data(), "rows, for " + kind.title(),
                 "Only hone sft reads binidx files and streams.")
                 .require(!data.packing(), "packing", true, "false, for " + kind.title(),
-                "Rows of labelled data are never padded; there is nothing to pack.")
+                        "Rows of labelled data are never padded; there is nothing to pack.")
                 .require(data.truncationMode() == Truncation.KEEP_START, "truncation_mode", data.truncationMode(),
                         "nothing, for " + kind.title(), "A prompt that is too long is truncated at its start;"
                                 + " completions are never truncated.")

@@ -97,7 +97,8 @@ public final class Methods {
     private static JobSettings settings(String objective, Function<ConfigReader, Config> values) {
         Objectives.Entry entry = Objectives.find(objective).orElseThrow(
                 () -> new IllegalArgumentException("no objective is called " + objective + ", expected one of "
-                        + Objectives.commands().stream().map(Objectives.Entry::name).collect(Collectors.joining(", "))));
+                        + Objectives.commands().stream().map(Objectives.Entry::name)
+                                .collect(Collectors.joining(", "))));
         return JobSettings.of(values.apply(reader(entry)), settings(entry));
     }
 }

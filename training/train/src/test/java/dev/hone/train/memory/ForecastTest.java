@@ -281,11 +281,9 @@ class ForecastTest {
                 .parts();
     }
 
-    private static ParameterCount large() {
-        return ParameterCount.of(HubConfig.parse("""
-                {"model_type": "llama", "vocab_size": 32000, "hidden_size": 4096, "intermediate_size": 11008,
-                 "num_hidden_layers": 32, "num_attention_heads": 32}"""));
-    }
+    private static ParameterCount large() { return ParameterCount.of(HubConfig.parse("""
+            {"model_type": "llama", "vocab_size": 32000, "hidden_size": 4096, "intermediate_size": 11008,
+             "num_hidden_layers": 32, "num_attention_heads": 32}""")); }
 
     @Test
     void aSeparateCriticStartsFromThePolicyUnlessAValueModelIsGiven() {

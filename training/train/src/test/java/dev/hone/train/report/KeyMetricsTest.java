@@ -147,8 +147,9 @@ class KeyMetricsTest {
         row(0, Map.of("eval_rewards/accuracies", 0.0, "eval_rewards/margins", 0.0));
         row(5, Map.of("rewards/accuracies", 0.7, "rewards/margins", 0.1, "eval_rewards/accuracies", 0.806,
                 "eval_rewards/margins", 0.0421));
-        assertThat(told(5)).isEqualTo("The model favours the better answer in 81 % of held-out pairs, where chance gives"
-                + " 50 %; the margin of good over bad answers rose from 0 to 0.042 in 3 min 10 s");
+        assertThat(told(5))
+                .isEqualTo("The model favours the better answer in 81 % of held-out pairs, where chance gives"
+                        + " 50 %; the margin of good over bad answers rose from 0 to 0.042 in 3 min 10 s");
     }
 
     @Test

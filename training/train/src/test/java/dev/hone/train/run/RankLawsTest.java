@@ -40,9 +40,7 @@ class RankLawsTest {
 
     static Stream<String> labelled() { return Objectives.all().stream().map(Objectives.Entry::name); }
 
-    static Stream<String> online() {
-        return Objectives.online().stream().map(Objectives.Entry::name);
-    }
+    static Stream<String> online() { return Objectives.online().stream().map(Objectives.Entry::name); }
 
     /** On two ranks of two rows each; more ranks are tried with the settings below. */
     @ParameterizedTest

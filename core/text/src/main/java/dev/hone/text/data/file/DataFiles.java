@@ -117,8 +117,9 @@ public final class DataFiles {
      */
     public static RowReader open(Path file, boolean ranked) {
         if (isTokens(file.toString())) {
-            throw new DataException(file + " is named like a binidx file with tokens, which only hone sft reads: expected"
-                    + " a name ending in " + KNOWN);
+            throw new DataException(
+                    file + " is named like a binidx file with tokens, which only hone sft reads: expected"
+                            + " a name ending in " + KNOWN);
         }
         Matcher name = name(file);
         if (name.group(1) != null) { return new ParquetRows(file); }

@@ -33,7 +33,9 @@ record HeaderlessTable(TableForm form, List<String> columns) {
         return Optional.empty();
     }
 
-    private static boolean isMargin(List<String> cells) { return cells.stream().allMatch(cell -> cell.matches("\\d*")); }
+    private static boolean isMargin(List<String> cells) {
+        return cells.stream().allMatch(cell -> cell.matches("\\d*"));
+    }
 
     /** The cells of the row that begins in the first line, without empty cells at its end. */
     private static List<String> cells(List<String> lines, char separator) {

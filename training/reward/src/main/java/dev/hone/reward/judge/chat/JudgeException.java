@@ -22,6 +22,7 @@ public final class JudgeException extends RuntimeException {
     public static void requireScore(List<Score> scores) {
         if (scores.isEmpty() || scores.stream().anyMatch(Score::usable)) { return; }
         throw new JudgeException("scored none of " + scores.size() + " answers", scores.stream().collect(
-                Collectors.groupingBy(score -> ((Score.Unusable) score).reason(), TreeMap::new, Collectors.counting())));
+                Collectors.groupingBy(score -> ((Score.Unusable) score).reason(), TreeMap::new,
+                        Collectors.counting())));
     }
 }

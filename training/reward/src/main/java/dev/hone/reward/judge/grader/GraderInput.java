@@ -29,7 +29,8 @@ public record GraderInput(ObjectNode values) {
         message.put("role", "assistant").put("content", answer);
         ArrayNode tools = sample.putArray("output_tools");
         for (Message.Call call : calls) {
-            tools.addObject().put("id", call.id()).put("type", "function").putObject("function").put("name", call.name())
+            tools.addObject().put("id", call.id()).put("type", "function").putObject("function")
+                    .put("name", call.name())
                     .put("arguments", JSON.writeValueAsString(call.arguments()));
         }
         if (!calls.isEmpty()) { message.set("tool_calls", tools); }

@@ -79,7 +79,8 @@ record AnsweredRow(List<Message> messages, List<String> answers, List<Double> gi
         ArrayNode turns = JsonText.MAPPER.createArrayNode();
         for (Message message : messages) {
             ObjectNode turn = turns.addObject().put("role", message.role().text()).put("content", message.content());
-            new TreeMap<>(message.extras()).forEach((name, value) -> turn.set(name, JsonText.MAPPER.valueToTree(value)));
+            new TreeMap<>(message.extras())
+                    .forEach((name, value) -> turn.set(name, JsonText.MAPPER.valueToTree(value)));
         }
         return turns;
     }

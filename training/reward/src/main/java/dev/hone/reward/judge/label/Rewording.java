@@ -62,7 +62,9 @@ public final class Rewording {
                 for (String wording : wordings.get(i)) { out.accept(reworded(batch.get(i), wording)); }
                 written += wordings.get(i).size();
             }
-            if (written == 0) { throw new JudgeException("reworded none of the first " + batch.size() + " rows", left); }
+            if (written == 0) {
+                throw new JudgeException("reworded none of the first " + batch.size() + " rows", left);
+            }
         }
         return written;
     }
@@ -96,7 +98,8 @@ public final class Rewording {
     }
 
     private List<String> wordings(String request) throws InterruptedException {
-        ChatService.Reply reply = model.ask(List.of(Message.user("Say the request below in " + count + " other ways. Keep"
+        ChatService.Reply reply = model.ask(List.of(Message.user("Say the request below in " + count
+                + " other ways. Keep"
                 + " its language, its meaning and all its names, numbers and quoted texts, so that the same answer stays"
                 + " right. Do not answer it. Reply with a JSON object and nothing else: {\"requests\": [\"…\"]}\n\n"
                 + JSON.writeValueAsString(Map.of("request", request)))), seed);

@@ -29,7 +29,8 @@ class RewordingTest {
                         ConfigReader.record(JudgeReward.Settings.class, Map.of("url", mock.url(), "model", "m")),
                         Optional.empty())) {
             List<JsonNode> rows = new ArrayList<>();
-            new Rewording(model, 2, 1).write(Dataset.readAny(List.of(file.toString()), ReadOptions.defaults()).samples(),
+            new Rewording(model, 2, 1).write(
+                    Dataset.readAny(List.of(file.toString()), ReadOptions.defaults()).samples(),
                     each -> rows.add(JSON.valueToTree(each)));
             return rows;
         }
@@ -46,7 +47,8 @@ class RewordingTest {
                     + " 'assistant', 'rank': 0, 'replies': []}, {'text': '6', 'role': 'assistant', 'rank': 1,"
                     + " 'replies': []}]}}"})
     void onlyTheRequestChanges(String row) throws IOException {
-        assertThat(reword(row.formatted("Add them."), "{\"requests\": [\"add them.\", \"Sum $1.\", \"Total?\", \"More\"]}"))
+        assertThat(reword(row.formatted("Add them."),
+                "{\"requests\": [\"add them.\", \"Sum $1.\", \"Total?\", \"More\"]}"))
                 .isEqualTo(Stream.of("Sum $1.", "Total?").map(wording -> JSON.readTree(row.formatted(wording)
                         .replace('\'', '"')).asObject().put("reworded_by", "m")).toList());
     }
