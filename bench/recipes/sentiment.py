@@ -1,7 +1,7 @@
 """Prepares and judges the measurement of the recipe `sentiment` in docs/recipes.md.
 
-    sentiment.py data POLARITY WORK     splits Pang and Lee's rt-polarity.pos and .neg into WORK/reviews-*.jsonl
-    sentiment.py judge RUN WORK         judges the completions of RUN, and draws the curve WORK/sentiment.svg
+sentiment.py data POLARITY WORK     splits Pang and Lee's rt-polarity.pos and .neg into WORK/reviews-*.jsonl
+sentiment.py judge RUN WORK         judges the completions of RUN, and draws the curve WORK/sentiment.svg
 """
 
 import json
