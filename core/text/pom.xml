@@ -19,6 +19,7 @@
   </properties>
 
   <dependencies>
+    <dependency><groupId>dev.hone</groupId><artifactId>hone-config</artifactId></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>ai.djl.huggingface</groupId><artifactId>tokenizers</artifactId></dependency>
     <dependency><groupId>org.duckdb</groupId><artifactId>duckdb_jdbc</artifactId><classifier>${natives.duckdb}</classifier></dependency>
