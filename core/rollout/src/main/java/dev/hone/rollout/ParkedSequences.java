@@ -15,6 +15,12 @@ final class ParkedSequences {
      */
     private static final int LEAST = 256;
 
+    /**
+     * Maximum number of sequences without a conversation. Short ones would take very long to fill the memory, and every
+     * request searches all of them.
+     */
+    private static final int MOST_REQUESTS = 256;
+
     private final long mostBytes;
     private final boolean shared;
     /** The most recently used entry is the last one. */
@@ -101,6 +107,8 @@ final class ParkedSequences {
         }
         while (entries.stream().mapToLong(Entry::bytes).sum() > free) { entries.removeFirst().close(); }
         entries.add(entry);
+        List<Entry> requests = entries.stream().filter(each -> !(each.owner instanceof Conversation)).toList();
+        if (requests.size() > MOST_REQUESTS) { removeIf(each -> each == requests.getFirst()); }
         return true;
     }
 
