@@ -50,7 +50,7 @@ final class Baseline {
         all.forEach((name, model) -> {
             String owner = name.substring(0, Math.max(0, name.lastIndexOf('/'))).replace('/', '.');
             boolean listed = packages.contains(owner) || types.contains(name.replace('/', '.'));
-            if (listed && isVisible(model)) { add(model, all, api); }
+            if (listed && isReachable(model, all)) { add(model, all, api); }
         });
         try (ZipOutputStream jar = new ZipOutputStream(Files.newOutputStream(baseline))) {
             jar.setLevel(Deflater.BEST_COMPRESSION);
@@ -67,6 +67,13 @@ final class Baseline {
         if (api.put(type.thisClass().asInternalName(), type) != null) { return; }
         Stream.concat(type.superclass().stream(), type.interfaces().stream()).map(it -> all.get(it.asInternalName()))
                 .filter(Objects::nonNull).forEach(parent -> add(parent, all, api));
+    }
+
+    /** A type in an interface is always public, but programs can name it only if they can name the interface. */
+    private static boolean isReachable(ClassModel type, Map<String, ClassModel> all) {
+        String name = type.thisClass().asInternalName();
+        ClassModel outer = all.get(name.substring(0, Math.max(0, name.lastIndexOf('$'))));
+        return isVisible(type) && (outer == null || isReachable(outer, all));
     }
 
     private static boolean isVisible(ClassModel type) {
