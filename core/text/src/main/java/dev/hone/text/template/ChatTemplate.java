@@ -236,8 +236,7 @@ public final class ChatTemplate {
     private static Map<String, Object> map(Message message) {
         Map<String, Object> map = message.toMap();
         // the data may already have parts, which some templates need
-        if (!(map.get("content") instanceof List<?> parts)
-                || !MessageForm.text(parts).filter(message.content()::equals).isPresent()) {
+        if (!(map.get("content") instanceof List<?> parts) || !MessageForm.spell(parts, message.content())) {
             map.put("content", message.content());
         }
         return map;

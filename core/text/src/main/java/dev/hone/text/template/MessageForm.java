@@ -41,8 +41,15 @@ final class MessageForm {
     }
 
     /** The text of all parts, each on its own line; empty if a part is not text, such as an image. */
-    static Optional<String> text(List<?> parts) {
-        StringJoiner text = new StringJoiner("\n");
+    static Optional<String> text(List<?> parts) { return text(parts, "\n"); }
+
+    /** Whether a message's text consists of these parts. A program may have joined them without line breaks. */
+    static boolean spell(List<?> parts, String text) {
+        return Stream.of("\n", "").anyMatch(separator -> text(parts, separator).filter(text::equals).isPresent());
+    }
+
+    private static Optional<String> text(List<?> parts, String separator) {
+        StringJoiner text = new StringJoiner(separator);
         for (Object part : parts) {
             if (!(part instanceof Map<?, ?> map) || !(map.get("text") instanceof String words)) {
                 return Optional.empty();

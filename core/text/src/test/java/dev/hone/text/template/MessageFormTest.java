@@ -35,8 +35,8 @@ class MessageFormTest {
     @Test
     void contentInPartsIsJoinedForTemplatesThatWriteTexts() {
         Message message = new Message(Role.USER, "ab", Map.of("content", PARTS));
-        assertThat(render("<{{ m.content }}>", message)).isEqualTo("<ab>");
-        assertThat(render("<{{ m.content + '!' }}>", message)).isEqualTo("<ab!>");
+        assertThat(render("<{{ m.content }}>", message)).isEqualTo("<a\nb>");
+        assertThat(render("<{{ m.content + '!' }}>", message)).isEqualTo("<a\nb!>");
         assertThat(render("{% for p in m.content %}<{{ p.text }}>{% endfor %}", message)).isEqualTo("<a><b>");
         assertThat(render("{{ m.content if m.content is string else m.content|map(attribute='text')|join('-') }}",
                 message)).isEqualTo("a-b");
