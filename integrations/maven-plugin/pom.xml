@@ -14,6 +14,8 @@
   <name>hone-maven-plugin</name>
   <description>Trains the models of a project from src/main/model and packs them into its jar.</description>
 
+  <prerequisites><maven>3.8.6</maven></prerequisites>
+
   <properties>
     <hone.module>dev.hone.maven</hone.module>
     <!-- Maven itself may run on Java 17; the training runs in a newer JVM. -->

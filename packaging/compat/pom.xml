@@ -23,7 +23,7 @@
       <plugin>
         <!-- The classes here are deprecated, and the old programs in the tests must use them. -->
         <artifactId>maven-compiler-plugin</artifactId>
-        <configuration><showWarnings>false</showWarnings></configuration>
+        <configuration><compilerArgs combine.children="append"><arg>-Xlint:-deprecation</arg></compilerArgs></configuration>
       </plugin>
       <plugin>
         <groupId>com.diffplug.spotless</groupId>

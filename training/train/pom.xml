@@ -33,14 +33,21 @@
     </resources>
     <plugins>
       <plugin>
-        <!-- Interrupts needs sun.misc.Signal, which has no replacement. javac warns at each use, and only this option
-             turns that off. It has no effect together with the option release. -->
+        <!-- Interrupts needs sun.misc.Signal, which has no replacement, and javac warns at each use. Its test has 24 uses.
+             The option that turns this off works only in a javac of its own, and without the option release. -->
         <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <source>25</source>
-          <target>25</target>
-          <compilerArgs combine.children="append"><arg>-XDignore.symbol.file</arg></compilerArgs>
-        </configuration>
+        <executions>
+          <execution><id>default-compile</id><configuration><release>25</release></configuration></execution>
+          <execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <fork>true</fork>
+              <source>25</source>
+              <target>25</target>
+              <compilerArgs combine.children="append"><arg>-XDignore.symbol.file</arg></compilerArgs>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <!-- The commit that hone version prints. -->

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
 import dev.hone.cli.main.Cli;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
+@Tag("slow")
 class EpisodesCommandTest {
     private static final String WITH_CALLS = "{% for m in messages %}{{ m.content }}{% for c in m.tool_calls or [] %}"
             + "{{ c.function.name }}{% endfor %}<|im_end|>{% endfor %}";

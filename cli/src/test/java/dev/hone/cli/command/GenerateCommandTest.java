@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.within;
 
 import module java.base;
 import dev.hone.cli.main.Cli;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
+@Tag("slow")
 class GenerateCommandTest {
     @TempDir
     Path folder;

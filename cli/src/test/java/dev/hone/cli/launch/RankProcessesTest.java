@@ -3,8 +3,10 @@ package dev.hone.cli.launch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class RankProcessesTest {
     private static List<String> gpus(int ranks, String device, String visible, int found) {
         return RankProcesses.gpus(ranks, List.of("8", device), Optional.of(visible).filter(text -> !text.isEmpty()),

@@ -8,6 +8,7 @@ import dev.hone.config.ConfigException;
 import dev.hone.config.Problem;
 import dev.hone.testkit.Golden;
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,6 +18,7 @@ import tools.jackson.databind.JsonNode;
  * Every field of TRL's configurations is taken or answered: with its default, as files carry it, in silence; with another
  * value in words. {@code golden/trl/fields.json} has the fields with type and default, printed from the classes.
  */
+@Tag("slow")
 class TrlKeysTest {
     private static final JsonNode CLASSES = Golden.json(Golden.path("trl", "fields.json"));
     private static final String COMMANDS = """

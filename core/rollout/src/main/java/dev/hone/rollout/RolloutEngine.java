@@ -375,8 +375,8 @@ public final class RolloutEngine {
         /** @param free bytes of free memory */
         static EngineLimits of(Device device, long free) {
             long gibibytes = free >> 30;
-            int slots = device.isCpu() ? SLOTS : (int) Math.clamp(8 * gibibytes, SLOTS, MOST_SLOTS);
-            int read = device.isCpu() ? READ_TOKENS : (int) Math.clamp(256 * gibibytes, READ_TOKENS, MOST_READ_TOKENS);
+            int slots = device.isCpu() ? SLOTS : Math.clamp(8 * gibibytes, SLOTS, MOST_SLOTS);
+            int read = device.isCpu() ? READ_TOKENS : Math.clamp(256 * gibibytes, READ_TOKENS, MOST_READ_TOKENS);
             return new EngineLimits(slots, Math.max(1, free / 4),
                     free / (device.isCpu() ? LAYOUT_SHARE : GPU_LAYOUT_SHARE),
                     Integer.MAX_VALUE, read, 0, false, false);

@@ -127,14 +127,14 @@ class ServedClientsTest {
 
     private static org.springframework.ai.openai.OpenAiChatModel spring(UnaryOperator<OpenAiChatOptions.Builder> more) {
         return org.springframework.ai.openai.OpenAiChatModel.builder().options(more.apply(
-                (OpenAiChatOptions.Builder) OpenAiChatOptions.builder().baseUrl(url).apiKey(KEY).maxRetries(0)
+                OpenAiChatOptions.builder().baseUrl(url).apiKey(KEY).maxRetries(0)
                         .maxTokens(200))
                 .build()).build();
     }
 
     @Test
     void springAiChatsAndStreams() {
-        var model = spring(options -> (OpenAiChatOptions.Builder) options.model("small").temperature(0.0));
+        var model = spring(options -> options.model("small").temperature(0.0));
         String whole = model.call("Hi");
         assertThat(model.stream("Hi").collectList().block()).isNotNull()
                 .satisfies(pieces -> assertThat(String.join("", pieces)).isEqualTo(whole));
@@ -144,7 +144,7 @@ class ServedClientsTest {
     void springAiGetsTypedAnswers() {
         BeanOutputConverter<HoneChatModelTest.Judgement> converter = new BeanOutputConverter<>(
                 HoneChatModelTest.Judgement.class);
-        var model = spring(options -> (OpenAiChatOptions.Builder) options.model("small").temperature(0.0)
+        var model = spring(options -> options.model("small").temperature(0.0)
                 .outputSchema(converter.getJsonSchema()));
         assertThat(converter.convert(String.valueOf(model.call(new Prompt("a cat")).getResult().getOutput().getText())))
                 .isNotNull();
@@ -157,7 +157,7 @@ class ServedClientsTest {
                 .description("adds").inputType(Map.class)
                 .inputSchema("{\"type\":\"object\",\"properties\":{\"x\":{\"type\":\"boolean\"}},\"required\":[\"x\"]}")
                 .build();
-        var model = spring(options -> (OpenAiChatOptions.Builder) options.model("small").temperature(0.0)
+        var model = spring(options -> options.model("small").temperature(0.0)
                 .toolCallbacks(tool).toolChoice("required"));
         assertThat(model.call(new Prompt("Hi")).getResult().getOutput().getToolCalls()).singleElement()
                 .returns("f", call -> call.name()).extracting(call -> call.arguments()).asString().contains("x");
@@ -165,7 +165,7 @@ class ServedClientsTest {
 
     @Test
     void springAiSeesErrors() {
-        assertThatThrownBy(() -> spring(options -> (OpenAiChatOptions.Builder) options.model("other")).call("Hi"))
+        assertThatThrownBy(() -> spring(options -> options.model("other")).call("Hi"))
                 .hasStackTraceContaining("there is no model other");
     }
 }

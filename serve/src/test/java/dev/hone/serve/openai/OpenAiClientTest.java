@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** OpenAI's own client works with a base URL and a key alone. */
+@SuppressWarnings("deprecation") // clients still send a seed
 class OpenAiClientTest {
     private static final String KEY = "the-key-of-this-test";
 
@@ -134,7 +135,7 @@ class OpenAiClientTest {
     void errorsHaveTheirTypes() {
         assertThatThrownBy(() -> client.chat().completions().create(question().model("other").build()))
                 .isInstanceOf(NotFoundException.class).hasMessageContaining("there is no model other");
-        assertThatThrownBy(() -> client.chat().completions().create(question().presencePenalty(1.0).build()))
+        assertThatThrownBy(() -> client.chat().completions().create(question().presencePenalty(3.0).build()))
                 .isInstanceOf(BadRequestException.class).hasMessageContaining("presence_penalty");
         OpenAIClient stranger = client("wrong-key-of-a-stranger");
         assertThatThrownBy(() -> stranger.models().list()).isInstanceOf(UnauthorizedException.class);

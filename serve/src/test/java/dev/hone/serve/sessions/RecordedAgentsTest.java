@@ -23,10 +23,12 @@ import dev.hone.rollout.sampling.Sampling;
 import dev.hone.serve.RawClient;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Agents with OpenAI's own client, unchanged, as episodes of a training. */
+@Tag("slow")
 class RecordedAgentsTest {
     @TempDir
     private static Path folder;

@@ -103,7 +103,8 @@ final class McpTools implements Environment {
     @Override public Observation call(ToolCall call) throws IOException, InterruptedException {
         Map<String, Object> arguments = new LinkedHashMap<>(call.arguments());
         arguments.replaceAll((name, value) -> value instanceof Optional<?> none ? none.orElse(null) : value);
-        McpSchema.CallToolResult result = await(client.callTool(new McpSchema.CallToolRequest(call.name(), arguments)));
+        McpSchema.CallToolResult result = await(
+                client.callTool(McpSchema.CallToolRequest.builder(call.name()).arguments(arguments).build()));
         List<McpSchema.Content> parts = Objects.requireNonNullElse(result.content(), List.of());
         List<String> texts = new ArrayList<>(parts.stream().map(McpTools::text).toList());
         if (result.structuredContent() != null && parts.stream().noneMatch(McpSchema.TextContent.class::isInstance)) {

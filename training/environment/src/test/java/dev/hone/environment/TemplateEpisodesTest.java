@@ -18,6 +18,7 @@ import dev.hone.text.tokenizer.Tokenizer;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.json.JsonMapper;
@@ -26,6 +27,7 @@ import tools.jackson.databind.json.JsonMapper;
  * Whole episodes with two tool calls. The calls have the form of the chat template, in tokens that its tokenizer would
  * not choose. The sampler's log-probs must be those of a training step that reads the episode as one sequence.
  */
+@Tag("slow")
 class TemplateEpisodesTest {
     /** The largest difference that the first step of a training accepts. */
     private static final double BOUND = 1e-3;

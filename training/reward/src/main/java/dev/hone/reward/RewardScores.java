@@ -106,7 +106,7 @@ public record RewardScores(Map<String, List<Score>> byName, List<Score> totals) 
                 metrics.put("rewards/" + name + "/mean", moments.mean());
                 metrics.put("rewards/" + name + "/std", moments.standardDeviation());
             }
-            metrics.put("rewards/" + name + "/unusable", (double) (scores.size() - moments.count()));
+            metrics.put("rewards/" + name + "/unusable", scores.size() - moments.count());
         });
         return metrics;
     }

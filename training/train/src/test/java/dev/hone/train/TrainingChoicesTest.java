@@ -8,6 +8,7 @@ import dev.hone.config.ConfigException;
 import dev.hone.model.HubFolder;
 import dev.hone.train.loop.RecipeRuns;
 import dev.hone.train.run.SftJobTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Whole runs with each choice of optimizer, memory and layers: they learn, and one that stops and goes on ends as if
  * it had not.
  */
+@Tag("slow")
 class TrainingChoicesTest {
     @TempDir
     Path folder;

@@ -30,12 +30,14 @@ import dev.hone.testkit.Golden;
 import dev.hone.text.encode.Packed;
 import dev.hone.text.encode.Packer;
 import dev.hone.text.tokenizer.HubTokenizer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Laws of virtual tokens in every family: gradients, packing, sharing, caching, switching, saving. */
+@Tag("slow")
 class VirtualTokensTest {
     @TempDir
     Path temporary;

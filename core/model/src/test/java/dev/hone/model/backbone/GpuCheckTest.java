@@ -11,10 +11,12 @@ import dev.hone.tensor.FastPath;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.kernel.Kernels;
 import java.lang.reflect.Proxy;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The kernels of a GPU run on the CPU here, which has all their ops except flash attention and graphs. */
+@Tag("slow")
 class GpuCheckTest {
     private static final List<DType> WIDE = List.of(DType.FLOAT32);
 

@@ -13,11 +13,13 @@ import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.text.tokenizer.TokenSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** What is chosen for all rows at once is what {@link Sampler} chooses row by row. */
+@Tag("slow")
 class DeviceSamplerTest {
     private static final int ROWS = 200;
 

@@ -14,11 +14,13 @@ import dev.hone.tensor.Tensors;
 import dev.hone.tensor.quantised.Int8Matrix;
 import dev.hone.tensor.quantised.Nf4Matrix;
 import dev.hone.tensor.quantised.QuantisedMatrix;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A linear layer of codes against the dense layer of the values that they stand for. */
+@Tag("slow")
 class QuantisedOpsTest {
     private final RandomKey random = RandomKey.of(8);
 

@@ -12,9 +12,11 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class DatasetTest {
     private static final List<Message> SEA = List.of(Message.user("Why is the sea salty?"),
             Message.assistant("Rivers carry salt into it."));

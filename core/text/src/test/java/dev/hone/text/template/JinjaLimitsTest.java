@@ -7,12 +7,14 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import module java.base;
 import dev.hone.text.TemplateException;
 import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A hostile template ends in a TemplateException, whatever it tries. */
+@Tag("slow")
 class JinjaLimitsTest {
     private static final String DOUBLING = "{% set ns = namespace(x=START) %}{% for i in range(60) %}"
             + "{% set ns.x = STEP %}{% endfor %}{{ END }}";

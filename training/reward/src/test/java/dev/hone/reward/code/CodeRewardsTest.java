@@ -9,8 +9,10 @@ import dev.hone.reward.BatchReward;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.Score;
 import dev.hone.reward.registry.Rule;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class CodeRewardsTest {
     private static final String ADD = "```java\nint add(int a, int b) { return a + b; }\n```";
 

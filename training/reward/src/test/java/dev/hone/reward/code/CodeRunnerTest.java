@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import module java.base;
 import dev.hone.reward.code.ProgramResult.End;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class CodeRunnerTest {
     private static final CodeRunner JAVA = new CodeRunner(new CodeSettings("java", "", "", "", "",
             new ProgramLimits(Duration.ofSeconds(60), 512, 1024, 16, 64)));

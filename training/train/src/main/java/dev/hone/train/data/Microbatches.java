@@ -36,7 +36,7 @@ public record Microbatches(int tokens, Collective ranks) {
 
     /** Maximum tokens per forward pass, reduced if necessary so that each rank has rows. */
     private int share(List<Example> rows) {
-        return ranks.size() == 1 ? tokens : (int) Math.clamp(Batch.tokens(rows) / ranks.size(), 1, tokens);
+        return ranks.size() == 1 ? tokens : Math.clamp(Batch.tokens(rows) / ranks.size(), 1, tokens);
     }
 
     /** The records of all ranks in one list, in the order of ranks. */

@@ -42,7 +42,7 @@ public record SampleOrder(int samples, int[] places, boolean whole, Optional<Mix
 
         public static Reads of(JobSettings settings) {
             TrainingSettings training = settings.training();
-            return new Reads((long) Math.max(0, training.maxSteps()) * training.rowsPerStep(),
+            return new Reads(Math.max(0, training.maxSteps()) * training.rowsPerStep(),
                     settings.data().shuffleDataset(), training.seed());
         }
     }

@@ -9,6 +9,7 @@ import dev.hone.hub.Hub;
  * place; otherwise a new line is printed at intervals. The line contains the run's {@linkplain KeyMetrics key metrics},
  * {@code tokens_per_second} and {@code learning_rate}. Evaluations and messages are printed on separate lines.
  */
+@SuppressWarnings("deprecation") // programs may still use it as a MetricSink
 public final class ProgressLine implements RunListener, MetricSink {
     private static final String CLEAR_LINE = "\r\u001b[K";
     private static final int WIDTH = 79;

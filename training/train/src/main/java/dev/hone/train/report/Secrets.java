@@ -46,7 +46,7 @@ final class Secrets {
 
     /** Returns the settings as JSON values with masked secrets. */
     static Map<String, Object> masked(Map<String, ?> settings) {
-        return CheckpointJson.MAPPER.treeToValue(masked((JsonNode) CheckpointJson.MAPPER.valueToTree(settings)),
+        return CheckpointJson.MAPPER.treeToValue(masked(CheckpointJson.MAPPER.<JsonNode>valueToTree(settings)),
                 new TypeReference<LinkedHashMap<String, Object>>() {
                 });
     }

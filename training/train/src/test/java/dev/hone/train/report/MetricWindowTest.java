@@ -9,6 +9,7 @@ import dev.hone.train.checkpoint.StateDict;
 import dev.hone.train.loop.StepReport;
 import org.junit.jupiter.api.Test;
 
+@SuppressWarnings("deprecation") // recent() stays for older programs
 class MetricWindowTest {
     private static Map<String, Double> step(int step) {
         Map<String, Double> metrics = new LinkedHashMap<>(

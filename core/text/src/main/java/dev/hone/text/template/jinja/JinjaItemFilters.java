@@ -68,13 +68,13 @@ final class JinjaItemFilters {
         table.add(FILTER, "groupby", "attribute default case_sensitive", JinjaItemFilters::groups);
         table.add(FILTER, "batch", "linecount fill_with", call -> {
             List<Object> items = call.items();
-            int size = (int) Math.clamp(JinjaNumbers.integer(call.value("linecount")), 1, Integer.MAX_VALUE);
+            int size = Math.clamp(JinjaNumbers.integer(call.value("linecount")), 1, Integer.MAX_VALUE);
             return generator(IntStream.iterate(0, i -> i < items.size(), i -> i + size).mapToObj(i -> filled(call,
                     items.subList(i, Math.min(items.size(), i + size)), size)));
         });
         table.add(FILTER, "slice", "slices fill_with", call -> {
             List<Object> items = call.items();
-            int slices = (int) Math.clamp(JinjaNumbers.integer(call.value("slices")), 1, 1 << 16);
+            int slices = Math.clamp(JinjaNumbers.integer(call.value("slices")), 1, 1 << 16);
             int size = items.size() / slices;
             int longer = items.size() % slices;
             return generator(IntStream.range(0, slices).mapToObj(i -> {
