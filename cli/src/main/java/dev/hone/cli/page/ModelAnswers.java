@@ -9,7 +9,6 @@ import dev.hone.rollout.PromptTokens;
 import dev.hone.rollout.Rollout;
 import dev.hone.rollout.StopReason;
 import dev.hone.serve.annotate.AnswerWriter;
-import dev.hone.text.Message;
 import dev.hone.text.data.Passage;
 import dev.hone.train.settings.ModelSettings;
 
@@ -38,7 +37,7 @@ final class ModelAnswers implements AnswerWriter, AutoCloseable {
 
     @Override public String model() { return name; }
 
-    @Override public synchronized List<List<Answer>> write(List<List<Message>> prompts, int round) {
+    @Override public synchronized List<List<Answer>> write(List<Passage.Dialogue> prompts, int round) {
         List<Map<String, Answer>> answers = new ArrayList<>();
         prompts.forEach(_ -> answers.add(new LinkedHashMap<>()));
         if (closed) { return answers.stream().map(each -> List.copyOf(each.values())).toList(); }
@@ -46,7 +45,7 @@ final class ModelAnswers implements AnswerWriter, AutoCloseable {
         GenerationConfig config = new GenerationConfig(usual.maxNewTokens(), usual.samplesPerPrompt(),
                 usual.sampling().withSeed(usual.sampling().seed() + round), usual.stop()).with(usual.support());
         List<PromptTokens> tokens = PromptTokens.of(prompts.stream()
-                .map(prompt -> generator.prompts().encode(new Passage.Dialogue(prompt))).toList());
+                .map(prompt -> generator.prompts().encode(prompt)).toList());
         for (Rollout rollout : generator.engine().generate(tokens, config)) {
             rollout.text().map(String::strip).filter(text -> !text.isEmpty())
                     .ifPresent(text -> answers.get(rollout.prompt()).putIfAbsent(text,

@@ -9,6 +9,7 @@ import dev.hone.serve.Request;
 import dev.hone.serve.Response;
 import dev.hone.serve.Route;
 import dev.hone.text.Message;
+import dev.hone.text.data.Passage;
 import dev.hone.train.settings.ColumnSettings;
 
 /**
@@ -35,6 +36,8 @@ public final class Annotation implements AutoCloseable {
     private final Deque<List<Message>> prompts = new ArrayDeque<>();
     private final List<List<Message>> all = new ArrayList<>();
     private final Map<List<Message>, Integer> tries = new HashMap<>();
+    /** The variables of the chat template that the data sets for a prompt. */
+    private final Map<List<Message>, Map<String, Object>> variables = new HashMap<>();
     private final Consumer<String> notes;
     private final Thread worker;
     private volatile Optional<AnswerWriter> writer;
@@ -67,7 +70,9 @@ public final class Annotation implements AutoCloseable {
             stored.put(item.id(), item);
         }, notes);
         try {
-            List<Item> data = settings.data().isEmpty() ? List.of() : ItemReader.read(settings.data(), columns, notes);
+            List<Item> data = settings.data().isEmpty()
+                    ? List.of()
+                    : ItemReader.read(settings.data(), columns, variables::put, notes);
             this.task = settings.task().orElseGet(() -> usual(Stream.concat(stored.values().stream(), data.stream())
                     .toList(), writer.isPresent()));
             List<Judgement> former = new ArrayList<>();
@@ -188,7 +193,10 @@ public final class Annotation implements AutoCloseable {
             }
         }
         if (next.isEmpty()) { return false; }
-        List<List<AnswerWriter.Answer>> answers = now.orElseThrow().write(next, round++);
+        List<Passage.Dialogue> dialogues = next.stream()
+                .map(prompt -> new Passage.Dialogue(prompt, List.of(), variables.getOrDefault(prompt, Map.of())))
+                .toList();
+        List<List<AnswerWriter.Answer>> answers = now.orElseThrow().write(dialogues, round++);
         synchronized (prompts) {
             if (now.equals(writer)) {
                 add(next, answers, now.get().model());

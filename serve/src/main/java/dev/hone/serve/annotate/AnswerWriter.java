@@ -1,7 +1,7 @@
 package dev.hone.serve.annotate;
 
 import module java.base;
-import dev.hone.text.Message;
+import dev.hone.text.data.Passage;
 
 /** Writes answers for annotators to compare. */
 public interface AnswerWriter {
@@ -17,5 +17,5 @@ public interface AnswerWriter {
      * @param round counts the calls, so that each call draws new samples
      * @return the distinct answers of each prompt
      */
-    List<List<Answer>> write(List<List<Message>> prompts, int round);
+    List<List<Answer>> write(List<Passage.Dialogue> prompts, int round);
 }

@@ -12,11 +12,18 @@ import dev.hone.train.settings.ColumnSettings;
 final class ItemReader {
     private ItemReader() {}
 
-    /** @throws DataException for files that cannot be read */
-    static List<Item> read(List<String> files, ColumnSettings columns, Consumer<String> notes) {
+    /**
+     * @param variables receives the prompts whose rows set variables of the chat template, with these variables
+     * @throws DataException for files that cannot be read
+     */
+    static List<Item> read(List<String> files, ColumnSettings columns,
+            BiConsumer<List<Message>, Map<String, Object>> variables, Consumer<String> notes) {
         Map<List<Message>, Set<String>> records = new LinkedHashMap<>();
         for (Sample row : AnyData.read("data", files, columns, notes)) {
             Sample sample = withPrompt(row);
+            if (sample.prompt() instanceof Passage.Dialogue dialogue && !dialogue.variables().isEmpty()) {
+                variables.accept(prompt(sample), dialogue.variables());
+            }
             Set<String> answers = records.computeIfAbsent(prompt(sample), _ -> new LinkedHashSet<>());
             sample.answers().stream().map(Passage::text).filter(text -> !text.isBlank()).forEach(answers::add);
         }

@@ -175,7 +175,7 @@ class AnnotationTest {
     @Test
     void linesOfATextFileArePrompts() throws IOException {
         Path lines = Files.writeString(folder.resolve("prompts.txt"), "Hello\nGood morning\n");
-        assertThat(ItemReader.read(List.of(lines.toString()), ColumnSettings.defaults(), _ -> {}).stream()
+        assertThat(ItemReader.read(List.of(lines.toString()), ColumnSettings.defaults(), (_, _) -> {}, _ -> {}).stream()
                 .map(Item::prompt)).containsExactly(
                         List.of(Message.user("Hello")), List.of(Message.user("Good morning")));
     }
@@ -200,11 +200,30 @@ class AnnotationTest {
                 .containsSubsequence("chosen", "m 1", "rejected", "m 2");
     }
 
+    @Test
+    void theModelGetsTheTemplateVariablesOfARow(@TempDir Path place) throws Exception {
+        Path data = Files.writeString(place.resolve("rows.jsonl"), """
+                {"prompt": [{"role": "user", "content": "Why?"}], "chat_template_kwargs": {"enable_thinking": false}}
+                """);
+        CompletableFuture<Passage.Dialogue> asked = new CompletableFuture<>();
+        AnswerWriter writer = new AnswerWriter() {
+            @Override public String model() { return "first"; }
+
+            @Override public List<List<Answer>> write(List<Passage.Dialogue> prompts, int round) {
+                asked.complete(prompts.getFirst());
+                return List.of(List.of(new Answer("One", false), new Answer("Two", false)));
+            }
+        };
+        try (var _ = AnnotationServer.start(data, place.resolve("out"), 0, Map.of(), Optional.of(writer))) {
+            assertThat(asked.get(1, TimeUnit.MINUTES).variables()).containsEntry("enable_thinking", false);
+        }
+    }
+
     private static AnswerWriter model(String name) {
         return new AnswerWriter() {
             @Override public String model() { return name; }
 
-            @Override public List<List<Answer>> write(List<List<Message>> prompts, int round) {
+            @Override public List<List<Answer>> write(List<Passage.Dialogue> prompts, int round) {
                 return new AbstractList<>() { // slow, so that a change of the model meets a half-stored batch
                     @Override
                     public List<Answer> get(int index) {
