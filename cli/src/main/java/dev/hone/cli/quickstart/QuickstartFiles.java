@@ -36,6 +36,11 @@ record QuickstartFiles(Path root, QuickstartCommand.Amounts amounts) {
     private static final int STEPS = 3200;
     private static final int TOKENIZER_TEXTS = 4000;
     private static final int HEAD = 32;
+    /** The first step of a warmup changes no weight. */
+    private static final int FEWEST_STEPS = 2;
+    /** Below this size, the model may give no right answer. A second reward then gives GRPO something to learn. */
+    private static final double TRIAL = 0.2;
+    private static final String TRIAL_REWARD = ", length(target=200, unit=characters):0.01";
 
     /** Whether a folder has a quickstart of version 0.1 or older, which wrote other files with the same names. */
     static boolean isOlder(Path folder) {
@@ -77,7 +82,7 @@ record QuickstartFiles(Path root, QuickstartCommand.Amounts amounts) {
         JobSettings settings = Methods.settings(Objectives.DEMONSTRATIONS, List.of(
                 "--model", random.toString(), "--data", documents.toString(), "--out", folder.toString(),
                 "--packing", "true", "--max_length", "512", "--per_device_train_batch_size", "4", "--max_steps",
-                Long.toString(Math.max(1, (long) STEPS * count / DOCUMENTS)),
+                Long.toString(Math.max(FEWEST_STEPS, (long) STEPS * count / DOCUMENTS)),
                 "--optim", "muon", "--learning_rate", "2e-2", "--adam_beta2", "0.98", "--lr_scheduler_type", "cosine",
                 "--warmup_ratio", "0.02", "--dtype", "fp32", "--save_dtype", "bf16", "--samples", "0", "--resume",
                 "true"));
@@ -123,8 +128,9 @@ record QuickstartFiles(Path root, QuickstartCommand.Amounts amounts) {
         data.preferences(folder.resolve("held-out-preferences.jsonl"), 300, true);
         data.corrections(folder.resolve("corrections.jsonl"), 960);
         double share = size.getAsDouble();
-        RunFiles.replace(stages(), USUAL.matcher(stages)
-                .replaceAll(usual -> Long.toString(Math.max(1, Math.round(share * Long.parseLong(usual.group(1))))))
+        RunFiles.replace(stages(), USUAL.matcher(stages.replace("{trial}", share < TRIAL ? TRIAL_REWARD : ""))
+                .replaceAll(usual -> Long
+                        .toString(Math.max(FEWEST_STEPS, Math.round(share * Long.parseLong(usual.group(1))))))
                 .getBytes(StandardCharsets.UTF_8));
     }
 

@@ -30,7 +30,7 @@ stages:
 
   - command: grpo                 # a rule as reward
     data: {out}/data/questions.jsonl
-    reward: exact_match(marked=true)
+    reward: exact_match(marked=true){trial}
     per_device_train_batch_size: 128
     num_generations: 8
     max_steps: {60 steps}

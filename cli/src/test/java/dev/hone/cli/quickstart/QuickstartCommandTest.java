@@ -23,7 +23,7 @@ class QuickstartCommandTest {
     private void prepare() throws IOException {
         new QuickstartFiles(folder, ConfigReader.record(QuickstartCommand.Amounts.class, Map.of()))
                 .write(7, () -> 0.01, false);
-        assertThat(folder.resolve("quickstart.yaml")).content().contains("max_steps: 1\n").doesNotContain("steps}");
+        assertThat(folder.resolve("quickstart.yaml")).content().contains("max_steps: 2\n").doesNotContain("steps}");
         for (String name : List.of("held-out", "held-out-preferences")) {
             Path rows = folder.resolve("data").resolve(name + ".jsonl");
             List<String> all = Files.readAllLines(rows);
