@@ -48,7 +48,7 @@ class TemplateVariablesTest {
             generate --max_new_tokens 2 --system Hi                                                | prompts
             sft --out OUT --max_steps 1 --system_prompt Hi                                         | answers
             dpo --out OUT --max_steps 1                                                            | pairs
-            grpo --out OUT --max_steps 1 --reward length(target=9) --max_completion_length 4 --num_generations 4 | prompts
+            grpo --out OUT --max_steps 1 --reward length(target=99,unit=characters) --max_completion_length 4 --num_generations 4 | prompts
             evaluate --out OUT --reward exact_match --max_completion_length 2                      | prompts
             episodes --out OUT --environment tools --max_new_tokens 2 --num_return_sequences 1     | tasks
             benchmark --chat true --max_completion_length 2                                        | gsm8k

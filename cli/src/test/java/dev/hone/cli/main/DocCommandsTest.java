@@ -256,6 +256,7 @@ class DocCommandsTest {
             Files.writeString(folder.resolve(model).resolve("chat_template.jinja"),
                     ChatTemplate.named("chatml").source());
         }
+        copy(Golden.path("distill", "runs", "teacher"), folder.resolve("models/large")); // unlike the student
         copy(Golden.path("runs", "init"), folder.resolve("runs/reward/model"));
         copy(Golden.path("runs", "init_reward"), folder.resolve("runs/reward/model"));
         for (String run : List.of("runs/chat", "runs/reward")) { // or nothing there could be written over

@@ -210,7 +210,7 @@ class FineTuningTest {
                 + "\"operation\":\"eq\",\"input\":\"a\",\"reference\":\"a\"},";
         Map<String, String> mistakes = Map.of(
                 graded + "\"hyperparameters\":{\"eval_samples\":101}}}", "eval_samples is 101, expected at most 100",
-                graded + "\"response_format\":{\"type\":\"json_schema\",\"json_schema\":{\"schema\":{\"not\":{}}}}}}",
+                graded + "\"response_format\":{\"type\":\"json_schema\",\"json_schema\":{\"schema\":{\"if\":{}}}}}}",
                 "method.reinforcement.response_format",
                 ",\"training_file\":\"file-1\"", "there is no file 'file-1'",
                 file + ",\"model\":\"o4-mini\"", "base_models: {o4-mini: ORG/MODEL}",
