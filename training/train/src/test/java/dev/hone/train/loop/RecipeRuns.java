@@ -5,6 +5,7 @@ import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.testkit.Golden;
+import dev.hone.train.optim.NoUpdateException;
 import dev.hone.train.report.RunHistory;
 import dev.hone.train.run.Recipes;
 import dev.hone.train.run.RunSummary;
@@ -108,4 +109,13 @@ public record RecipeRuns(Path folder, ByteArrayOutputStream told) {
     }
 
     public RunHistory history(String out) { return RunHistory.read(folder.resolve(out).resolve("metrics.jsonl")); }
+
+    /** Runs a training whose gradient is 0, up to rounding. If it is exactly 0, the run fails but keeps its metrics. */
+    public static void withoutGradient(Runnable run) {
+        try {
+            run.run();
+        } catch (NoUpdateException unchanged) {
+            if (!unchanged.getMessage().contains("the gradient was 0")) { throw unchanged; }
+        }
+    }
 }

@@ -71,6 +71,12 @@ class DistillationRunTest {
         return runs.history(out).curve("loss").ys();
     }
 
+    /** The first loss of a student that has nothing to learn from its teacher, which is the same model. */
+    private double lossAtItself(String out, String... settings) {
+        RecipeRuns.withoutGradient(() -> losses(out, RecipeRuns.POLICY, settings));
+        return runs.history(out).curve("loss").ys()[0];
+    }
+
     private static String[] with(String line, String... more) {
         return Stream.concat(Stream.of(line.split(" ")), Stream.of(more)).toArray(String[]::new);
     }
@@ -88,8 +94,8 @@ class DistillationRunTest {
     @ParameterizedTest
     @ValueSource(strings = {"--lmbda 0 --beta 0", "--lmbda 1 --beta 0.5", "--lmbda 1 --beta 1"})
     void aStudentLikeItsTeacherHasNothingToLearn(String line) {
-        double[] losses = losses("run", RecipeRuns.POLICY, with(line, "--max_steps", "1", "--max_new_tokens", "8"));
-        assertThat(losses[0]).isCloseTo(0, within(1e-6));
+        double loss = lossAtItself("run", with(line, "--max_steps", "1", "--max_new_tokens", "8"));
+        assertThat(loss).isCloseTo(0, within(1e-6));
         assertThat(runs.history("run").last("grad_norm").orElseThrow()).isLessThan(1e-5);
     }
 
@@ -167,7 +173,7 @@ class DistillationRunTest {
         String[] settings = {"--lmbda", "0", "--max_steps", "1", "--teacher_top_k", "512", "--teacher_cache",
                 folder.resolve("cache").toString()};
         losses("first", TEACHER, settings);
-        assertThat(losses("self", RecipeRuns.POLICY, settings)[0]).isCloseTo(0, within(1e-5));
+        assertThat(lossAtItself("self", settings)).isCloseTo(0, within(1e-5));
         data = runs.write("others", List.of("{\"prompt\": \"Who?\", \"completion\": \"Nobody but him.\"}"));
         double[] kept = losses("others", TEACHER, settings);
         assertThat(kept[0]).isCloseTo(losses("read", TEACHER, "--lmbda", "0", "--max_steps", "1")[0], within(1e-5));
@@ -200,9 +206,8 @@ class DistillationRunTest {
     /** The same tokenizer cuts everywhere: then a student like its teacher has nothing to learn here, either. */
     @Test
     void acrossTokenizersAStudentLikeItsTeacherHasNothingToLearn() {
-        runs.run("gold", "run", RecipeRuns.POLICY, data, "--teacher_model", RecipeRuns.POLICY.toString(), "--lmbda",
-                "0",
-                "--max_steps", "1", "--microbatch_tokens", "1");
+        RecipeRuns.withoutGradient(() -> runs.run("gold", "run", RecipeRuns.POLICY, data, "--teacher_model",
+                RecipeRuns.POLICY.toString(), "--lmbda", "0", "--max_steps", "1", "--microbatch_tokens", "1"));
         assertThat(runs.history("run").curve("loss").ys()[0]).isCloseTo(0, within(1e-6));
     }
 
@@ -217,8 +222,8 @@ class DistillationRunTest {
         assertThat(losses[0]).isGreaterThan(1e-5);
         assertThat(Arrays.stream(losses).skip(15).max().orElseThrow()).isLessThan(0.5 * losses[0]);
         data = hints("");
-        assertThat(losses("same", RecipeRuns.POLICY, with("--lmbda 1 --max_steps 1 --teacher_prompt_template "
-                + "{prompt}{privileged_context}", settings))[0]).isCloseTo(0, within(1e-7));
+        assertThat(lossAtItself("same", with("--lmbda 1 --max_steps 1 --teacher_prompt_template "
+                + "{prompt}{privileged_context}", settings))).isCloseTo(0, within(1e-7));
         assertThatThrownBy(() -> losses("none", RecipeRuns.POLICY, "--privileged_context", "clue"))
                 .isInstanceOf(DataException.class).hasMessageContaining("no column clue").hasMessageContaining("hint");
     }

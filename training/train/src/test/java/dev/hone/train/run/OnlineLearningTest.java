@@ -8,6 +8,7 @@ import dev.hone.objective.registry.Objectives;
 import dev.hone.train.report.RunHistory;
 import dev.hone.reward.Score;
 import dev.hone.testkit.Golden;
+import dev.hone.train.loop.RecipeRuns;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,7 +74,8 @@ class OnlineLearningTest {
     void theFirstStepStandsAtThePolicyAndItsReference(String command) {
         OnlineRuns runs = OnlineRuns.in(folder);
         Stream<String> beta = command.equals("grpo") ? Stream.of("--beta", "0.1") : Stream.of();
-        runs.run(command, "run", Stream.concat(beta, Stream.of("--max_steps", "1")).toArray(String[]::new));
+        String[] settings = Stream.concat(beta, Stream.of("--max_steps", "1")).toArray(String[]::new);
+        RecipeRuns.withoutGradient(() -> runs.run(command, "run", settings));
         RunHistory history = runs.history("run");
         history.last("val/ratio").ifPresent(ratio -> assertThat(ratio).isCloseTo(1, within(1e-6)));
         history.last("policy/approxkl_avg").ifPresent(moved -> assertThat(moved).isCloseTo(0, within(1e-10)));
