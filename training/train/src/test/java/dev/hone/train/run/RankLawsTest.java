@@ -175,6 +175,7 @@ class RankLawsTest {
                     String.valueOf(size == 4 ? 2 : 1));
             if (command.equals("ppo-lag")) { words.addAll(List.of("--cost", "length(target=5)")); }
             if (command.equals("trpo")) { words.addAll(List.of("--cg_max_steps", "2")); }
+            if (command.equals("sdpo")) { words.addAll(List.of("--success_reward_threshold", "0.5")); }
             RankThreads.run(size, size == 4 ? 2 : 1, ranks -> Recipes.job(RecipeRuns.settings(command, words),
                     new TrainingJob.RunContext(words, new PrintStream(runs.told(), true), () -> false, ranks),
                     List.of(NamedReward.of("own", OnlineRuns.EVEN))).run());

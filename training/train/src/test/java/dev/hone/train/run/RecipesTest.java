@@ -79,7 +79,8 @@ class RecipesTest {
                 "0.25", "--eval_steps", "3", "--samples", "1"));
         if (entry.name().equals("reward-bins")) { settings.addAll(List.of("--reward_bins", "2")); }
         if (Methods.learnsFromTeacher(entry)) {
-            settings.addAll(List.of("--teacher_model", RecipeRuns.POLICY.toString(), "--lmbda", "1"));
+            Path teacher = runs.withTokenizer(Golden.path("distill", "runs", "teacher"));
+            settings.addAll(List.of("--teacher_model", teacher.toString(), "--lmbda", "1"));
         }
         RunSummary summary = runs.run(entry.name(), "run", RecipeRuns.POLICY, runs.data(entry.name()),
                 settings.toArray(String[]::new));

@@ -108,6 +108,7 @@ class RecordedRunsTest {
             case "sft" -> settings.addAll(List.of("--prompt_field", "prompt", "--completion_field", "chosen"));
             case "reward-bins" -> settings.addAll(List.of("--reward_bins", "2"));
             case "ppo-lag" -> settings.addAll(List.of("--cost", "length(target=5)"));
+            case "sdpo" -> settings.addAll(List.of("--success_reward_threshold", "0.5"));
             case "trpo" -> settings.set(1, "2");
             default -> {
             }
