@@ -357,9 +357,10 @@ serve:
   summary: serve models over HTTP, with an OpenAI-compatible API
   usage: '--model DIR [--key value …]'
   purpose: |
-    Answers chat and completion requests at http://127.0.0.1:8000/v1 until Ctrl-C: streaming, tools, replies in a
-    JSON schema, log-probs. LoRA adapters are served with their base model under their own names. By default only
-    programs on this machine can connect. For others set --host, and a key in the environment variable HONE_API_KEY.
+    Answers chat, response and completion requests at http://127.0.0.1:8000/v1 until Ctrl-C: streaming, tools, replies
+    in a JSON schema, log-probs. Reward models and classifiers answer at /v1/score, /v1/rerank and /classify. LoRA
+    adapters are served with their base model under their own names. By default only programs on this machine can
+    connect. For others set --host, and a key in the environment variable HONE_API_KEY.
   examples:
     - hone serve --model runs/chat/model
     - hone serve --model models/base --adapters sql=runs/sql/model,brief=runs/brief/model --port 8080
@@ -387,7 +388,7 @@ board:
     Shows all runs in a folder and its subfolders: live curves, completions with their rewards, warnings, memory, and
     the settings in which runs differ. A form starts new runs and shows the command line for the same run. Each run is
     a separate process. Ctrl-C stops the board; the runs that it started end after their current step with a
-    checkpoint. Open the link that the command prints.
+    checkpoint. You can chat with a finished run next to its base model. Open the link that the command prints.
   examples:
     - hone board
     - hone board runs/experiments --port 8080

@@ -53,7 +53,7 @@ public final class SampleTexts {
         return this;
     }
 
-    /** Ends the completions where those of the training end. */
+    /** Uses the limits and stop strings of the training for the completions. */
     public SampleTexts until(int tokens, List<String> texts) {
         newTokens = tokens;
         stopStrings = List.copyOf(texts);
