@@ -13,8 +13,8 @@ import org.bytedeco.pytorch.global.torch;
 public final class Engine {
     private static final Pattern CUDA = Pattern.compile("cu|nv|nccl|myelin");
     private static final Pattern CUDA_AND_TORCH = Pattern.compile(CUDA + "|c10_cuda|torch_cuda");
-    private static final Build BUILD = Build.choose();
-    private static final Optional<EngineException> FAILURE = load();
+    private static final Build BUILD = unpacking(Build::choose);
+    private static final Optional<EngineException> FAILURE = unpacking(Engine::load);
 
     private Engine() {}
 
@@ -39,6 +39,43 @@ public final class Engine {
         }
     }
 
+    /**
+     * Runs a step that may unpack libraries into JavaCPP's cache, in one process at a time. Ranks start together, and a
+     * process crashes if it loads a library that another one is still writing.
+     */
+    private static <T> T unpacking(Supplier<T> step) {
+        // Otherwise every native handle is registered with a collector thread: 2.4 µs per small op instead of 0.9.
+        System.setProperty("org.bytedeco.javacpp.nopointergc", "true");
+        Optional<FileChannel> lock = lockCache();
+        try {
+            return step.get();
+        } finally {
+            lock.ifPresent(Engine::unlock);
+        }
+    }
+
+    /** Empty if the cache is read-only or has no locks, or if another class loader of this JVM has the lock. */
+    private static Optional<FileChannel> lockCache() {
+        FileChannel channel = null;
+        try {
+            channel = FileChannel.open(cache().resolve(".hone-lock"), StandardOpenOption.CREATE,
+                    StandardOpenOption.WRITE);
+            channel.lock();
+            return Optional.of(channel);
+        } catch (IOException | UncheckedIOException | OverlappingFileLockException unavailable) {
+            if (channel != null) { unlock(channel); }
+            return Optional.empty();
+        }
+    }
+
+    private static void unlock(FileChannel channel) {
+        try {
+            channel.close();
+        } catch (IOException ignored) {
+            // The lock ends with the process at the latest.
+        }
+    }
+
     static Build build() { return BUILD; }
 
     /**
@@ -51,8 +88,6 @@ public final class Engine {
     }); }
 
     private static Optional<EngineException> load() {
-        // Otherwise every native handle is registered with a collector thread: 2.4 µs per small op instead of 0.9.
-        System.setProperty("org.bytedeco.javacpp.nopointergc", "true");
         if (mklShipped() && System.getProperty("org.bytedeco.openblas.load") == null) {
             // OpenBLAS has a separate thread pool that competes with libtorch's OpenMP threads.
             System.setProperty("org.bytedeco.openblas.load", "mkl_rt");
