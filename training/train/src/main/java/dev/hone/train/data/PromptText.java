@@ -7,6 +7,7 @@ import dev.hone.rollout.ModelText;
 import dev.hone.rollout.sampling.TokenText;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
+import dev.hone.text.data.ExpectedAnswer;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.DataFolder;
 import dev.hone.text.encode.EncodeOptions;
@@ -75,7 +76,18 @@ public record PromptText(ModelText modelText, List<PromptRow> training,
     /** A short description of the training prompts. */
     public String describe() {
         return String.format(Locale.ROOT, "%,d prompts", training.size())
-                + mixture.map(each -> "; " + each).orElse("");
+                + mixture.map(each -> "; " + each).orElse("") + answerColumn().map(
+                        column -> "; rewards expect the answers in the column " + column + " (fact=" + column + ")")
+                        .orElse("");
+    }
+
+    /** The column that has the expected answer of the first prompt, if it was detected under another name. */
+    private Optional<String> answerColumn() {
+        if (training.isEmpty()) { return Optional.empty(); }
+        Sample first = training.getFirst().prompt();
+        if (first.expected().isEmpty() || first.fields().containsKey(ExpectedAnswer.FACT)) { return Optional.empty(); }
+        return first.fields().entrySet().stream().filter(field -> field.getValue().equals(first.expected()))
+                .map(Map.Entry::getKey).findFirst();
     }
 
     /** @throws dev.hone.config.ConfigException if a setting does not apply to prompts */
