@@ -9,6 +9,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.Timeout;
 
 /**
  * Every way to install Hone that {@code docs/install.md} names, tried as a user would: a clone from a git URL, its
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.TestInfo;
  * <p>The clone has the last commit. It is built and installed once per commit, into a local repository that is empty
  * but for the libraries that the user's repository lends.
  */
+@Timeout(value = 15, unit = TimeUnit.MINUTES)
 class InstalledTest {
     private static final Path ROOT = Clone.root();
     private static final Path FOLDER = Path.of("target", "Größe und Maß").toAbsolutePath();
@@ -36,6 +38,7 @@ class InstalledTest {
 
     /** {@code ./hone} goes first: it must be able to build the clone by itself. */
     @BeforeAll
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
     static void install() throws Exception {
         String commit = run(ROOT, List.of("git", "rev-parse", "HEAD"));
         Path marker = FOLDER.resolve("commit");
