@@ -110,6 +110,15 @@ record CudaLibraries(Map<String, Path> found, List<Path> older) {
         return missing;
     }
 
+    /**
+     * Opens libtorch's solvers and decompositions, if cuSOLVER is there. libtorch asks for this library by name at the
+     * first such op, but JavaCPP does not unpack it.
+     */
+    static void openLinearAlgebra() {
+        String file = "/org/bytedeco/pytorch/linux-x86_64-gpu/libtorch_cuda_linalg.so";
+        Optional.ofNullable(CudaLibraries.class.getResource(file)).ifPresent(found -> open(unpack(found).toString()));
+    }
+
     private static Path unpack(URL library) {
         try {
             return Loader.cacheResource(library).toPath();

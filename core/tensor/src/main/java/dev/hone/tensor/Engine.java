@@ -99,6 +99,7 @@ public final class Engine {
         directSearch();
         try {
             Loader.load(torch.class);
+            if (BUILD.gpu()) { CudaLibraries.openLinearAlgebra(); }
         } catch (LinkageError failure) {
             Path cache = cache();
             boolean shipped = Engine.class.getResource("/org/bytedeco/pytorch/" + Loader.getPlatform() + "/"

@@ -40,7 +40,7 @@ class ModelsTest {
     private static final int[] NEXT = {3, 4};
 
     static Stream<Path> models() {
-        return Stream.of("models", "encoder_decoder").flatMap(name -> Golden.folders(name).stream());
+        return Stream.of("models", "mixed_models", "encoder_decoder").flatMap(name -> Golden.folders(name).stream());
     }
 
     private static TokenBatch rows(int vocabulary) {
