@@ -49,6 +49,7 @@
           </execution>
         </executions>
       </plugin>
+      <plugin><artifactId>maven-javadoc-plugin</artifactId><configuration><release>25</release></configuration></plugin>
       <plugin>
         <!-- The commit that hone version prints. -->
         <groupId>io.github.git-commit-id</groupId>
