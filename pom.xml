@@ -247,8 +247,9 @@
           <showWarnings>true</showWarnings>
           <parameters>true</parameters>
           <compilerArgs>
-            <!-- try: a Scope is opened for its effect and never named. varargs: it warns in methods with @SafeVarargs. -->
-            <arg>-Xlint:all,-processing,-serial,-restricted,-options,-classfile,-this-escape,-try,-varargs</arg>
+            <!-- try: a Scope is opened for its effect and never named. varargs: it warns in methods with @SafeVarargs.
+                 path: the manifests of the native jars name a jar that is not beside them. -->
+            <arg>-Xlint:all,-processing,-serial,-restricted,-options,-classfile,-this-escape,-try,-varargs,-path</arg>
             <!-- A javac in its own process lives for seconds, too short for the optimising compiler. -->
             <arg>-J-XX:TieredStopAtLevel=1</arg>
             <arg>-J-XX:+UseSerialGC</arg>

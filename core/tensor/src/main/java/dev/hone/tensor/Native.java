@@ -46,7 +46,7 @@ public final class Native {
         /** An empty list. The binding cannot name its element type, so the type is read from the op's schema. */
         private static IValue noScalars() {
             Type.TypePtr list = PRODUCT.schema().arguments().getPointer(SCALARS).type();
-            try (GenericList empty = new GenericList((Type.TypePtr) list.get().containedType(0))) {
+            try (GenericList empty = new GenericList(list.get().containedType(0))) {
                 return new IValue(empty);
             }
         }
