@@ -2,8 +2,6 @@ package dev.hone.train.report;
 
 import module java.base;
 import org.jspecify.annotations.Nullable;
-import sun.misc.Signal;
-import sun.misc.SignalHandler;
 
 /**
  * Handles Ctrl-C, SIGTERM and SIGHUP during a long job. The first signal only sets a flag, so that the job can save a
@@ -18,8 +16,9 @@ public final class Interrupts implements AutoCloseable {
     private static final List<String> NAMES = List.of("INT", "TERM", "HUP");
     private static final int SIGNALLED = 128;
 
-    private final Map<Signal, SignalHandler> replaced = new HashMap<>();
-    private final AtomicReference<@Nullable Signal> first = new AtomicReference<>();
+    /** Each entry puts back the former handler of a signal. */
+    private final List<Runnable> restorers = new ArrayList<>();
+    private final AtomicReference<@Nullable Integer> exitCode = new AtomicReference<>();
     private final Consumer<String> onSignal;
     private final IntConsumer halt;
 
@@ -45,32 +44,33 @@ public final class Interrupts implements AutoCloseable {
 
     private void replace(String name) {
         try {
-            Signal signal = new Signal(name);
-            replaced.put(signal, Signal.handle(signal, this::arrived));
+            // javac warns at each use of this class, so only this method has it.
+            var signal = new sun.misc.Signal(name);
+            int code = SIGNALLED + signal.getNumber();
+            var former = sun.misc.Signal.handle(signal, _ -> arrived(name, code));
+            restorers.add(() -> sun.misc.Signal.handle(signal, former));
         } catch (IllegalArgumentException unknown) {
             // The operating system does not have this signal, or the JVM runs with -Xrs.
         }
     }
 
-    private void arrived(Signal signal) {
-        if (first.compareAndSet(null, signal)) {
-            onSignal.accept("SIG" + signal.getName());
+    private void arrived(String name, int code) {
+        if (exitCode.compareAndSet(null, code)) {
+            onSignal.accept("SIG" + name);
         } else {
-            halt.accept(SIGNALLED + signal.getNumber());
+            halt.accept(code);
         }
     }
 
     /** Returns whether the job should end. */
-    public boolean requested() { return first.get() != null; }
+    public boolean requested() { return exitCode.get() != null; }
 
     /** Returns the usual exit code for the received signal, such as 130 for Ctrl-C. */
-    public Optional<Integer> exitCode() {
-        return Optional.ofNullable(first.get()).map(signal -> SIGNALLED + signal.getNumber());
-    }
+    public Optional<Integer> exitCode() { return Optional.ofNullable(exitCode.get()); }
 
     /** Restores the previous signal handlers. */
     @Override public void close() {
-        replaced.forEach(Signal::handle);
-        replaced.clear();
+        restorers.forEach(Runnable::run);
+        restorers.clear();
     }
 }
