@@ -14,6 +14,7 @@
   <description>Runs libtorch's CUDA build on a simulated GPU that computes nothing. See docs/gpu.md.</description>
 
   <properties>
+    <hone.module>dev.hone.nullgpu</hone.module>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- 3.5 GB that all clones share -->
