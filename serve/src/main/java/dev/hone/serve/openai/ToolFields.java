@@ -67,6 +67,7 @@ record ToolFields(List<Map<String, Object>> tools, ToolChoice choice) {
                 .ifPresent(schema -> {
                     throw schema.wrong("type", "object");
                 });
+        function.flag("strict"); // refuses other types
         return function;
     }
 
@@ -90,6 +91,7 @@ record ToolFields(List<Map<String, Object>> tools, ToolChoice choice) {
         for (String field : List.of("name", "description", "parameters")) {
             function.node(field).ifPresent(value -> details.put(field, Json.MAPPER.convertValue(value, Object.class)));
         }
+        if (function.flag("strict").orElse(false)) { details.put("strict", true); }
         return Json.object("type", FUNCTION, FUNCTION, details);
     }
 

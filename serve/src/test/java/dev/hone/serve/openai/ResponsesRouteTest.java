@@ -82,6 +82,16 @@ class ResponsesRouteTest {
     }
 
     @Test
+    void aCallThatBreaksAStrictSchemaIsText() {
+        model.willSay(CALL);
+        Response response = client.responses().create(ResponseCreateParams.builder().model("zeta").input("Weather?")
+                .addTool(FunctionTool.builder().name("weather").strict(true)
+                        .parameters(FunctionTool.Parameters.builder().build()).build())
+                .build());
+        assertThat(text(response)).isEqualTo(CALL);
+    }
+
+    @Test
     void aTruncatedResponseIsIncomplete() {
         model.willSay("A long answer with many tokens");
         Response response = client.responses().create(question("Hi").maxOutputTokens(3).build());

@@ -9,7 +9,6 @@ import dev.hone.rollout.ReplyDecoder;
 import dev.hone.rollout.Request;
 import dev.hone.rollout.Rollout;
 import dev.hone.rollout.TokenListener;
-import dev.hone.rollout.constraint.GrammarConstraint;
 import dev.hone.rollout.constraint.TokenTexts;
 import dev.hone.rollout.sampling.AllowedTokens;
 import dev.hone.rollout.sampling.LogitsProcessor;
@@ -43,12 +42,12 @@ public final class ChatProtocol {
     /** The tokens of a prompt, with the rules for its reply. */
     public static final class Prompt {
         private final int[] ids;
-        private final Optional<GrammarConstraint.Compiled> grammar;
+        private final Constraints.Chosen constraint;
         private final ReplyReader.Form form;
 
-        private Prompt(int[] ids, Optional<GrammarConstraint.Compiled> grammar, ReplyReader.Form form) {
+        private Prompt(int[] ids, Constraints.Chosen constraint, ReplyReader.Form form) {
             this.ids = ids;
-            this.grammar = grammar;
+            this.constraint = constraint;
             this.form = form;
         }
 
@@ -133,17 +132,18 @@ public final class ChatProtocol {
         ReplyFormat format = ReplyFormat.of(prompts.template()).withTools(calls ? request.tools() : List.of());
         if (constraint.grammar().isEmpty()) {
             String prompt = request.continues() ? format.continued(written, request.messages().getLast()) : written;
-            return new Prompt(ids.apply(""), Optional.empty(), form(format, request.options(), prompt, ""));
+            ReplyFormat checked = constraint.strict().map(strict -> format.accepting(strict::accepts)).orElse(format);
+            return new Prompt(ids.apply(""), constraint, form(checked, request.options(), prompt, ""));
         }
         // a constrained reply cannot contain reasoning, so the prompt closes it
         String added = (request.continues() ? "" : format.answerOpening(written)) + constraint.begin();
-        return new Prompt(ids.apply(added), constraint.grammar(),
+        return new Prompt(ids.apply(added), constraint,
                 form(format.withoutReasoning().withBareCalls(), request.options(), "", constraint.begin()));
     }
 
     /** A plain text to continue. */
     public Prompt plain(int[] ids, ReplyOptions options) {
-        return new Prompt(ids.clone(), constraints.of(options.format()).grammar(),
+        return new Prompt(ids.clone(), constraints.of(options.format()),
                 form(ReplyFormat.DEFAULT.withoutReasoning(), options, "", ""));
     }
 
@@ -175,8 +175,7 @@ public final class ChatProtocol {
         try {
             for (int sample = 0; sample < options.samples(); sample++) {
                 GenerationConfig config = config(options, prompt.form, seed, length);
-                LogitsProcessor grammar = prompt.grammar.<LogitsProcessor>map(GrammarConstraint::new)
-                        .orElse(LogitsProcessor.NONE);
+                LogitsProcessor grammar = prompt.constraint.processor(prompt.form);
                 GenerationConfig constrained = config
                         .with(config.support().withConstraint(options.penalties().with(grammar)));
                 replies.add(sample, requests.submit(new Request(prompt.ids, constrained, new DrawKey(0, sample, 0),

@@ -7,7 +7,9 @@ import dev.hone.rollout.constraint.Grammar;
 import dev.hone.rollout.constraint.GrammarConstraint;
 import dev.hone.rollout.constraint.JsonSchema;
 import dev.hone.rollout.constraint.RegexGrammar;
+import dev.hone.rollout.constraint.StrictCalls;
 import dev.hone.rollout.constraint.TokenTexts;
+import dev.hone.rollout.sampling.LogitsProcessor;
 import dev.hone.text.template.ChatTemplate;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -25,9 +27,20 @@ final class Constraints {
         @Override protected boolean removeEldestEntry(Map.Entry<String, Chosen> eldest) { return size() > KEPT; }
     };
 
-    /** @param begin start of the reply, which is added to the prompt */
-    record Chosen(Optional<GrammarConstraint.Compiled> grammar, String begin) {
-        static final Chosen NONE = new Chosen(Optional.empty(), "");
+    /**
+     * @param grammar of the whole reply
+     * @param begin start of the reply, which is added to the prompt
+     * @param strict the strict tools of a reply without a grammar
+     */
+    record Chosen(Optional<GrammarConstraint.Compiled> grammar, String begin, Optional<StrictCalls> strict) {
+        static final Chosen NONE = new Chosen(Optional.empty(), "", Optional.empty());
+
+        /** Creates the constraint of one reply. */
+        LogitsProcessor processor(ReplyReader.Form form) {
+            return grammar.<LogitsProcessor>map(GrammarConstraint::new)
+                    .or(() -> strict.map(calls -> calls.constraint(form.decoder(), form.prompt())))
+                    .orElse(LogitsProcessor.NONE);
+        }
     }
 
     Constraints(Supplier<TokenTexts> texts, Set<Integer> ends, Optional<ChatTemplate> template) {
@@ -45,7 +58,8 @@ final class Constraints {
                 .or(request.options()::format);
         boolean forced = request.choice().kind() == ChatRequest.ToolChoice.Kind.REQUIRED;
         boolean tools = !request.tools().isEmpty() && request.choice().kind() != ChatRequest.ToolChoice.Kind.NONE;
-        if (!forced && (!tools || format.isEmpty())) { return of(format); }
+        if (!forced && !tools) { return of(format); }
+        if (!forced && format.isEmpty()) { return strict(request.tools()); }
         return kept(List.of(format.toString(), request.tools(), request.choice()),
                 () -> withCalls(request, forced, format));
     }
@@ -54,6 +68,15 @@ final class Constraints {
     Chosen of(Optional<TextFormat> format) {
         return format.map(each -> kept(List.of(each.getClass().getName(), each), () -> compiled(grammar(each), "")))
                 .orElse(Chosen.NONE);
+    }
+
+    /** The constraint of a reply in which the model decides about calls. */
+    private Chosen strict(List<Map<String, Object>> tools) {
+        List<Map<String, Object>> strict = tools.stream().filter(tool -> tool.getOrDefault("function",
+                tool) instanceof Map<?, ?> function && Boolean.TRUE.equals(function.get("strict"))).toList();
+        if (strict.isEmpty()) { return Chosen.NONE; }
+        return kept(List.of("strict", strict),
+                () -> new Chosen(Optional.empty(), "", Optional.of(new StrictCalls(parameters(strict), texts.get()))));
     }
 
     private synchronized Chosen kept(List<?> key, Supplier<Chosen> maker) {
@@ -93,7 +116,8 @@ final class Constraints {
     }
 
     private Chosen compiled(Grammar grammar, String begin) {
-        return new Chosen(Optional.of(GrammarConstraint.Compiled.exactly(grammar, texts.get(), ends)), begin);
+        return new Chosen(Optional.of(GrammarConstraint.Compiled.exactly(grammar, texts.get(), ends)), begin,
+                Optional.empty());
     }
 
     /** The parameter schemas of the tools, by tool name. */

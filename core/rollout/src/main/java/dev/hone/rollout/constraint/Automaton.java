@@ -83,12 +83,19 @@ final class Automaton {
 
     /** Whether the grammar matches a whole text. */
     boolean matches(String text) {
+        State state = after(text);
+        return state != null && state.mayEnd;
+    }
+
+    /** The state after the beginning of a text; null if no text of the grammar begins so. */
+    @Nullable
+    State after(String text) {
         State state = start;
         for (byte value : text.getBytes(StandardCharsets.UTF_8)) {
             state = state.after(Byte.toUnsignedInt(value));
-            if (state == null) { return false; }
+            if (state == null) { return null; }
         }
-        return state.mayEnd;
+        return state;
     }
 
     /** The allowed next tokens. The vocabulary must be the same in each call. */

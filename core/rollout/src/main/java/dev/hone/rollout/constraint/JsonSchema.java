@@ -35,15 +35,22 @@ public final class JsonSchema {
     private static final int MOST_SCHEMAS = 50_000;
 
     private final JsonNode root;
+    private final boolean sorted;
     /** The grammars of schemas that can contain themselves. */
     private final Map<JsonNode, Grammar> combined = new HashMap<>();
     private int count;
     private int depth;
 
-    private JsonSchema(JsonNode root) { this.root = root; }
+    private JsonSchema(JsonNode root, boolean sorted) {
+        this.root = root;
+        this.sorted = sorted;
+    }
 
     /** @throws IllegalArgumentException with the location in the schema, if it is invalid or not supported */
-    public static Grammar grammar(JsonNode schema) { return new JsonSchema(schema).read(schema, "#"); }
+    public static Grammar grammar(JsonNode schema) { return new JsonSchema(schema, false).read(schema, "#"); }
+
+    /** Like {@link #grammar}, but properties appear in the order of their names. */
+    static Grammar sorted(JsonNode schema) { return new JsonSchema(schema, true).read(schema, "#"); }
 
     private static IllegalArgumentException refused(String path, String message) {
         return new IllegalArgumentException(path + " " + message);
@@ -406,8 +413,8 @@ public final class JsonSchema {
                 .collect(Collectors.toCollection(LinkedHashSet::new));
         properties.properties().stream().filter(each -> each.getValue().path("required").booleanValue(false))
                 .forEach(each -> required.add(each.getKey())); // as Jackson writes it
-        SequencedSet<String> names = new LinkedHashSet<>(
-                properties.isObject() ? properties.propertyNames() : List.of());
+        SequencedSet<String> names = sorted ? new TreeSet<>() : new LinkedHashSet<>();
+        names.addAll(properties.propertyNames());
         names.addAll(required);
         int least = count(schema, "minProperties", 0, path);
         int most = count(schema, "maxProperties", Grammar.ANY, path);

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class NumberInRange extends Grammar.Terminal {
     private static final int WHOLE_DIGITS = 18;
-    private static final int DECIMALS = 12;
+    static final int DECIMALS = 12;
     private static final Pattern INTEGER = Pattern.compile("-?(0|[1-9]\\d*)?");
     private static final Pattern DECIMAL = Pattern.compile("-?(0|[1-9]\\d*)\\.\\d*");
 

@@ -17,6 +17,15 @@ record CallFormat(String begin, boolean reserved, Marks first, CallBody body, Op
 
     boolean isBare() { return begin.isEmpty(); }
 
+    /** Whether the arguments are written as one JSON object. */
+    boolean hasJson() {
+        return switch (body) {
+            case CallBody.Wrapped wrapped -> wrapped.syntax().json();
+            case CallBody.Named named -> named.syntax().json();
+            case CallBody.Keyed _ -> false;
+        };
+    }
+
     /** Whether an unfinished answer can become a call without a mark. */
     boolean mayBegin(StringBuilder text, int start, Set<String> tools) {
         if (!first.isEmpty()) { return text.charAt(start) == first.tokens().getFirst().charAt(0); }

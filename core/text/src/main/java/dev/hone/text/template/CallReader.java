@@ -7,9 +7,11 @@ import tools.jackson.databind.JsonNode;
 /** Finds the tool calls in the part of a reply that follows the reasoning. */
 final class CallReader {
     private static final String MALFORMED = "the tool call is malformed: write it in the format of the instructions";
+    private static final String PROBE = "{\"" + CallFormats.NAME + "\": 0}";
 
     private final List<CallFormat> formats;
     private final Map<String, JsonNode> tools;
+    private final Predicate<Message.Call> valid;
     private final List<String> begins;
 
     /** @param text without the calls; the whole text if there is a problem */
@@ -17,10 +19,14 @@ final class CallReader {
         static Result text(String text) { return new Result(text, List.of(), Optional.empty()); }
     }
 
-    /** @param tools parameter schemas by name */
-    CallReader(List<CallFormat> formats, Map<String, JsonNode> tools) {
+    /**
+     * @param tools parameter schemas by name
+     * @param valid whether a call has arguments that its tool accepts
+     */
+    CallReader(List<CallFormat> formats, Map<String, JsonNode> tools, Predicate<Message.Call> valid) {
         this.formats = formats;
         this.tools = tools;
+        this.valid = valid;
         this.begins = formats.stream().filter(format -> !format.isBare()).map(CallFormat::begin).distinct().toList();
     }
 
@@ -62,11 +68,39 @@ final class CallReader {
             at = Marks.indexOfAny(searched, begins, Math.max(from, at + 1));
         }
         if (calls.isEmpty()) { return Result.text(text); }
-        Optional<String> unknown = calls.stream().map(Message.Call::name).filter(name -> !tools.containsKey(name))
-                .findFirst().map(name -> "there is no tool " + name + ", expected one of " + tools.keySet());
-        if (unknown.isPresent()) { return new Result(text, List.of(), unknown); }
+        Optional<String> problem = calls.stream().map(Message.Call::name).filter(name -> !tools.containsKey(name))
+                .findFirst().map(name -> "there is no tool " + name + ", expected one of " + tools.keySet())
+                .or(() -> calls.stream().filter(valid.negate()).findFirst()
+                        .map(call -> "the arguments of " + call.name() + " do not fit its schema"));
+        if (problem.isPresent()) { return new Result(text, List.of(), problem); }
         pieces.add(text.substring(from));
         return new Result(joined(pieces, first), calls, Optional.empty());
+    }
+
+    /**
+     * The JSON arguments that begin at the end of an unfinished text, or at its last opening brace. Arguments begin at
+     * a position if an object there would complete a call.
+     *
+     * @param first whether the text is the start of the answer
+     */
+    Optional<ReplyParser.Arguments> arguments(String text, boolean first) {
+        if (tools.keySet().stream().noneMatch(text::contains)) { return Optional.empty(); }
+        CallReader json = new CallReader(formats.stream().filter(CallFormat::hasJson).toList(), tools, _ -> true);
+        for (int at : new int[]{text.length(), Math.max(0, text.lastIndexOf('{'))}) {
+            for (String closing : List.of("", "}")) {
+                List<Message.Call> calls = json.read(text.substring(0, at) + PROBE + closing, first).calls();
+                if (!calls.isEmpty() && calls.getLast().arguments().containsKey(CallFormats.NAME)
+                        && !mayContinue(calls.getLast().name(), text)) {
+                    return Optional.of(new ReplyParser.Arguments(calls.getLast().name(), text.substring(at)));
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Whether a text ends with a name that can still become the name of another tool. */
+    private boolean mayContinue(String name, String text) {
+        return text.endsWith(name) && tools.keySet().stream().filter(other -> other.startsWith(name)).count() > 1;
     }
 
     private List<CallFormat> candidates(String text, int at, boolean start) {

@@ -20,11 +20,18 @@ public final class ReplyFormat {
     private final ReasoningMarks reasoning;
     private final List<CallFormat> calls;
     private final Map<String, JsonNode> tools;
+    private final Predicate<Message.Call> valid;
 
     ReplyFormat(ReasoningMarks reasoning, List<CallFormat> calls, Map<String, JsonNode> tools) {
+        this(reasoning, calls, tools, _ -> true);
+    }
+
+    private ReplyFormat(ReasoningMarks reasoning, List<CallFormat> calls, Map<String, JsonNode> tools,
+            Predicate<Message.Call> valid) {
         this.reasoning = reasoning;
         this.calls = calls;
         this.tools = tools;
+        this.valid = valid;
     }
 
     /** The format of a template, or the default for plain text. */
@@ -40,16 +47,22 @@ public final class ReplyFormat {
             JsonNode function = json.has("function") ? json.get("function") : json;
             schemas.put(function.path("name").asString(""), function.path("parameters"));
         }
-        return new ReplyFormat(reasoning, calls, schemas);
+        return new ReplyFormat(reasoning, calls, schemas, valid);
+    }
+
+    /** Treats a reply as malformed if one of its calls fails this check of the arguments. */
+    public ReplyFormat accepting(Predicate<Message.Call> check) {
+        return new ReplyFormat(reasoning, calls, tools, check);
     }
 
     /** Also reads a reply that consists of a JSON call without marks. Constrained generation writes such calls. */
     public ReplyFormat withBareCalls() {
-        return new ReplyFormat(reasoning, Stream.concat(calls.stream(), Stream.of(CallFormats.BARE)).toList(), tools);
+        return new ReplyFormat(reasoning, Stream.concat(calls.stream(), Stream.of(CallFormats.BARE)).toList(), tools,
+                valid);
     }
 
     /** Treats the marks of reasoning as text. */
-    public ReplyFormat withoutReasoning() { return new ReplyFormat(ReasoningMarks.NONE, calls, tools); }
+    public ReplyFormat withoutReasoning() { return new ReplyFormat(ReasoningMarks.NONE, calls, tools, valid); }
 
     /**
      * Reads a complete reply without its end token.
@@ -73,7 +86,8 @@ public final class ReplyFormat {
      * @param stops strings that end the reply outside of its reasoning
      */
     public ReplyParser parser(String prompt, List<String> stops) {
-        return new ReplyParser(reasoning, new CallReader(tools.isEmpty() ? List.of() : calls, tools), prompt, stops);
+        CallReader reader = new CallReader(tools.isEmpty() ? List.of() : calls, tools, valid);
+        return new ReplyParser(reasoning, reader, prompt, stops);
     }
 
     /** The text to add to a prompt so that the reply begins with its answer, without reasoning. */

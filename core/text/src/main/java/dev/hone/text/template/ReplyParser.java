@@ -44,6 +44,9 @@ public final class ReplyParser {
     /** The characters that became final. */
     public record Delta(String reasoning, String text) {}
 
+    /** @param json the text of the arguments so far; can be empty */
+    public record Arguments(String tool, String json) {}
+
     ReplyParser(ReasoningMarks marks, CallReader reader, String prompt, List<String> stops) {
         this.marks = marks;
         this.reader = reader;
@@ -89,6 +92,14 @@ public final class ReplyParser {
 
     /** Whether the characters so far may be the start of reasoning, and the chat template knows reasoning. */
     public boolean awaitsReasoning() { return marks.expected() && state == State.START && !reasoned; }
+
+    /**
+     * The arguments that the characters so far have just begun. It is empty inside a nested object, and if the model
+     * does not write arguments as JSON.
+     */
+    public Optional<Arguments> begunArguments() {
+        return state == State.TEXT ? reader.arguments(held.toString() + unread, text.isEmpty()) : Optional.empty();
+    }
 
     private Delta advance(boolean last) {
         int reasoningBefore = reasoning.length();
