@@ -6,11 +6,20 @@ import static org.assertj.core.api.Assertions.within;
 import module java.base;
 import dev.hone.cli.main.Cli;
 import dev.hone.cli.page.RunningCommand;
+import dev.hone.reward.BatchReward;
+import dev.hone.reward.RewardFunction;
+import dev.hone.reward.RewardInput;
+import dev.hone.reward.RewardSpec;
+import dev.hone.reward.Score;
+import dev.hone.reward.registry.RewardRules;
+import dev.hone.rollout.StopReason;
 import dev.hone.serve.Json;
 import dev.hone.serve.RawClient;
 import dev.hone.serve.openai.SmallServer;
 import dev.hone.testkit.Golden;
+import dev.hone.text.Message;
 import dev.hone.text.template.ChatTemplate;
+import dev.hone.text.template.ReplyFormat;
 import dev.hone.train.report.RunHistory;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -33,7 +42,7 @@ class ServedScoresTest {
             Files.copy(Golden.path("runs", "init_reward").resolve(name), reward.resolve(name),
                     StandardCopyOption.REPLACE_EXISTING);
         }
-        Files.writeString(reward.resolve("chat_template.jinja"), ChatTemplate.named("chatml").source());
+        Files.writeString(reward.resolve("chat_template.jinja"), ChatTemplate.named("chatml-tools").source());
     }
 
     private static String reward() { return folder.resolve("reward").toString(); }
@@ -80,6 +89,28 @@ class ServedScoresTest {
                     .at("/error/param").asString()).isEqualTo("text_1");
             assertThat(post(server, "/v1/completions", Map.of("prompt", "a")).at("/error/message").asString())
                     .contains("use /v1/score");
+        }
+    }
+
+    private static double[] rewards(String reward, List<RewardInput> inputs) throws Exception {
+        RewardFunction function = ((RewardSpec) RewardRules.parse(List.of(reward)).getFirst().settings()).open();
+        try (AutoCloseable _ = (AutoCloseable) function) {
+            return ((BatchReward) function).scoreAll(inputs).stream().mapToDouble(Score::total).toArray();
+        }
+    }
+
+    @Test
+    void toolCallsCountAsWithTheLocalModel() throws Exception {
+        ReplyFormat format = ReplyFormat.DEFAULT.withTools(List.of(Map.of("name", "weather")));
+        String call = "I look.<tool_call>{\"name\": \"weather\", \"arguments\": {\"city\": \"%s\"}}</tool_call>";
+        List<RewardInput> inputs = Stream.of("I look.", call.formatted("Oslo"), call.formatted("Rome"))
+                .map(text -> new RewardInput(List.of(Message.user("Rain?")), "Rain?", text, new int[0], new float[0],
+                        StopReason.END_TOKEN, Map.of(), 0, "", format.read(text)))
+                .toList();
+        double[] local = rewards("model(path=" + reward() + ", dtype=fp32)", inputs);
+        try (RunningCommand server = serve()) {
+            assertThat(rewards("http(url=" + server.address() + "/score)", inputs)).doesNotHaveDuplicates()
+                    .containsExactly(local, within(1e-5));
         }
     }
 

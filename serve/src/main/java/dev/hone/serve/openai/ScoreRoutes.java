@@ -115,8 +115,8 @@ record ScoreRoutes(ServedModels models) {
     private Response score(Request request) throws IOException, InterruptedException {
         Fields body = request.json();
         if (body.has("completions")) {
-            return rewards(call(request, body, List.of("prompts", "completions", "answers", "messages", "facts",
-                    "label")));
+            return rewards(call(request, body, List.of("prompts", "completions", "answers", "tool_calls", "messages",
+                    "facts", "label")));
         }
         Call call = call(request, body, Stream.of(FIRST, SECOND, List.of("label")).flatMap(List::stream).toList());
         ToDoubleFunction<double[]> number = call.number();
@@ -132,13 +132,18 @@ record ScoreRoutes(ServedModels models) {
         return score;
     }
 
-    /** Answers the reward {@code http}. It scores the answers, which have no reasoning. An unreadable one gets null. */
+    /**
+     * Answers the reward {@code http}. As in the reward {@code model}, a model that judges steps reads whole
+     * completions, and other models read answers and tool calls. An unreadable completion gets null.
+     */
     private Response rewards(Call call) throws InterruptedException {
         List<String> prompts = texts(call.body, "prompts");
-        List<String> completions = texts(call.body, call.body.has("answers") ? "answers" : "completions");
+        List<String> completions = texts(call.body,
+                call.body.has("answers") && !call.model.judgesSteps() ? "answers" : "completions");
         List<JsonNode> dialogues = call.body.items("messages");
-        if (prompts.size() != completions.size() || !dialogues.isEmpty() && dialogues.size() != prompts.size()) {
-            throw call.body.wrong("completions", "as many texts as prompts and messages have");
+        List<JsonNode> calls = call.body.items("tool_calls");
+        if (Stream.of(prompts, dialogues, calls).anyMatch(list -> !list.isEmpty() && list.size() != completions.size())) {
+            throw call.body.wrong("completions", "as many texts as prompts, messages and tool_calls have");
         }
         ToDoubleFunction<double[]> number = call.number();
         List<Example> rows = new ArrayList<>();
@@ -147,10 +152,12 @@ record ScoreRoutes(ServedModels models) {
             List<Message> messages = dialogues.isEmpty()
                     ? List.of()
                     : messages(dialogues.get(i), "messages[" + i + "]");
+            Message answer = Message.assistant(completions.get(i))
+                    .withToolCalls(calls.isEmpty() ? List.of() : calls(calls.get(i), "tool_calls[" + i + "]"));
             try {
                 rows.add(messages.isEmpty()
                         ? call.model.encode(new Passage.Plain(prompts.get(i)), new Passage.Plain(completions.get(i)))
-                        : call.model.encode(new Passage.Dialogue(messages), Passage.assistant(completions.get(i))));
+                        : call.model.encode(new Passage.Dialogue(messages), new Passage.Dialogue(List.of(answer))));
                 places.add(Optional.of(rows.size() - 1));
             } catch (DataException | ModelException unreadable) {
                 places.add(Optional.empty());
@@ -165,6 +172,13 @@ record ScoreRoutes(ServedModels models) {
         if (!list.isArray()) { throw ApiException.badField(path, path + " is not a list of messages"); }
         return IntStream.range(0, list.size())
                 .mapToObj(i -> ChatBody.message(Fields.of(list.get(i), path + "[" + i + "]"))).toList();
+    }
+
+    private static List<Message.Call> calls(JsonNode list, String path) {
+        if (!list.isArray()) { throw ApiException.badField(path, path + " is not a list of tool calls"); }
+        return IntStream.range(0, list.size()).mapToObj(i -> Fields.of(list.get(i), path + "[" + i + "]"))
+                .map(call -> ChatBody.call(call.text("id").orElse(Message.Call.id(0)), call.requiredObject("function")))
+                .toList();
     }
 
     private Response rerank(Request request) throws IOException, InterruptedException {

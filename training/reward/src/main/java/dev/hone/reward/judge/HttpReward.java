@@ -71,7 +71,14 @@ public final class HttpReward implements BatchReward, AutoCloseable {
             request.set("messages", JSON.valueToTree(
                     inputs.stream().map(input -> input.messages().stream().map(Message::toMap).toList()).toList()));
         }
+        if (scores && inputs.stream().anyMatch(input -> !input.parts().calls().isEmpty())) {
+            request.putPOJO("tool_calls", inputs.stream().map(HttpReward::calls).toList());
+        }
         return JSON.writeValueAsBytes(request);
+    }
+
+    private static List<Map<String, Object>> calls(RewardInput input) {
+        return input.parts().toMessage(0).toolCalls().stream().map(Message.Call::toMap).toList();
     }
 
     /**
