@@ -84,8 +84,9 @@ final class DataWarnings {
                 .anyMatch(answer -> row.packed().length(answer) > positions)).count();
         return longer == 0 || stretched
                 ? Optional.empty()
-                : Optional.of(String.format(Locale.ROOT, "%,d rows have more tokens than the model's %,d positions, so"
-                        + " it may read them badly: shorten them, or lower max_length", longer, positions));
+                : Optional.of(String.format(Locale.ROOT, "%,d %s more tokens than the model's %,d positions, so it"
+                        + " may read the end badly: shorten the text, or lower max_length", longer,
+                        longer == 1 ? "row has" : "rows have", positions));
     }
 
     /** Warns about held-out rows with a prompt of the training rows. */
