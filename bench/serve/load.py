@@ -3,7 +3,8 @@
 hone serve --model MODEL --chat_template chatml --max_request_mb 1 --models second=MODEL,third=MODEL
 python load.py http://127.0.0.1:8000 PID [REQUESTS]
 
-PID is the server's process, whose memory is compared before and after. Each answer must begin with its own prompt.
+PID is the server's process. Its memory may grow by 10 % after the first 1,000 requests. Growth counts only anonymous
+pages, because the system can drop the pages of libraries at any time. Each answer must begin with its own prompt.
 The requests go to all models of the server in turn. A third of them are broken off, as streams or during a whole answer.
 """
 import collections
@@ -23,11 +24,12 @@ headers = {"Content-Type": "application/json"}
 results = collections.Counter()
 lock = threading.Lock()
 numbers = iter(range(total))
+sizes = []
 
 
-def memory():
+def memory(kind):
     status = pathlib.Path(f"/proc/{process}/status").read_text()
-    return int(status.split("VmRSS:")[1].split()[0]) // 1024
+    return int(status.split(kind + ":")[1].split()[0]) // 1024
 
 
 def send(connection, path, body):
@@ -81,7 +83,8 @@ def work(models):
             results[result] += 1
             done = sum(results.values())
             if done % 1000 == 0:
-                print(f"{done} requests, {memory()} MB", flush=True)
+                sizes.append((memory("VmRSS"), memory("RssAnon")))
+                print(f"{done} requests, {sizes[-1][0]} MB, {sizes[-1][1]} MB of them anonymous", flush=True)
 
 
 connection = http.client.HTTPConnection(address.hostname, address.port)
@@ -94,3 +97,7 @@ for thread in threads:
     thread.join()
 print(dict(results))
 assert set(results) <= {"answered", "broken", "oversized", "cancelled"} and sum(results.values()) == total
+if sizes:
+    growth = (sizes[-1][1] - sizes[0][1]) / sizes[0][0]
+    print(f"growth: {growth:.1%}")
+    assert growth <= 0.1
