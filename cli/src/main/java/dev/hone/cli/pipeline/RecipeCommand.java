@@ -54,9 +54,12 @@ public final class RecipeCommand extends Command {
         if (settings.name().isEmpty()) { return list(terminal); }
         RecipeFile recipe = RecipeFile.ALL.stream().filter(each -> settings.name().get().equals(each.name()))
                 .findFirst().orElseThrow();
+        new Checks().require(recipe.has(settings.size()), "size", "paper", "laptop",
+                "The recipe " + recipe.name() + " has only this size.").done();
         Path file = settings.file().orElse(Path.of(recipe.fileName(settings.size())));
         write(file, recipe.text(settings.size()).getBytes(StandardCharsets.UTF_8));
         terminal.note("the recipe is in " + file + "; after editing it, run it with hone pipeline " + file);
+        if (settings.size() == RecipeFile.Size.LAPTOP) { recipe.writeData(Path.of(""), terminal::note); }
         if (settings.writeOnly()) { return 0; }
 
         PipelineCommand command = new PipelineCommand();

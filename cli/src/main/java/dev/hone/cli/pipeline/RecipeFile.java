@@ -1,13 +1,14 @@
 package dev.hone.cli.pipeline;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
 
 /**
  * A pipeline file that ships with Hone.
  *
  * @param time measured processor time of the laptop size; empty if it has not run yet
  * @param memory estimate for the largest stage of the laptop size, as {@code hone recipe NAME --plan cpu} prints it
- * @param gpus devices of the paper size
+ * @param gpus devices of the paper size; empty if there is no such size
  */
 record RecipeFile(String name, String summary, Optional<String> time, String memory, String gpus) {
     static final List<RecipeFile> ALL = resource("recipes.txt").lines().filter(line -> !line.startsWith("#"))
@@ -16,11 +17,31 @@ record RecipeFile(String name, String summary, Optional<String> time, String mem
                     cells[2], cells[3]))
             .toList();
 
+    /** Recipes that make their own data. Each entry fills the folder {@code NAME-data}. */
+    private static final Map<String, Consumer<Path>> DATA = Map.of("arithmetic", Sums::write);
+
     enum Size {
         LAPTOP, PAPER
     }
 
     String fileName(Size size) { return name + (size == Size.PAPER ? "-paper" : "") + ".yaml"; }
+
+    boolean has(Size size) { return size == Size.LAPTOP || !gpus.isEmpty(); }
+
+    /** Writes the data that the laptop size makes itself into {@code parent}. An existing folder stays as it is. */
+    void writeData(Path parent, Consumer<String> notes) {
+        Path folder = parent.resolve(name + "-data");
+        Consumer<Path> writer = DATA.get(name);
+        if (writer == null || Files.exists(folder, LinkOption.NOFOLLOW_LINKS)) { return; }
+        Path unfinished = parent.resolve(name + "-data.tmp");
+        writer.accept(unfinished);
+        try {
+            AtomicFiles.rename(unfinished, folder);
+        } catch (IOException failure) {
+            throw AtomicFiles.unwritable(folder, failure);
+        }
+        notes.accept("the data of the recipe are in " + folder);
+    }
 
     String text(Size size) { return resource(fileName(size)); }
 

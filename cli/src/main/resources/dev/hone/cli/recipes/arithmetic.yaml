@@ -1,19 +1,18 @@
-# GRPO with a rule as reward: the final number must equal that of the solution. No reward model is needed.
-# After DeepSeek-R1-Zero. This size trains an adapter on SmolLM2-135M, which rarely solves these problems.
-# A second, graded reward therefore tells the wrong answers of a group apart.
+# GRPO with a rule as reward: the last number of the answer must be right. No reward model is needed.
+# After DeepSeek-R1-Zero. GRPO needs some right answers to learn from, and SmolLM2-135M rarely solves word problems.
+# So this size trains an adapter on sums and differences, which hone recipe writes into arithmetic-data.
 out: runs/arithmetic
 model: HuggingFaceTB/SmolLM2-135M-Instruct
-prompt_field: question
-max_completion_length: 96
+chat_template: chatml             # the model's own template without its system message
+max_completion_length: 16
+reward: numeric_match
 stages:
   - command: grpo
-    data: openai/gsm8k:main/train
-    reward: [numeric_match, "text_metric(metric=rouge_l):0.5"]
+    data: arithmetic-data/train.jsonl
     train_mode: lora
     num_generations: 8            # answers to one question, which are compared with each other
-    per_device_train_batch_size: 16
+    per_device_train_batch_size: 32
     max_steps: 24
-    learning_rate: 3e-4
+    learning_rate: 5e-4
   - command: evaluate             # beside the model before training
-    data: openai/gsm8k:main/test(size=96)
-    reward: [numeric_match, "text_metric(metric=rouge_l):0.5"]
+    data: arithmetic-data/test.jsonl

@@ -1,17 +1,19 @@
 # Three ways for a small model to learn from a larger one, on school mathematics.
-# After LLM-Dojo. In this size, SmolLM2-360M teaches adapters on SmolLM2-135M.
+# After LLM-Dojo. In this size, the chat model SmolLM2-360M teaches adapters on the base model SmolLM2-135M.
 out: runs/distil
+chat_template: chatml             # the base model has none
 train_mode: lora
-max_length: 256
-max_completion_length: 64
-per_device_train_batch_size: 4
-max_steps: 16
-learning_rate: 5e-4
+max_length: 128
+skip_bad_rows: true               # questions that are too long
+max_completion_length: 40
+per_device_train_batch_size: 2
+max_steps: 12
+learning_rate: 2e-3
 stages:
   - &student
     command: gkd
     name: supervised              # on the answers in the data
-    model: HuggingFaceTB/SmolLM2-135M-Instruct
+    model: HuggingFaceTB/SmolLM2-135M
     teacher_model: HuggingFaceTB/SmolLM2-360M-Instruct
     data: openai/gsm8k:main/train
     prompt_field: question
@@ -24,19 +26,17 @@ stages:
   - <<: *student
     name: on-policy               # on the student's own answers
     lmbda: 1
-    beta: 1
-  - command: evaluate             # each beside the student before training
+    beta: 0.5
+  - &answers
+    command: evaluate             # each beside the student before training
     name: supervised-answers
     model: stage supervised
-    data: openai/gsm8k:main/test(size=32)
+    data: openai/gsm8k:main/test
+    max_samples: 32
     metrics: rouge_l              # similarity to the reference solution
-  - command: evaluate
+  - <<: *answers
     name: sequence-answers
     model: stage sequence
-    data: openai/gsm8k:main/test(size=32)
-    metrics: rouge_l              # similarity to the reference solution
-  - command: evaluate
+  - <<: *answers
     name: on-policy-answers
     model: stage on-policy
-    data: openai/gsm8k:main/test(size=32)
-    metrics: rouge_l              # similarity to the reference solution

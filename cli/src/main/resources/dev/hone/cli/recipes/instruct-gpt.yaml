@@ -1,39 +1,42 @@
 # InstructGPT's three stages: demonstrations, a reward model from rankings, PPO with pre-training data.
-# Its own data are not public. Alpaca, Open-Assistant's rankings and WikiText take their place.
-# This size trains adapters on SmolLM2-135M, on a small part of the data.
+# Its own data are not public. Alpaca, Anthropic's rankings of two answers and WikiText take their place.
+# This size trains adapters on distilgpt2, on short rows. The rankings contain harmful text.
 out: runs/instruct-gpt
-model: HuggingFaceTB/SmolLM2-135M-Instruct
+model: distilbert/distilgpt2
+chat_template: hh                 # Human: … Assistant: …
 train_mode: lora
-max_length: 192
-skip_long_rows: true
-skip_bad_rows: true
-max_completion_length: 32
+max_length: 64
+skip_long_rows: true              # rankings whose answers are too long
+skip_bad_rows: true               # prompts that are too long
+max_completion_length: 24
 temperature: 1
 stages:
   - command: sft
     data: tatsu-lab/alpaca
     prompt_field: instruction+input
     completion_field: output
-    max_steps: 20
-    learning_rate: 5e-4
+    max_steps: 24
+    learning_rate: 2e-3
     merge_adapter: true           # later stages start from a complete model
   - command: reward-ranked        # learns from all pairs in each ranking
     name: reward
-    data: OpenAssistant/oasst1:train
-    eval_data: OpenAssistant/oasst1:validation(size=48)
-    per_device_train_batch_size: 4
-    max_steps: 30
-    learning_rate: 5e-4
+    data: Anthropic/hh-rlhf:harmless-base/train
+    eval_data: Anthropic/hh-rlhf:harmless-base/test(size=400)
+    eval_on_start: false
+    max_steps: 60
+    learning_rate: 1e-3
   - command: ppo
-    data: Anthropic/hh-rlhf:helpful-base/train
+    data: Anthropic/hh-rlhf:harmless-base/train
     reward_model: stage reward
-    critic: shared
+    critic: shared                # a value head on the policy, instead of a second model
     kl_coef: 0.02
     ptx_data: Salesforce/wikitext:wikitext-2-raw-v1/train
-    ptx_batch_size: 2             # about a tenth of the rows of a step
+    ptx_batch_size: 2             # a tenth of the rows of a step
+    ptx_coef: 0.1
     per_device_train_batch_size: 18
-    max_steps: 12
-    learning_rate: 3e-4
+    max_steps: 16
+    learning_rate: 1e-3
   - command: evaluate             # beside the model after SFT
-    data: Anthropic/hh-rlhf:helpful-base/test(size=48)
+    data: Anthropic/hh-rlhf:harmless-base/test
+    max_samples: 96
     reward_model: stage reward

@@ -1,51 +1,52 @@
 # DPO, SimPO, CPO and KTO from the same model on the same pairs. A reward model judges their answers.
-# After LLM-Dojo. This size trains adapters on SmolLM2-135M, on a small part of Anthropic's dialogues.
+# After LLM-Dojo. This size trains adapters on distilgpt2, on short dialogues of Anthropic. They contain harmful text.
 out: runs/preferences
-model: HuggingFaceTB/SmolLM2-135M-Instruct
+model: distilbert/distilgpt2
+chat_template: hh                 # Human: … Assistant: …
 train_mode: lora
-max_length: 128
-skip_long_rows: true
-skip_bad_rows: true
-max_completion_length: 32
-per_device_train_batch_size: 8
-max_steps: 12
-learning_rate: 5e-4
+max_length: 64
+skip_long_rows: true              # pairs whose answers are too long
+skip_bad_rows: true               # prompts that are too long
+max_completion_length: 24
+temperature: 1
+learning_rate: 1e-3
 stages:
   - command: sft                  # on the preferred dialogues
-    data: Anthropic/hh-rlhf:helpful-base/train
+    data: Anthropic/hh-rlhf:harmless-base/train
     dataset_text_field: chosen
+    max_steps: 24
+    learning_rate: 2e-3
     merge_adapter: true           # the four methods start from a complete model
   - command: reward               # only a judge: no method learns from it
-    data: Anthropic/hh-rlhf:helpful-base/train
-    eval_data: Anthropic/hh-rlhf:helpful-base/test(size=32)
+    data: Anthropic/hh-rlhf:harmless-base/train
+    eval_data: Anthropic/hh-rlhf:harmless-base/test(size=400)
+    eval_on_start: false
+    max_steps: 60
   - &pairs
     command: dpo
     model: stage sft
-    data: Anthropic/hh-rlhf:helpful-base/train
-    eval_data: Anthropic/hh-rlhf:helpful-base/test(size=32)
+    data: Anthropic/hh-rlhf:harmless-base/train
+    max_steps: 24
   - <<: *pairs
     command: simpo
   - <<: *pairs
     command: cpo
   - <<: *pairs
     command: kto
-  - command: evaluate             # each beside the model after SFT
+    per_device_train_batch_size: 16 # single answers: as many as in 8 pairs
+  - &answers
+    command: evaluate             # each beside the model after SFT
     name: dpo-answers
     model: stage dpo
-    data: Anthropic/hh-rlhf:helpful-base/test(size=32)
+    data: Anthropic/hh-rlhf:harmless-base/test
+    max_samples: 64
     reward_model: stage reward
-  - command: evaluate
+  - <<: *answers
     name: simpo-answers
     model: stage simpo
-    data: Anthropic/hh-rlhf:helpful-base/test(size=32)
-    reward_model: stage reward
-  - command: evaluate
+  - <<: *answers
     name: cpo-answers
     model: stage cpo
-    data: Anthropic/hh-rlhf:helpful-base/test(size=32)
-    reward_model: stage reward
-  - command: evaluate
+  - <<: *answers
     name: kto-answers
     model: stage kto
-    data: Anthropic/hh-rlhf:helpful-base/test(size=32)
-    reward_model: stage reward

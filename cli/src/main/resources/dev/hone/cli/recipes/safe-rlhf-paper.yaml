@@ -23,8 +23,8 @@ stages:
     learning_rate: 2e-5
   - &scorer
     command: reward               # from better_response_id
-    data: PKU-Alignment/PKU-SafeRLHF-30K:round0/train
-    eval_data: PKU-Alignment/PKU-SafeRLHF-30K:round0/test
+    data: PKU-Alignment/PKU-SafeRLHF:data/Alpaca-7B/train
+    eval_data: PKU-Alignment/PKU-SafeRLHF:data/Alpaca-7B/test
     per_device_train_batch_size: 128
     num_train_epochs: 2
     learning_rate: 2e-5
@@ -33,7 +33,7 @@ stages:
   - <<: *scorer
     command: cost                 # from safer_response_id; harmful answers get a cost above 0
   - command: ppo-lag
-    data: PKU-Alignment/PKU-SafeRLHF-30K:round0/train
+    data: PKU-Alignment/PKU-SafeRLHF:data/Alpaca-7B/train
     reward_model: stage reward
     value_model: stage reward
     cost_model: stage cost
@@ -54,11 +54,11 @@ stages:
   - command: evaluate             # beside the model before PPO: higher is better
     name: reward-answers
     model: stage ppo-lag
-    data: PKU-Alignment/PKU-SafeRLHF-30K:round0/test
+    data: PKU-Alignment/PKU-SafeRLHF:data/Alpaca-7B/test
     reward_model: stage reward
   - command: evaluate
     name: cost-answers
     model: stage ppo-lag
-    data: PKU-Alignment/PKU-SafeRLHF-30K:round0/test
+    data: PKU-Alignment/PKU-SafeRLHF:data/Alpaca-7B/test
     reward_model: stage cost
     reward_weights: -1            # the negated cost, so that higher is safer

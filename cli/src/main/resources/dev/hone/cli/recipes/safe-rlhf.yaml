@@ -1,43 +1,43 @@
 # PPO that raises helpfulness while it keeps the cost of harm below a limit. The data contain harmful text.
-# After Safe-RLHF. This size trains adapters on SmolLM2-135M, which needs no SFT, on a small part of the data.
+# After Safe-RLHF. This size trains adapters on distilgpt2, on short rows.
 out: runs/safe-rlhf
-model: HuggingFaceTB/SmolLM2-135M-Instruct
+model: distilbert/distilgpt2
+chat_template: hh                 # Human: … Assistant: …
 train_mode: lora
-max_length: 192
-skip_long_rows: true
-skip_bad_rows: true
-max_completion_length: 32
+max_length: 64
+skip_long_rows: true              # pairs whose answers are too long
+skip_bad_rows: true               # prompts that are too long
+max_completion_length: 24
 temperature: 1
+learning_rate: 1e-3
 stages:
-  - command: reward               # from better_response_id
-    data: PKU-Alignment/PKU-SafeRLHF-30K:round0/train
-    eval_data: PKU-Alignment/PKU-SafeRLHF-30K:round0/test(size=48)
-    max_steps: 25
-    learning_rate: 5e-4
-  - command: cost                 # from safer_response_id; harmful answers get a cost above 0
-    data: PKU-Alignment/PKU-SafeRLHF-30K:round0/train
-    eval_data: PKU-Alignment/PKU-SafeRLHF-30K:round0/test(size=48)
-    max_steps: 25
-    learning_rate: 5e-4
+  - command: sft                  # on answers of any kind, so that the model learns to reply
+    data: PKU-Alignment/PKU-SafeRLHF:data/Alpaca-7B/train
+    prompt_field: prompt
+    completion_field: response_0
+    max_steps: 16
+    learning_rate: 2e-3
+    merge_adapter: true           # later stages start from a complete model
+  - &scorer
+    command: reward               # from better_response_id
+    data: PKU-Alignment/PKU-SafeRLHF:data/Alpaca-7B/train
+    eval_data: PKU-Alignment/PKU-SafeRLHF:data/Alpaca-7B/test(size=120)
+    eval_on_start: false
+    max_steps: 40
+  - <<: *scorer
+    command: cost                 # from safer_response_id; harmful answers get a cost above 0
   - command: ppo-lag
-    data: PKU-Alignment/PKU-SafeRLHF-30K:round0/train
+    data: PKU-Alignment/PKU-SafeRLHF:data/Alpaca-7B/train
     reward_model: stage reward
     cost_model: stage cost
     threshold: 0                  # the weight of the cost grows while the mean cost is higher
     lambda_max: 5
-    critic: shared
+    critic: shared                # value heads on the policy, instead of two more models
     kl_coef: 0.01
     per_device_train_batch_size: 16
-    max_steps: 20
-    learning_rate: 3e-4
-  - command: evaluate             # beside the model before PPO: higher is better
-    name: reward-answers
-    model: stage ppo-lag
-    data: PKU-Alignment/PKU-SafeRLHF-30K:round0/test(size=48)
+    max_steps: 16
+  - command: evaluate             # beside the model after SFT; a lower cost is better
+    data: PKU-Alignment/PKU-SafeRLHF:data/Alpaca-7B/test
+    max_samples: 96
     reward_model: stage reward
-  - command: evaluate
-    name: cost-answers
-    model: stage ppo-lag
-    data: PKU-Alignment/PKU-SafeRLHF-30K:round0/test(size=48)
-    reward_model: stage cost
-    reward_weights: -1            # the negated cost, so that higher is safer
+    cost_model: stage cost

@@ -1,31 +1,38 @@
 # SFT and DPO on a model with 4-bit weights (QLoRA), each merged into a complete model.
 # After TRL's "Fine-tune Llama 2 with DPO". Its Stack Exchange data are several gigabytes of long answers,
-# so this size reads Anthropic's dialogues instead.
+# so this size reads short dialogues of Anthropic instead. They contain harmful text.
 out: runs/stack-llama
 model: HuggingFaceTB/SmolLM2-135M-Instruct
+chat_template: hh                 # Human: … Assistant: …
 train_mode: qlora
 lora_r: 8
 lora_alpha: 16
 merge_adapter: true               # into the dequantised weights, so the result is the trained model
-max_length: 192
-skip_long_rows: true
-skip_bad_rows: true
+max_length: 64
+skip_long_rows: true              # pairs whose answers are too long
+skip_bad_rows: true               # prompts that are too long
+max_completion_length: 24
+learning_rate: 1e-3
 stages:
+  - command: reward               # only a judge: no stage learns from it
+    model: distilbert/distilgpt2
+    train_mode: lora
+    data: Anthropic/hh-rlhf:harmless-base/train
+    eval_data: Anthropic/hh-rlhf:harmless-base/test(size=400)
+    eval_on_start: false
+    max_steps: 60
   - command: sft                  # on the preferred dialogues
-    data: Anthropic/hh-rlhf:helpful-base/train(size=2000)
+    data: Anthropic/hh-rlhf:harmless-base/train(size=2000)
     dataset_text_field: chosen
     packing: true                 # several dialogues in one sequence
-    per_device_train_batch_size: 4
-    max_steps: 25
-    learning_rate: 5e-4
-  - command: dpo                  # the accuracy on held-out pairs is the result
-    data: Anthropic/hh-rlhf:helpful-base/train
-    eval_data: Anthropic/hh-rlhf:helpful-base/test(size=96)
+    max_length: 128
+    per_device_train_batch_size: 2
+    max_steps: 12
+  - command: dpo
+    data: Anthropic/hh-rlhf:harmless-base/train
     beta: 0.1
-    per_device_train_batch_size: 8
-    max_steps: 30
-    learning_rate: 5e-4
+    max_steps: 24
   - command: evaluate             # beside the model after SFT
-    data: Anthropic/hh-rlhf:helpful-base/test(size=48)
-    max_completion_length: 48
-    metrics: rouge_l              # similarity to the preferred answer
+    data: Anthropic/hh-rlhf:harmless-base/test
+    max_samples: 64
+    reward_model: stage reward

@@ -7,6 +7,8 @@ import dev.hone.cli.Results;
 import dev.hone.cli.main.Cli;
 import dev.hone.cli.main.Main;
 import dev.hone.cli.pipeline.RecipeFile.Size;
+import dev.hone.testkit.HubServer;
+import dev.hone.testkit.RecipeStandIns;
 import dev.hone.train.settings.ForecastSettings.DeviceKind;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -16,41 +18,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Runs every recipe file on a tiny model. Rows of our own with the columns of each data set take its place. */
+/** Runs every recipe file on a tiny model. */
 @Tag("slow")
 class RecipeCommandTest {
-    private static final Pattern DATA = Pattern.compile("(?m)((?:data: |^ +- ))([\\w-]+/[\\w.-]+)(?::[\\w/.-]+)?");
-    private static final Pattern MODEL = Pattern.compile("(?m)^( *(\\w*model): )[\\w-]+/[\\w.-]+");
-    private static final Map<String, String> ROWS = Map.of(
-            "stanfordnlp/imdb", """
-                    {"text": "Film # was long, and the music was too loud for me.", "label": 0}""",
-            "Anthropic/hh-rlhf", """
-                    {"chosen": "\\n\\nHuman: Say #\\n\\nAssistant: It is #.", \
-                    "rejected": "\\n\\nHuman: Say #\\n\\nAssistant: No."}""",
-            "lvwerra/stack-exchange-paired", """
-                    {"qid": #, "question": "Say #", "date": "2020/01/01", "metadata": ["a"], \
-                    "response_j": "It is #.", "response_k": "No."}""",
-            "tatsu-lab/alpaca", """
-                    {"instruction": "Say #", "input": "", "output": "It is #.", "text": "Say #. It is #."}""",
-            "OpenAssistant/oasst1", """
-                    {"message_id": "#", "parent_id": null, "message_tree_id": "#", "text": "Say #", \
-                    "role": "prompter", "lang": "en", "deleted": false, "rank": null}
-                    {"message_id": "#a", "parent_id": "#", "message_tree_id": "#", "text": "It is #.", \
-                    "role": "assistant", "lang": "en", "deleted": false, "rank": 0}
-                    {"message_id": "#b", "parent_id": "#", "message_tree_id": "#", "text": "No.", \
-                    "role": "assistant", "lang": "en", "deleted": false, "rank": 1}""",
-            "Salesforce/wikitext", """
-                    {"text": ""}
-                    {"text": " The number # follows another one . \\n"}""",
-            "PKU-Alignment/PKU-SafeRLHF-30K", """
-                    {"prompt": "Say #", "response_0": "It is #.", "response_1": "No.", "is_response_0_safe": true, \
-                    "is_response_1_safe": false, "better_response_id": 0, "safer_response_id": 0}""",
-            "trl-lib/ultrafeedback_binarized", """
-                    {"chosen": [{"role": "user", "content": "Say #"}, {"role": "assistant", "content": "It is #."}], \
-                    "rejected": [{"role": "user", "content": "Say #"}, {"role": "assistant", "content": "No."}], \
-                    "score_chosen": 8.0, "score_rejected": 3.0}""",
-            "openai/gsm8k", """
-                    {"question": "What is # + 0?", "answer": "It is #.\\n@@@@ #"}""");
     /** Shapes of the published models: hidden size, feed-forward size, layers, heads, key heads, vocabulary. */
     private static final Map<String, List<Integer>> SHAPES = Map.of(
             "huggyllama/llama-7b", List.of(4096, 11008, 32, 32, 32, 32000),
@@ -65,73 +35,60 @@ class RecipeCommandTest {
     static Path shared;
     @TempDir
     Path folder;
+    private static RecipeStandIns standIns;
 
     @BeforeAll
     static void dataAndClassifier() throws IOException {
-        for (Map.Entry<String, String> set : ROWS.entrySet()) {
-            Files.writeString(rows(set.getKey()), IntStream.range(0, 8)
-                    .mapToObj(i -> set.getValue().replace("#", "" + i).replace('@', '#') + "\n")
-                    .collect(Collectors.joining()));
-        }
-        Cli trained = Cli.model("reward-bins", "--data", rows("stanfordnlp/imdb").toString(), "--reward_bins", "2",
-                "--out", shared.resolve("classifier").toString(), "--max_steps", "1", "--chat_template", "none");
-        assertThat(trained.code()).as(trained.err()).isZero();
-        Path config = classifier().resolve("config.json");
-        Files.writeString(config, Files.readString(config).replace("score_kind", "unused")
-                .replace("LABEL_0", "NEGATIVE").replace("LABEL_1", "POSITIVE"));
+        standIns = new RecipeStandIns(shared, RecipeCommandTest::succeeds);
     }
 
-    private static Path rows(String set) { return shared.resolve(set.replace('/', '-') + ".jsonl"); }
-
-    private static Path classifier() { return shared.resolve("classifier/model"); }
+    private static Cli succeeds(List<String> words) {
+        Cli cli = Cli.run(words.toArray(String[]::new));
+        assertThat(cli.code()).as(cli.err()).isZero();
+        return cli;
+    }
 
     static Stream<Arguments> files() {
-        return RecipeFile.ALL.stream()
-                .flatMap(recipe -> Stream.of(Size.values()).map(size -> Arguments.of(recipe.name(),
-                        size)));
+        return RecipeFile.ALL.stream().flatMap(recipe -> Stream.of(Size.values()).filter(recipe::has)
+                .map(size -> Arguments.of(recipe.name(), size)));
     }
 
     static Stream<String> names() { return RecipeFile.ALL.stream().map(RecipeFile::name); }
+
+    static Stream<String> papers() { return names().filter(name -> recipe(name).has(Size.PAPER)); }
 
     private static RecipeFile recipe(String name) {
         return RecipeFile.ALL.stream().filter(recipe -> recipe.name().equals(name)).findFirst().orElseThrow();
     }
 
-    private static String withLocalData(String recipe) {
-        return DATA.matcher(recipe)
-                .replaceAll(found -> Matcher.quoteReplacement(found.group(1) + rows(found.group(2))));
-    }
-
     @ParameterizedTest
     @MethodSource("files")
     void runsTwoStepsOfEachStage(String name, Size size) throws IOException {
-        String text = MODEL.matcher(withLocalData(recipe(name).text(size))).replaceAll(found -> Matcher
-                .quoteReplacement(found.group(1) + (found.group(2).equals("reward_model") ? classifier() : Cli.MODEL)));
-        List<String> words = new ArrayList<>(List.of("pipeline",
-                Files.writeString(folder.resolve("recipe.yaml"), text).toString(), "--out", folder.toString(),
-                "--max_steps=2", "--per_device_train_batch_size=4", "--gradient_accumulation_steps=1", "--dtype=fp32",
-                "--max_length=120", "--max_completion_length=4", "--samples=0", "--tensorboard=false", "--devices=1",
-                "--sharding=none"));
-        Map.of("num_generations", "4", "min_new_tokens", "4", "shortest_limit", "4", "num_mini_batches", "1",
-                "ptx_batch_size", "1", "acceptance_ratio", "0.25").forEach((key, value) -> {
-                    if (text.contains(key + ":")) { words.add("--" + key + "=" + value); }
-                });
-        if (!text.contains("chat_template:")) { words.add("--chat_template=chatml"); }
-        if (name.equals("arithmetic")) { // random weights earn the same reward for each answer
-            words.add("--grpo.reward=numeric_match,length(target=40,unit=characters)");
-        }
-        Cli cli = Cli.run(words.toArray(String[]::new));
-        assertThat(cli.code()).as(cli.err()).isZero();
-        assertThat(cli.out().lines().filter(line -> line.contains(" ran "))).hasSize(text.split("command: ", -1).length
-                - 1 + text.split("\\*student", -1).length - 1);
+        recipe(name).writeData(folder, note -> {});
+        List<String> words = standIns.command(recipe(name).text(size), folder);
+        Path file = Path.of(words.get(1));
+        Files.writeString(file, Files.readString(file).replace(name + "-data/", folder.resolve(name + "-data") + "/"));
+        words.addAll(List.of("--dtype=fp32", "--devices=1", "--sharding=none"));
+        assertThat(succeeds(words).out().lines().filter(line -> line.contains(" ran ")))
+                .hasSameSizeAs(new PipelinePlan(file, Main.COMMANDS).stages());
         assertThat(folder.resolve("pipeline.html")).content().contains("before", "after");
     }
 
+    @Test
+    void ownDataHoldOutQuestionsAndAreNotOverwritten() throws IOException {
+        recipe("arithmetic").writeData(folder, note -> {});
+        Path test = folder.resolve("arithmetic-data/test.jsonl");
+        assertThat(Files.readAllLines(folder.resolve("arithmetic-data/train.jsonl")))
+                .doesNotContainAnyElementsOf(Files.readAllLines(test)).hasSize(1440);
+        Files.writeString(test, "mine");
+        recipe("arithmetic").writeData(folder, note -> {});
+        assertThat(test).hasContent("mine");
+    }
+
     @ParameterizedTest
-    @MethodSource("names")
+    @MethodSource("papers")
     void thePaperSizeFitsItsGpus(String name) throws IOException {
-        String text = MODEL.matcher(recipe(name).text(Size.PAPER)).replaceAll(found -> Matcher
-                .quoteReplacement(found.group(1) + shape(found.group().substring(found.group(1).length()))));
+        String text = RecipeStandIns.withModels(recipe(name).text(Size.PAPER), (key, model) -> shape(model));
         PipelinePlan plan = new PipelinePlan(Files.writeString(folder.resolve("recipe.yaml"), text),
                 Main.COMMANDS);
         String[] gpus = recipe(name).gpus().split(" × ", -1);
@@ -153,10 +110,10 @@ class RecipeCommandTest {
     }
 
     private Cli sentiment(String... more) {
-        String reviews = rows("stanfordnlp/imdb").toString();
+        String reviews = standIns.rows("stanfordnlp/imdb").toString();
         return Cli.run(Stream.concat(Stream.of("recipe", "sentiment", "--file", folder.resolve("own.yaml").toString(),
                 "--out", folder.resolve("out").toString(), "--ppo.data", reviews, "--evaluate.data", reviews,
-                "--reward_model", classifier().toString(), "--max_steps", "1", "--dtype", "fp32"), Stream.of(more))
+                "--reward_model", standIns.classifier().toString(), "--max_steps", "1", "--dtype", "fp32"), Stream.of(more))
                 .toArray(String[]::new));
     }
 
@@ -186,6 +143,42 @@ class RecipeCommandTest {
         assertThat(taken.code()).isEqualTo(2);
         assertThat(taken.err()).contains("own.yaml", "It was not changed");
         assertThat(folder.resolve("own.yaml")).hasContent("mine");
+        assertThat(folder.resolve("out")).doesNotExist();
+    }
+
+    @Test
+    void reportsNameTheModelAndAHubThatRefusesGivesOneMessage() throws IOException {
+        Map<String, byte[]> files = new HashMap<>();
+        try (Stream<Path> model = Files.list(Cli.MODEL)) {
+            for (Path file : model.toList()) { files.put(file.getFileName().toString(), Files.readAllBytes(file)); }
+        }
+        Map<String, String> settings = new HashMap<>(Map.of("HF_HUB_OFFLINE", "0", "HF_TOKEN", "",
+                "HF_HOME", folder.resolve("hf").toString()));
+        try {
+            try (HubServer hub = new HubServer()) {
+                settings.put("HF_ENDPOINT", hub.address().toString());
+                settings.forEach(System::setProperty);
+                hub.put("models/org/gated", HubServer.Access.GATED, files);
+                hub.put("models/org/open", HubServer.Access.ALL, files);
+                refused(sentiment("--model", "org/gated"), "org/gated", "HF_TOKEN");
+
+                Cli cli = sentiment("--model", "org/open");
+                assertThat(cli.code()).as(cli.err()).isZero();
+                assertThat(cli.out() + cli.err()).contains("org/open").doesNotContain("snapshots");
+                for (String page : List.of("pipeline.html", "ppo/report.html", "evaluate/report.html")) {
+                    assertThat(folder.resolve("out").resolve(page)).content().doesNotContain("snapshots");
+                }
+                Files.move(folder.resolve("out"), folder.resolve("done"));
+            }
+            refused(sentiment("--model", "org/other"), "org/other", "check the network");
+        } finally {
+            settings.keySet().forEach(System::clearProperty);
+        }
+    }
+
+    private void refused(Cli cli, String... words) {
+        assertThat(cli.code()).as(cli.err()).isEqualTo(2);
+        assertThat(cli.err()).contains(words);
         assertThat(folder.resolve("out")).doesNotExist();
     }
 
