@@ -1,7 +1,6 @@
 # InstructGPT's three stages: demonstrations, a reward model from rankings, PPO with pre-training data.
 # The settings follow arXiv 2203.02155, appendix C. Its models and data are not public. LLaMA 7B, which HAI-Chat
 # trains, takes the place of the 6B model; Alpaca, Open-Assistant's rankings and WikiText that of the data.
-# The residual dropout of 0.2 in its SFT needs resid_pdrop in the model's config.json.
 out: runs/instruct-gpt-paper
 model: huggyllama/llama-7b
 devices: 8                        # A100 with 80 GB
@@ -20,8 +19,10 @@ stages:
     completion_field: output
     per_device_train_batch_size: 32
     num_train_epochs: 16
+    residual_dropout: 0.2
     learning_rate: 9.65e-6
-    lr_scheduler_type: cosine
+    lr_scheduler_type: cosine_with_min_lr
+    lr_scheduler_kwargs: {min_lr_rate: 0.1}
   - command: reward-ranked        # learns from all pairs in each ranking
     name: reward
     data: OpenAssistant/oasst1:train
@@ -29,7 +30,8 @@ stages:
     per_device_train_batch_size: 64
     num_train_epochs: 1
     learning_rate: 9e-6
-    lr_scheduler_type: cosine
+    lr_scheduler_type: cosine_with_min_lr
+    lr_scheduler_kwargs: {min_lr_rate: 0.1}
     normalise_scores: true
   - command: ppo
     data: Anthropic/hh-rlhf:helpful-base/train
@@ -37,7 +39,7 @@ stages:
     value_model: stage reward     # the critic starts as the reward model
     kl_coef: 0.02
     ptx_data: Salesforce/wikitext:wikitext-103-raw-v1/train
-    ptx_batch_size: 7             # a tenth of the rows of a step
+    ptx_batch_size: 7             # a tenth of the rows of a step; the paper has 8 rows per answer, with weight 27.8
     per_device_train_batch_size: 64
     num_mini_batches: 8           # 512 answers in a generation
     max_steps: 4000               # 256,000 answers

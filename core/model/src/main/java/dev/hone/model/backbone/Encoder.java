@@ -66,7 +66,7 @@ public final class Encoder extends Backbone {
 
     private Tensor hidden(Tape tape, TokenBatch rows, ForwardOptions options, int[] tokenTypes,
             ObjIntConsumer<Tensor> entering) {
-        if (!options.dropout()) { tape.disableDropout(); }
+        applyDropout(tape, options);
         rows.requireSeparate("an encoder's attention is bidirectional");
         if (spec.embedding().learnedPositions() && rows.longest() > longest()) {
             throw new ModelException("a sequence of " + rows.longest() + " tokens, expected at most " + longest()

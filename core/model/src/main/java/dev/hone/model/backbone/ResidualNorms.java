@@ -29,7 +29,8 @@ record ResidualNorms(Optional<NormLayer> ofInput, Optional<NormLayer> ofOutput, 
     Tensor add(Tape tape, Tensor x, Tensor change, ModelSpec spec) {
         Tensor normed = ofOutput.map(norm -> norm.apply(tape, change)).orElse(change);
         Tensor scaled = Ops.scale(tape, normed, spec.multipliers().residual());
-        Tensor sum = tape.add(x, Ops.dropout(tape, scaled, spec.dropout().residual()));
+        double dropout = tape.residualDropout().orElse(spec.dropout().residual());
+        Tensor sum = tape.add(x, Ops.dropout(tape, scaled, dropout));
         tape.free(scaled);
         return ofSum.map(norm -> norm.apply(tape, sum)).orElse(sum);
     }

@@ -17,7 +17,9 @@ import dev.hone.tensor.kernel.Attention;
 public record TokenCost(int layers, int hidden, int heads, long activations, long inner, long widest, long working,
         long state) {
     /** Counts the values that {@link TransformerLayer} saves on the tape. Backward does not read the other results. */
-    static TokenCost of(ModelSpec spec) {
+    static TokenCost of(ModelSpec spec) { return of(spec, spec.dropout().residual() > 0); }
+
+    static TokenCost of(ModelSpec spec, boolean residualDropout) {
         long hidden = spec.size().hidden();
         long width = spec.feedForward().width();
         if (spec.architecture() instanceof Recurrent recurrent) { return recurrent(spec, recurrent); }
@@ -32,7 +34,7 @@ public record TokenCost(int layers, int hidden, int heads, long activations, lon
         long inner = hidden + active * width;
         // input, its norm, and the sum in the middle unless halves are parallel; heads before and after attention
         long rows = (spec.feedForward().parallel() ? 2 : 3) * hidden + projected + heads;
-        long dropped = spec.dropout().residual() > 0 ? 4 * hidden : 0;
+        long dropped = residualDropout ? 4 * hidden : 0;
         long normed = spec.attention().headNorm() == ModelSpec.HeadNorm.NONE ? 0 : 2 * projected;
         return new TokenCost(spec.size().layers(), spec.size().hidden(), spec.attention().heads(),
                 rows + inner + dropped + normed, inner, Math.max(width, hidden),

@@ -24,6 +24,7 @@ public final class Tape {
     private final RandomKey randomness;
     private final Collective context;
     private boolean drops;
+    private OptionalDouble residualDropout = OptionalDouble.empty();
     private final ArrayList<Runnable> steps = new ArrayList<>();
     private final Map<Tensor, Slot> slots = new IdentityHashMap<>();
     private final Set<Parameter> declared = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -88,6 +89,7 @@ public final class Tape {
     private static Tape like(Tape other, boolean recording, RandomKey randomness) {
         Tape tape = new Tape(recording, other.training, randomness, other.context);
         tape.drops = other.drops;
+        tape.residualDropout = other.residualDropout;
         return tape;
     }
 
@@ -99,6 +101,11 @@ public final class Tape {
 
     /** Disables dropout for all later ops. */
     public void disableDropout() { drops = false; }
+
+    /** The probability that replaces the model's residual dropout in this pass. */
+    public OptionalDouble residualDropout() { return residualDropout; }
+
+    public void residualDropout(OptionalDouble probability) { residualDropout = probability; }
 
     public boolean isRecording() { return recording; }
 

@@ -216,6 +216,7 @@ public final class TrainingJob<M extends Model> {
             Resumption resumption) {
         TrainingSettings training = settings.training();
         Collective ranks = context.ranks();
+        training.residualDropout().ifPresent(policy.backbone()::residualDropout);
         ParameterPlan chosen = ParameterPlan.of(policy, settings.learning());
         Optional<LisaLayers> draws = chosen.draws(training.seed());
         draws.ifPresent(each -> each.select(0));

@@ -26,6 +26,9 @@ public record TrainingSettings(
         Optional<Double> routerAuxLossCoef,
         @Setting(doc = "Turn off the model's dropout and lora_dropout. Default: true, except for sft.")
         Optional<Boolean> disableDropout,
+        @Setting(min = 0, below = 1, doc = "Dropout on the output of each attention and feed-forward block. A value"
+                + " above 0 turns dropout on for every method. Default: the model's value.")
+        Optional<Double> residualDropout,
         @Setting(value = "42", doc = "Seed of row order, dropout and noise.")
         long seed,
         @Setting(value = "0", min = 0, doc = "Tokens per forward pass; 0 = chosen to fit the memory. Changes memory and"
@@ -70,6 +73,8 @@ public record TrainingSettings(
                 gradientAccumulationSteps, "1",
                 advice + "each gradient is applied at once and cannot be accumulated; raise"
                         + " per_device_train_batch_size.")
+                .require(residualDropout.orElse(0.0) == 0 || !disableDropout.orElse(false), "residual_dropout",
+                        residualDropout.orElse(0.0), "0 with disable_dropout", "Remove one of the two settings.")
                 .require(!optimFusedBackward || microbatchTokens == 0, "microbatch_tokens", microbatchTokens, "0",
                         advice + "all rows of a step must be in one forward pass.")
                 .require(!optimFusedBackward || maxGradNorm == 0, "max_grad_norm", maxGradNorm, "0",
@@ -136,7 +141,9 @@ public record TrainingSettings(
      *
      * @param usual the default of the method
      */
-    public boolean dropout(boolean usual) { return disableDropout.map(disabled -> !disabled).orElse(usual); }
+    public boolean dropout(boolean usual) {
+        return disableDropout.map(disabled -> !disabled).orElse(usual || residualDropout.orElse(0.0) > 0);
+    }
 
     /** Optimizer steps of the whole run. */
     public long totalSteps(long stepsPerEpoch) {
