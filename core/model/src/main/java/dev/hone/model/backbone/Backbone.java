@@ -2,6 +2,7 @@ package dev.hone.model.backbone;
 
 import module java.base;
 import dev.hone.model.HubConfig;
+import dev.hone.model.ModelException;
 import dev.hone.model.ModelSpec;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.family.Families;
@@ -37,6 +38,7 @@ public abstract sealed class Backbone implements AutoCloseable permits Decoder, 
     /** The norm after the last layer, or after the embedding of an encoder. */
     final NormLayer norm;
     private volatile List<List<Tensor>> matrices = List.of();
+    private OptionalDouble residualDropout = OptionalDouble.empty();
 
     /** Requests every parameter from the source. The caller then finishes the source. */
     Backbone(HubConfig config, Families.Family family, ParameterSource source, DType dtype, Device device) {
@@ -115,7 +117,31 @@ public abstract sealed class Backbone implements AutoCloseable permits Decoder, 
     public int longest() { return spec.size().positions() - spec.embedding().firstPosition(); }
 
     /** The memory cost of one token. */
-    public TokenCost load() { return TokenCost.of(spec); }
+    public TokenCost load() { return TokenCost.of(spec, residualDropout.orElse(spec.dropout().residual()) > 0); }
+
+    /**
+     * Replaces the dropout on the output of each half of a layer. The saved configuration does not change.
+     *
+     * @throws ModelException for a recurrent model, which has no such dropout
+     */
+    public void residualDropout(double probability) {
+        if (spec.architecture() instanceof ModelSpec.Architecture.Recurrent) {
+            throw new ModelException("residual_dropout is set, but RWKV has no dropout: remove the setting");
+        }
+        residualDropout = OptionalDouble.of(probability);
+    }
+
+    /** Sets the dropout of a pass. */
+    final void applyDropout(Tape tape, ForwardOptions options) {
+        if (!options.dropout()) { tape.disableDropout(); }
+        tape.residualDropout(residualDropout);
+    }
+
+    /** Whether the model has any dropout, apart from that of an adapter. */
+    final boolean hasDropout() {
+        ModelSpec.Dropout own = spec.dropout();
+        return own.embedding() + own.attention() + residualDropout.orElse(own.residual()) > 0;
+    }
 
     /** Hidden states after the last norm, [T, D], in {@link #dtype()}. Sequences do not see each other. */
     public abstract Tensor hidden(Tape tape, TokenBatch rows, ForwardOptions options);

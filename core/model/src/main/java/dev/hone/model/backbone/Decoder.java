@@ -4,7 +4,6 @@ import module java.base;
 import dev.hone.model.HubConfig;
 import dev.hone.model.ModelException;
 import dev.hone.model.ModelSpec;
-import dev.hone.model.ModelSpec.Dropout;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.family.Families;
 import dev.hone.model.family.TensorNames;
@@ -163,8 +162,7 @@ public final class Decoder extends Backbone implements Model {
     }
 
     @Override public boolean sharesPrefixes(boolean dropout) {
-        boolean drops = !spec.dropout().equals(new Dropout(0, 0, 0))
-                || ModuleTree.drops(stack().stream().flatMap(Layer::linears));
+        boolean drops = hasDropout() || ModuleTree.drops(stack().stream().flatMap(Layer::linears));
         return stack.sharesPrefixes() && !(dropout && drops);
     }
 
@@ -203,7 +201,7 @@ public final class Decoder extends Backbone implements Model {
      * the same rows.
      */
     public List<Tensor> hidden(Tape tape, TokenBatch rows, ForwardOptions options, List<Decoder> branches) {
-        if (!options.dropout()) { tape.disableDropout(); }
+        applyDropout(tape, options);
         options.routerLoss().ifPresent(loss -> loss.pass(rows, tape.isRecording()));
         LayerInput entry = enter(tape, rows, options.embedded());
         ContextParallel context = new ContextParallel(tape.context(), entry.rows().tokens());
