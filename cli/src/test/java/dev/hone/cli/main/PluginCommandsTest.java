@@ -76,6 +76,10 @@ class PluginCommandsTest {
                     public String name() { return "caller"; }
                     public Score score(RewardInput input) { return Score.of(Gone.value()); }
                 }
+                public static class Indirect extends Fixed {
+                    public Score score(RewardInput input) { return Score.of(Helper.value()); }
+                }
+                static class Helper { static int value() { return Gone.value(); } }
                 public static class Heir extends Gone implements RewardPlugin {
                     public String name() { return "heir"; }
                     public Score score(RewardInput input) { return Score.of(1); }
@@ -149,7 +153,7 @@ class PluginCommandsTest {
 
     @Test
     void aMissingClassNamesTheJar() throws IOException {
-        for (String type : List.of("Caller", "Heir", "Absent")) {
+        for (String type : List.of("Caller", "Indirect", "Heir", "Absent")) {
             Path broken = jar("broken-" + type, Map.of(REWARD, type));
             Cli ran = with(() -> run("grpo", "--reward", "exact_match"), shop, broken);
             assertRefused(ran, broken.toString(), type.equals("Absent") ? "shop.Shop$Absent" : "the class shop.Gone");

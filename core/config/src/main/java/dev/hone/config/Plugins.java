@@ -66,16 +66,36 @@ public final class Plugins {
         }
     }
 
-    /** Loads the classes that a class mentions. The JVM would notice a missing one only in the middle of a run. */
-    private static void requireLinked(Class<?> type) throws IOException, ClassNotFoundException {
-        try (InputStream bytes = type.getResourceAsStream("/" + type.getName().replace('.', '/') + ".class")) {
-            if (bytes == null) { return; }
-            for (PoolEntry entry : ClassFile.of().parse(bytes.readAllBytes()).constantPool()) {
-                if (entry instanceof ClassEntry used) {
-                    Class.forName(used.asInternalName().replace('/', '.'), false, type.getClassLoader());
-                }
+    /**
+     * Loads the classes that a plug-in and its own helper classes mention. The JVM would notice a missing one only in
+     * the middle of a run. Libraries in the same jar are not followed, because they may have optional dependencies.
+     */
+    private static void requireLinked(Class<?> plugin) throws IOException, ClassNotFoundException {
+        Set<Class<?>> seen = new HashSet<>(Set.of(plugin));
+        Deque<Class<?>> open = new ArrayDeque<>(seen);
+        while (!open.isEmpty()) {
+            for (String name : mentioned(open.pop())) {
+                Class<?> used = Class.forName(name, false, plugin.getClassLoader());
+                boolean own = maker(used).equals(maker(plugin)) && jar(used).equals(jar(plugin));
+                if (own && seen.add(used)) { open.push(used); }
             }
         }
+    }
+
+    private static List<String> mentioned(Class<?> type) throws IOException {
+        List<String> names = new ArrayList<>();
+        try (InputStream bytes = type.getResourceAsStream("/" + type.getName().replace('.', '/') + ".class")) {
+            if (bytes == null) { return names; }
+            for (PoolEntry entry : ClassFile.of().parse(bytes.readAllBytes()).constantPool()) {
+                if (entry instanceof ClassEntry used) { names.add(used.asInternalName().replace('/', '.')); }
+            }
+        }
+        return names;
+    }
+
+    /** The first two parts of a package name, such as {@code com.example}. */
+    private static List<String> maker(Class<?> type) {
+        return Stream.of(type.getPackageName().split("\\.", -1)).limit(2).toList();
     }
 
     private static String name(Plugin plugin) {
