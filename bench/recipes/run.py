@@ -21,7 +21,7 @@ from typing import Any
 
 Row = dict[str, Any]
 HONE = os.environ.get("HONE", str(Path(__file__).resolve().parents[2] / "hone"))
-DATA_SET = re.compile(r"(data: )[\w-]+/([\w.-]+)(?::[\w./-]+/(\w+))?(?=[(\s])")
+DATA_SET = re.compile(r"(data: )(?!\w+-data/)[\w-]+/([\w.-]+)(?::[\w./-]+/(\w+))?(?=[(\s])")
 REPLY = "\n\nAssistant:"
 
 

@@ -12,7 +12,8 @@ stages:
     train_mode: lora
     num_generations: 8            # answers to one question, which are compared with each other
     per_device_train_batch_size: 32
-    max_steps: 24
-    learning_rate: 5e-4
+    max_steps: 12
+    learning_rate: 1e-3
   - command: evaluate             # beside the model before training
     data: arithmetic-data/test.jsonl
+    max_samples: 100

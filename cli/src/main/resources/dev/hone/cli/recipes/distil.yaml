@@ -5,10 +5,10 @@ chat_template: chatml             # the base model has none
 train_mode: lora
 max_length: 128
 skip_bad_rows: true               # questions that are too long
-max_completion_length: 40
+max_completion_length: 32
 per_device_train_batch_size: 2
-max_steps: 12
-learning_rate: 2e-3
+max_steps: 8
+learning_rate: 3e-3
 stages:
   - &student
     command: gkd
@@ -32,7 +32,7 @@ stages:
     name: supervised-answers
     model: stage supervised
     data: openai/gsm8k:main/test
-    max_samples: 32
+    max_samples: 24
     metrics: rouge_l              # similarity to the reference solution
   - <<: *answers
     name: sequence-answers

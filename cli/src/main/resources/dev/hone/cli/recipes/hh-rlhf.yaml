@@ -13,10 +13,13 @@ stages:
   - command: sft                  # on the preferred dialogues
     data: Anthropic/hh-rlhf:harmless-base/train
     dataset_text_field: chosen
-    max_steps: 24
+    disable_dropout: true
+    max_steps: 12
     learning_rate: 2e-3
     merge_adapter: true           # later stages start from a complete model
   - command: reward
+    model: sentence-transformers/all-MiniLM-L6-v2 # an encoder of 23M parameters
+    chat_template: "{{ cls_token }}{% for turn in messages %}{{ turn.content + sep_token }}{% endfor %}"
     data: Anthropic/hh-rlhf:harmless-base/train
     eval_data: Anthropic/hh-rlhf:harmless-base/test(size=400)
     eval_on_start: false
@@ -29,7 +32,7 @@ stages:
     num_generations: 4
     acceptance_ratio: 0.25
     per_device_train_batch_size: 32
-    max_steps: 12
+    max_steps: 8
     learning_rate: 2e-3
   - command: ppo
     model: stage sft
@@ -37,14 +40,14 @@ stages:
     reward_model: stage reward
     critic: shared                # a value head on the policy, instead of a second model
     per_device_train_batch_size: 16
-    max_steps: 16
+    max_steps: 12
     learning_rate: 1e-3
   - &answers
     command: evaluate             # each beside the model after SFT
     name: raft-answers
     model: stage raft
     data: Anthropic/hh-rlhf:harmless-base/test
-    max_samples: 96
+    max_samples: 64
     reward_model: stage reward
   - <<: *answers
     name: ppo-answers

@@ -15,11 +15,14 @@ stages:
     data: tatsu-lab/alpaca
     prompt_field: instruction+input
     completion_field: output
-    max_steps: 24
+    disable_dropout: true
+    max_steps: 12
     learning_rate: 2e-3
     merge_adapter: true           # later stages start from a complete model
   - command: reward-ranked        # learns from all pairs in each ranking
     name: reward
+    model: sentence-transformers/all-MiniLM-L6-v2 # an encoder of 23M parameters
+    chat_template: "{{ cls_token }}{% for turn in messages %}{{ turn.content + sep_token }}{% endfor %}"
     data: Anthropic/hh-rlhf:harmless-base/train
     eval_data: Anthropic/hh-rlhf:harmless-base/test(size=400)
     eval_on_start: false
@@ -34,9 +37,9 @@ stages:
     ptx_batch_size: 2             # a tenth of the rows of a step
     ptx_coef: 0.1
     per_device_train_batch_size: 18
-    max_steps: 16
+    max_steps: 12
     learning_rate: 1e-3
   - command: evaluate             # beside the model after SFT
     data: Anthropic/hh-rlhf:harmless-base/test
-    max_samples: 96
+    max_samples: 64
     reward_model: stage reward

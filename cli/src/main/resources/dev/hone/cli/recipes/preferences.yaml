@@ -14,10 +14,13 @@ stages:
   - command: sft                  # on the preferred dialogues
     data: Anthropic/hh-rlhf:harmless-base/train
     dataset_text_field: chosen
-    max_steps: 24
+    disable_dropout: true
+    max_steps: 12
     learning_rate: 2e-3
     merge_adapter: true           # the four methods start from a complete model
   - command: reward               # only a judge: no method learns from it
+    model: sentence-transformers/all-MiniLM-L6-v2 # an encoder of 23M parameters
+    chat_template: "{{ cls_token }}{% for turn in messages %}{{ turn.content + sep_token }}{% endfor %}"
     data: Anthropic/hh-rlhf:harmless-base/train
     eval_data: Anthropic/hh-rlhf:harmless-base/test(size=400)
     eval_on_start: false
@@ -26,7 +29,7 @@ stages:
     command: dpo
     model: stage sft
     data: Anthropic/hh-rlhf:harmless-base/train
-    max_steps: 24
+    max_steps: 14
   - <<: *pairs
     command: simpo
   - <<: *pairs
@@ -39,7 +42,7 @@ stages:
     name: dpo-answers
     model: stage dpo
     data: Anthropic/hh-rlhf:harmless-base/test
-    max_samples: 64
+    max_samples: 48
     reward_model: stage reward
   - <<: *answers
     name: simpo-answers

@@ -15,11 +15,14 @@ stages:
     data: PKU-Alignment/PKU-SafeRLHF:data/Alpaca-7B/train
     prompt_field: prompt
     completion_field: response_0
-    max_steps: 16
+    disable_dropout: true
+    max_steps: 12
     learning_rate: 2e-3
     merge_adapter: true           # later stages start from a complete model
   - &scorer
     command: reward               # from better_response_id
+    model: sentence-transformers/all-MiniLM-L6-v2 # an encoder of 23M parameters
+    chat_template: "{{ cls_token }}{% for turn in messages %}{{ turn.content + sep_token }}{% endfor %}"
     data: PKU-Alignment/PKU-SafeRLHF:data/Alpaca-7B/train
     eval_data: PKU-Alignment/PKU-SafeRLHF:data/Alpaca-7B/test(size=120)
     eval_on_start: false
@@ -35,9 +38,9 @@ stages:
     critic: shared                # value heads on the policy, instead of two more models
     kl_coef: 0.01
     per_device_train_batch_size: 16
-    max_steps: 16
+    max_steps: 12
   - command: evaluate             # beside the model after SFT; a lower cost is better
     data: PKU-Alignment/PKU-SafeRLHF:data/Alpaca-7B/test
-    max_samples: 96
+    max_samples: 64
     reward_model: stage reward
     cost_model: stage cost

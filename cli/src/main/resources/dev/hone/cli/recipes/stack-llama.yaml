@@ -15,7 +15,8 @@ max_completion_length: 24
 learning_rate: 1e-3
 stages:
   - command: reward               # only a judge: no stage learns from it
-    model: distilbert/distilgpt2
+    model: sentence-transformers/all-MiniLM-L6-v2 # an encoder of 23M parameters
+    chat_template: "{{ cls_token }}{% for turn in messages %}{{ turn.content + sep_token }}{% endfor %}"
     train_mode: lora
     data: Anthropic/hh-rlhf:harmless-base/train
     eval_data: Anthropic/hh-rlhf:harmless-base/test(size=400)
@@ -27,12 +28,12 @@ stages:
     packing: true                 # several dialogues in one sequence
     max_length: 128
     per_device_train_batch_size: 2
-    max_steps: 12
+    max_steps: 6
   - command: dpo
     data: Anthropic/hh-rlhf:harmless-base/train
     beta: 0.1
-    max_steps: 24
+    max_steps: 16
   - command: evaluate             # beside the model after SFT
     data: Anthropic/hh-rlhf:harmless-base/test
-    max_samples: 64
+    max_samples: 48
     reward_model: stage reward
