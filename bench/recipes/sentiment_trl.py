@@ -1,6 +1,6 @@
 """The recipe `sentiment` with TRL's PPO, for the comparison in docs/recipes.md. TRL 1.12 is the last version with it.
 
-sentiment_trl.py WORK [GENERATIONS]     trains on WORK/data/imdb-train.jsonl; prints a JSON line for each generation
+sentiment_trl.py WORK     trains on WORK/data/imdb-train.jsonl; prints a JSON line for each generation
 
 The settings are those of the recipe. TRL has no shared critic, so its critic is a second model with an adapter.
 """
@@ -42,9 +42,7 @@ class Sentiment(torch.nn.Module):  # type: ignore[misc]
 
 
 class Progress(TrainerCallback):  # type: ignore[misc]
-    def __init__(self, generations: int) -> None:
-        self.generations = generations
-        self.start = time.process_time()
+    start = 0.0
 
     def on_train_begin(self, *_: Any, **__: Any) -> None:
         self.start = time.process_time()
@@ -52,15 +50,13 @@ class Progress(TrainerCallback):  # type: ignore[misc]
     def on_log(self, args: Any, state: Any, control: Any, logs: dict[str, float], **_: Any) -> None:
         row = {"seconds": time.process_time() - self.start, "reward": logs["objective/scores"]}
         print(json.dumps({"completions": logs["episode"], "kl": logs["objective/kl"], **row}), flush=True)
-        if logs["episode"] >= self.generations * args.batch_size:
-            sys.exit()
 
 
 def adapter() -> Any:
     return LoraConfig(r=16, lora_alpha=32, target_modules=["c_attn", "c_proj", "c_fc"], fan_in_fan_out=True)
 
 
-def main(work: Path, generations: int) -> None:
+def main(work: Path) -> None:
     tokenizer = AutoTokenizer.from_pretrained(POLICY, padding_side="left")
     tokenizer.pad_token = tokenizer.convert_ids_to_tokens(188)  # the byte 0, which the model does not write
     lines = (work / "data/imdb-train.jsonl").read_text(encoding="utf-8").split("\n")
@@ -72,7 +68,7 @@ def main(work: Path, generations: int) -> None:
     critic.score.requires_grad_(True)
     settings = PPOConfig(
         output_dir=str(work / "runs/trl"),
-        total_episodes=1024,
+        total_episodes=768,
         per_device_train_batch_size=16,
         gradient_accumulation_steps=2,
         num_mini_batches=2,
@@ -80,7 +76,7 @@ def main(work: Path, generations: int) -> None:
         response_length=16,
         temperature=1.0,
         learning_rate=1.5e-3,
-        kl_coef=0.05,
+        kl_coef=0.1,
         num_sample_generations=0,
         gradient_checkpointing=False,
         bf16=False,
@@ -98,11 +94,11 @@ def main(work: Path, generations: int) -> None:
         train_dataset=prompts,
         eval_dataset=prompts,
         peft_config=adapter(),
-        callbacks=[Progress(generations)],
+        callbacks=[Progress()],
     )
     trainer.accelerator.gradient_accumulation_steps = 1  # one update for each mini-batch, as in Hone
     trainer.train()
 
 
 if __name__ == "__main__":
-    main(Path(sys.argv[1]), int(sys.argv[2]) if len(sys.argv) > 2 else 32)
+    main(Path(sys.argv[1]))

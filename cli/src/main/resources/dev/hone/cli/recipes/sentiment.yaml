@@ -17,9 +17,9 @@ stages:
     critic: shared                # a value head on the policy, instead of a second model
     per_device_train_batch_size: 16
     num_mini_batches: 2           # 32 completions make two steps
-    max_steps: 64
+    max_steps: 48
     learning_rate: 1.5e-3
-    kl_coef: 0.05                 # lower values give more reward and stranger text
+    kl_coef: 0.1                  # lower values give more reward and stranger text
     logging_steps: 4
   - command: evaluate             # beside the model before training
     data: stanfordnlp/imdb:plain_text/test(size=128)
