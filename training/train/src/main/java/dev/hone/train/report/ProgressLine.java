@@ -200,8 +200,8 @@ public final class ProgressLine implements RunListener, MetricSink {
     }
 
     /**
-     * Estimates the remaining time from the moving median of step times. Unlike a mean, the median ignores the slow
-     * first step and steps with a checkpoint or an evaluation.
+     * Estimates the remaining time from the moving mean of step times. It ignores the first step, and a single slow one
+     * such as a step with a checkpoint. A median would be wrong for runs that generate only in some of their steps.
      */
     static final class StepClock {
         private static final int WINDOW = 31;
@@ -232,9 +232,10 @@ public final class ProgressLine implements RunListener, MetricSink {
         Optional<Duration> left(long totalSteps) {
             if (nanosPerStep.isEmpty()) { return Optional.empty(); }
             double[] sorted = nanosPerStep.stream().mapToDouble(Double::doubleValue).sorted().toArray();
-            int middle = sorted.length / 2;
-            double median = sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
-            return Optional.of(Duration.ofNanos(Math.round(median * Math.max(0, totalSteps - lastStep))));
+            int count = sorted.length;
+            if (count > 2 && sorted[count - 1] > 2 * sorted[count - 2]) { count--; }
+            double mean = Arrays.stream(sorted, 0, count).sum() / count;
+            return Optional.of(Duration.ofNanos(Math.round(mean * Math.max(0, totalSteps - lastStep))));
         }
 
         Duration elapsed(long nanos) { return Duration.ofNanos(nanos - startNanos); }

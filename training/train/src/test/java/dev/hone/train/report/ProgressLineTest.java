@@ -108,6 +108,17 @@ class ProgressLineTest {
     }
 
     @Test
+    void theTimeLeftCountsTheStepsThatGenerate() {
+        ProgressLine.StepClock clock = new ProgressLine.StepClock(0);
+        long seconds = 0;
+        for (int step = 0; step < 60; step++) {
+            seconds += step % 4 == 0 ? 17 : 1;
+            clock.done(step, seconds * 1_000_000_000L);
+            if (step > 20) { assertThat(clock.left(step + 100).orElseThrow().toSeconds()).isBetween(440L, 560L); }
+        }
+    }
+
+    @Test
     void stepsMayBeRecordedEveryFewAndTwice() {
         ProgressLine.StepClock clock = new ProgressLine.StepClock(0);
         clock.done(300, 1_000_000_000L);
