@@ -6,6 +6,7 @@ model: HuggingFaceTB/SmolLM2-135M-Instruct
 chat_template: chatml             # the model's own template without its system message
 max_completion_length: 16
 reward: numeric_match
+logging_steps: 1
 stages:
   - command: grpo
     data: arithmetic-data/train.jsonl

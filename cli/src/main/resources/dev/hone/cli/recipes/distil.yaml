@@ -9,6 +9,7 @@ max_completion_length: 32
 per_device_train_batch_size: 2
 max_steps: 8
 learning_rate: 3e-3
+logging_steps: 1
 stages:
   - &student
     command: gkd

@@ -10,6 +10,7 @@ skip_long_rows: true              # rankings whose answers are too long
 skip_bad_rows: true               # prompts that are too long
 max_completion_length: 24
 temperature: 1
+logging_steps: 1
 stages:
   - command: sft
     data: tatsu-lab/alpaca

@@ -10,6 +10,7 @@ skip_bad_rows: true               # prompts that are too long
 max_completion_length: 24
 temperature: 1
 learning_rate: 1e-3
+logging_steps: 1
 stages:
   - command: sft                  # on answers of any kind, so that the model learns to reply
     data: PKU-Alignment/PKU-SafeRLHF:data/Alpaca-7B/train

@@ -13,6 +13,7 @@ skip_long_rows: true              # pairs whose answers are too long
 skip_bad_rows: true               # prompts that are too long
 max_completion_length: 24
 learning_rate: 1e-3
+logging_steps: 1
 stages:
   - command: reward               # only a judge: no stage learns from it
     model: sentence-transformers/all-MiniLM-L6-v2 # an encoder of 23M parameters
