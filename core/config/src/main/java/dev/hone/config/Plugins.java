@@ -67,30 +67,33 @@ public final class Plugins {
     }
 
     /**
-     * Loads the classes that a plug-in and its own helper classes mention. The JVM would notice a missing one only in
+     * Loads the classes that a plug-in mentions and that its helper classes use. The JVM would notice a missing one only in
      * the middle of a run. Libraries in the same jar are not followed, because they may have optional dependencies.
      */
     private static void requireLinked(Class<?> plugin) throws IOException, ClassNotFoundException {
+        for (PoolEntry entry : constants(plugin)) {
+            if (entry instanceof ClassEntry used) { load(used, plugin); }
+        }
         Set<Class<?>> seen = new HashSet<>(Set.of(plugin));
         Deque<Class<?>> open = new ArrayDeque<>(seen);
         while (!open.isEmpty()) {
-            for (String name : mentioned(open.pop())) {
-                Class<?> used = Class.forName(name, false, plugin.getClassLoader());
+            for (PoolEntry entry : constants(open.pop())) {
+                if (!(entry instanceof MemberRefEntry member)) { continue; }
+                Class<?> used = load(member.owner(), plugin);
                 boolean own = maker(used).equals(maker(plugin)) && jar(used).equals(jar(plugin));
                 if (own && seen.add(used)) { open.push(used); }
             }
         }
     }
 
-    private static List<String> mentioned(Class<?> type) throws IOException {
-        List<String> names = new ArrayList<>();
+    private static Iterable<PoolEntry> constants(Class<?> type) throws IOException {
         try (InputStream bytes = type.getResourceAsStream("/" + type.getName().replace('.', '/') + ".class")) {
-            if (bytes == null) { return names; }
-            for (PoolEntry entry : ClassFile.of().parse(bytes.readAllBytes()).constantPool()) {
-                if (entry instanceof ClassEntry used) { names.add(used.asInternalName().replace('/', '.')); }
-            }
+            return bytes == null ? List.of() : ClassFile.of().parse(bytes.readAllBytes()).constantPool();
         }
-        return names;
+    }
+
+    private static Class<?> load(ClassEntry type, Class<?> plugin) throws ClassNotFoundException {
+        return Class.forName(type.asInternalName().replace('/', '.'), false, plugin.getClassLoader());
     }
 
     /** The first two parts of a package name, such as {@code com.example}. */
