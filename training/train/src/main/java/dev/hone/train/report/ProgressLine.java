@@ -200,8 +200,8 @@ public final class ProgressLine implements RunListener, MetricSink {
     }
 
     /**
-     * Estimates the remaining time from the moving mean of step times. It ignores the first step, and a single slow one
-     * such as a step with a checkpoint. A median would be wrong for runs that generate only in some of their steps.
+     * Estimates the remaining time from the moving mean of step times. It ignores the first step, and up to two slow
+     * ones such as those with a checkpoint. A median would be wrong for runs that generate only in some of their steps.
      */
     static final class StepClock {
         private static final int WINDOW = 31;
@@ -232,9 +232,8 @@ public final class ProgressLine implements RunListener, MetricSink {
         Optional<Duration> left(long totalSteps) {
             if (nanosPerStep.isEmpty()) { return Optional.empty(); }
             double[] sorted = nanosPerStep.stream().mapToDouble(Double::doubleValue).sorted().toArray();
-            int count = sorted.length;
-            if (count > 2 && sorted[count - 1] > 2 * sorted[count - 2]) { count--; }
-            double mean = Arrays.stream(sorted, 0, count).sum() / count;
+            double slow = sorted.length > 4 ? 2 * sorted[sorted.length - 3] : Double.POSITIVE_INFINITY;
+            double mean = Arrays.stream(sorted).filter(nanos -> nanos <= slow).average().orElseThrow();
             return Optional.of(Duration.ofNanos(Math.round(mean * Math.max(0, totalSteps - lastStep))));
         }
 
