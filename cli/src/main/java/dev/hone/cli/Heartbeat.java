@@ -22,7 +22,7 @@ public final class Heartbeat implements AutoCloseable {
     private long printed;
     private boolean inLine;
     private boolean shown;
-    private boolean reading;
+    private boolean paused;
     private boolean closed;
 
     /** @param inPlace whether standard error is a terminal that can move its cursor */
@@ -45,27 +45,45 @@ public final class Heartbeat implements AutoCloseable {
     public Terminal terminal() {
         BufferedReader in = new BufferedReader(new FilterReader(plain.in()) {
             @Override public int read(char[] chars, int offset, int length) throws IOException {
-                reading(true);
+                pause(true);
                 try {
                     return super.read(chars, offset, length);
                 } finally {
-                    reading(false);
+                    pause(false);
                 }
             }
         });
         // Results that go to a file or a pipe are not seen by the user.
-        return new Terminal(in, plain.interactive() ? watched(plain.out()) : plain.out(), watched(plain.err()),
-                plain.interactive(), plain.colours(), plain.width());
+        return new Terminal(in, plain.interactive() ? new Watched(this, plain.out()) : plain.out(),
+                new Watched(this, plain.err()), plain.interactive(), plain.colours(), plain.width());
     }
 
-    private PrintStream watched(PrintStream stream) {
-        return new PrintStream(new OutputStream() {
-            @Override public void write(int b) { write(new byte[]{(byte) b}, 0, 1); }
+    /** Runs work during which other processes print to the same streams. It does not count as silence. */
+    public static int pausedDuring(Terminal terminal, IntSupplier work) {
+        if (!(terminal.err() instanceof Watched watched)) { return work.getAsInt(); }
+        watched.heartbeat.pause(true);
+        try {
+            return work.getAsInt();
+        } finally {
+            watched.heartbeat.pause(false);
+        }
+    }
 
-            @Override public void write(byte[] bytes, int offset, int length) { print(stream, bytes, offset, length); }
+    private static final class Watched extends PrintStream {
+        private final Heartbeat heartbeat;
 
-            @Override public void flush() { stream.flush(); }
-        }, true, StandardCharsets.UTF_8);
+        Watched(Heartbeat heartbeat, PrintStream stream) {
+            super(new OutputStream() {
+                @Override public void write(int b) { write(new byte[]{(byte) b}, 0, 1); }
+
+                @Override public void write(byte[] bytes, int offset, int length) {
+                    heartbeat.print(stream, bytes, offset, length);
+                }
+
+                @Override public void flush() { stream.flush(); }
+            }, true, StandardCharsets.UTF_8);
+            this.heartbeat = heartbeat;
+        }
     }
 
     private synchronized void print(PrintStream stream, byte[] bytes, int offset, int length) {
@@ -76,9 +94,9 @@ public final class Heartbeat implements AutoCloseable {
         printed = nanoTime.getAsLong();
     }
 
-    private synchronized void reading(boolean now) {
+    private synchronized void pause(boolean now) {
         clear();
-        reading = now;
+        paused = now;
         printed = nanoTime.getAsLong();
     }
 
@@ -96,7 +114,7 @@ public final class Heartbeat implements AutoCloseable {
     /** Prints the text if the command has been silent for too long. */
     synchronized void look() {
         long now = nanoTime.getAsLong();
-        if (closed || reading || now - printed < SILENCE.toNanos() || inLine && !inPlace) { return; }
+        if (closed || paused || now - printed < SILENCE.toNanos() || inLine && !inPlace) { return; }
         String seconds = Duration.ofNanos(now - begun).toSeconds() + " s";
         String text = "still working, " + seconds;
         if (inPlace) {

@@ -3,6 +3,7 @@ package dev.hone.cli.pipeline;
 import module java.base;
 import dev.hone.cli.Command;
 import dev.hone.cli.Commands;
+import dev.hone.cli.Heartbeat;
 import dev.hone.cli.Results;
 import dev.hone.cli.StageCommand.Outcome;
 import dev.hone.cli.Terminal;
@@ -33,7 +34,8 @@ final class StageLaunch {
         List<String> own = List.of("--devices", Integer.toString(devices));
         List<String> words = Stream.of(List.of(launch.name()), own, List.of(stage.command().name(), file.toString()))
                 .flatMap(List::stream).toList();
-        int code = launch.run(new Command.Call(launch.reader().parse(own), words, commands), terminal);
+        int code = Heartbeat.pausedDuring(terminal,
+                () -> launch.run(new Command.Call(launch.reader().parse(own), words, commands), terminal));
         if (code != 0 && code <= SIGNALLED) {
             throw new FailedException(
                     "the stage " + stage.name() + " has ended with exit code " + code + " (see above)");

@@ -41,6 +41,9 @@ class RecipesTest {
             "arithmetic"})
     void allStagesRunOnOneGpu(String name) throws IOException {
         List<String> words = command(name, "--devices=1", "--sharding=none");
+        if (name.equals("hh-rlhf")) { // RAFT compares completions, which on this device differ only in their length
+            words.addAll(List.of("--raft.shortest_limit=1", "--raft.reward=length(target=100)"));
+        }
         assertThat(NullDevice.Counter.LAUNCHES.during(() -> succeeds(words))).isPositive();
         assertThat(folder.resolve("pipeline.html")).exists();
     }
@@ -49,7 +52,7 @@ class RecipesTest {
     void aStageStartsItsRanks() throws IOException, InterruptedException {
         NullDevice.Ran ran = NullDevice.child(command("preferences", "--only=sft"), Map.of("NULL_DEVICES", "2"), false);
         assertThat(ran.code()).as(ran.text()).isZero();
-        assertThat(ran.text()).contains("cuda");
+        assertThat(ran.text()).contains("on 2 devices", "compute capability");
         assertThat(folder.resolve("sft/model/config.json")).exists();
     }
 }
