@@ -78,8 +78,8 @@ class PluginCommandsTest {
                 }
                 public static class Indirect extends Fixed {
                     public Score score(RewardInput input) { return Score.of(Helper.value()); }
+                    static class Helper { static int value() { return Gone.value(); } }
                 }
-                static class Helper { static int value() { return Gone.value(); } }
                 public static class Heir extends Gone implements RewardPlugin {
                     public String name() { return "heir"; }
                     public Score score(RewardInput input) { return Score.of(1); }
@@ -201,8 +201,8 @@ class PluginCommandsTest {
         Path classes = Files.createDirectories(content.resolve("shop"));
         try (Stream<Path> files = Files.list(folder.resolve("classes/shop"))) {
             for (Path file : files.toList()) {
-                String type = file.getFileName().toString().replaceAll("Shop\\$|\\.class", "");
-                if (plugins.containsValue(type) || !Set.of("Twin", "Caller", "Heir").contains(type)) {
+                String type = file.getFileName().toString().replaceAll("Shop\\$|\\$Helper|\\.class", "");
+                if (plugins.containsValue(type) || !Set.of("Twin", "Caller", "Indirect", "Heir").contains(type)) {
                     Files.copy(file, classes.resolve(file.getFileName()));
                 }
             }
