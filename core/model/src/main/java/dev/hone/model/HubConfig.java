@@ -31,8 +31,7 @@ public final class HubConfig {
     /** The keys that callers have asked for. */
     private final Set<String> asked = ConcurrentHashMap.newKeySet();
 
-    private HubConfig(ObjectNode json, String where, Optional<Path> folder) {
-        Optional<ObjectNode> text = DefaultConfigs.text(json);
+    private HubConfig(ObjectNode json, Optional<ObjectNode> text, String where, Optional<Path> folder) {
         this.root = text.orElse(json);
         if (root.has("padded_vocab_size") && !root.has("vocab_size")) { // ChatGLM
             root.set("vocab_size", root.get("padded_vocab_size"));
@@ -70,8 +69,11 @@ public final class HubConfig {
         return of(JSON.readTree(json), "the given configuration", Optional.empty());
     }
 
+    /** @param where the source of the values, for messages */
+    public static HubConfig of(ObjectNode json, String where) { return of(json, where, Optional.empty()); }
+
     private static HubConfig of(JsonNode json, String where, Optional<Path> folder) {
-        if (json instanceof ObjectNode object) { return new HubConfig(object, where, folder); }
+        if (json instanceof ObjectNode object) { return new HubConfig(object, DefaultConfigs.text(object), where, folder); }
         throw new ModelException(where + " holds no JSON object");
     }
 
@@ -85,6 +87,20 @@ public final class HubConfig {
 
     /** Whether this is the text side of a multimodal model, which transformers wraps in another class. */
     public boolean isWrapped() { return wrapper.isPresent(); }
+
+    /** The whole configuration of the multimodal model whose text side this is. */
+    public Optional<HubConfig> wrapper() {
+        return wrapper.map(whole -> new HubConfig(whole, Optional.empty(), where, folder));
+    }
+
+    /** The object under a key, such as {@code vision_config}. It has no values if the key is missing. */
+    public HubConfig section(String key) {
+        ObjectNode inner = value(key).orElse(null) instanceof ObjectNode object ? object : JSON.createObjectNode();
+        return new HubConfig(inner, Optional.empty(), key + " of " + where, folder);
+    }
+
+    /** Whether a key has a value. In all keys, a dot leads into an object. */
+    public boolean has(String key) { return value(key).isPresent(); }
 
     /**
      * The configuration to save with the whole multimodal model.
@@ -366,7 +382,8 @@ public final class HubConfig {
 
     private Optional<JsonNode> value(String key) {
         asked.add(key);
-        return root.hasNonNull(key) ? Optional.of(root.get(key)) : Optional.empty();
+        JsonNode value = root.has(key) ? root.get(key) : root.at("/" + key.replace('.', '/'));
+        return value.isMissingNode() || value.isNull() ? Optional.empty() : Optional.of(value);
     }
 
     /** An exception for an invalid value; the message names this configuration's file. */

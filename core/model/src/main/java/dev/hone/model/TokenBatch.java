@@ -6,6 +6,7 @@ import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.text.encode.Packed;
+import dev.hone.text.image.ImageTokens;
 
 /**
  * Packed sequences on the device: the input of a model.
@@ -19,10 +20,34 @@ import dev.hone.text.encode.Packed;
  * @param given number of real sequences; all later ones are padding
  * @param before positions of virtual tokens before every sequence, which have no rows in the batch; 0 without virtual
  *     tokens
+ * @param images how images change positions and attention. In {@code ids}, their tokens are 0
  */
 public record TokenBatch(Tensor ids, Tensor positions, Packed packed, Tensor targets, Tensor predictors, Tensor weights,
-        int given, int before) {
+        int given, int before, ImageLayout images) {
     private static final int ROUNDING = 64;
+
+    /**
+     * The effect of images on the layers of a decoder.
+     *
+     * @param ahead [T] the number of later tokens that each token attends to; empty = none
+     * @param positions [T, 3] the rotary positions in time, rows and columns; empty = the ordinary positions
+     * @param axes the position that turns each rotary pair; further pairs take the first
+     */
+    public record ImageLayout(int[] ahead, int[] positions, List<Integer> axes) {
+        /** For text. */
+        public static final ImageLayout NONE = new ImageLayout(new int[0], new int[0], List.of());
+    }
+
+    /** A batch in which images change neither positions nor attention. */
+    public TokenBatch(Tensor ids, Tensor positions, Packed packed, Tensor targets, Tensor predictors, Tensor weights,
+            int given, int before) {
+        this(ids, positions, packed, targets, predictors, weights, given, before, ImageLayout.NONE);
+    }
+
+    /** The same rows with the layout of their images. */
+    public TokenBatch with(ImageLayout layout) {
+        return new TokenBatch(ids, positions, packed, targets, predictors, weights, given, before, layout);
+    }
 
     /**
      * Moves packed rows to a device. The open scope owns the tensors.
@@ -56,10 +81,13 @@ public record TokenBatch(Tensor ids, Tensor positions, Packed packed, Tensor tar
     private static int roundUp(int count, int multiple) { return (count + multiple - 1) / multiple * multiple; }
 
     private static TokenBatch build(Packed packed, int given, int vocabulary, Device device, int multiple) {
-        int[] ids = packed.ids();
+        int[] ids = packed.ids().clone();
         int[] before = packed.predecessors();
         int[] positions = positions(before);
-        for (int i = 0; i < ids.length; i++) { requireKnown(ids[i], positions[i], vocabulary); }
+        for (int i = 0; i < ids.length; i++) {
+            boolean image = ImageTokens.isImage(ids[i]) && packed.weight()[i] == 0; // no loss can predict one
+            ids[i] = image ? 0 : requireKnown(ids[i], positions[i], vocabulary);
+        }
         int[] learned = IntStream.range(0, ids.length).filter(i -> before[i] >= 0 && packed.weight()[i] != 0).toArray();
         int[] predicting = IntStream.of(learned).map(i -> before[i]).toArray();
         int[] fillers = idle(predicting, ids.length, roundUp(learned.length, multiple) - learned.length);

@@ -2,6 +2,9 @@ package dev.hone.rollout;
 
 import module java.base;
 import dev.hone.model.AdapterFolder;
+import dev.hone.model.vision.ProcessorConfig;
+import dev.hone.text.data.ImageOptions;
+import dev.hone.text.image.ImageTokenizer;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.template.ReplyFormat;
 import dev.hone.text.template.TemplateVariables;
@@ -23,10 +26,33 @@ public record ModelText(Path folder, Tokenizer tokenizer, Optional<ChatTemplate>
 
     /** @param variables of the template, as the setting {@code chat_template_kwargs} has them */
     public static ModelText open(Path model, String template, Map<String, String> variables) {
+        return open(model, template, variables, Map.of());
+    }
+
+    /** @param imageProcessor other settings for the images of a model that sees, as {@code image_processor} has them */
+    public static ModelText open(Path model, String template, Map<String, String> variables,
+            Map<String, String> imageProcessor) {
         Path folder = AdapterFolder.text(model);
-        Tokenizer tokenizer = Tokenizer.load(folder);
-        return new ModelText(folder, tokenizer,
-                TemplateVariables.apply(variables, ChatTemplate.of(folder, tokenizer.vocabulary(), template)));
+        Tokenizer words = Tokenizer.load(folder);
+        Optional<ChatTemplate> chat = TemplateVariables.apply(variables,
+                ChatTemplate.of(folder, words.vocabulary(), template));
+        return ProcessorConfig.open(model, folder, words.vocabulary(), imageProcessor)
+                .map(processor -> new ModelText(folder, new ImageTokenizer(words, processor),
+                        chat.map(own -> own.withImageMarker(processor.marker()))))
+                .orElseGet(() -> new ModelText(folder, words, chat));
+    }
+
+    /** Whether the tokenizer accepts {@linkplain dev.hone.text.Image images}. */
+    public boolean seesImages() { return tokenizer instanceof ImageTokenizer; }
+
+    /**
+     * The options for reading rows for this model. A model that reads only text gets {@link ImageOptions#NONE}.
+     *
+     * @param folder as in {@link ImageOptions}
+     */
+    public ImageOptions images(ImageOptions.Sources sources, Optional<Path> folder) {
+        return ImageTokenizer.processor(tokenizer).filter(any -> sources != ImageOptions.Sources.NONE)
+                .map(processor -> new ImageOptions(sources, folder, processor.marker())).orElse(ImageOptions.NONE);
     }
 
     /** Reads {@code generation_config.json}, or {@code config.json} if the model has none. */

@@ -9,7 +9,7 @@ import tools.jackson.databind.json.JsonMapper;
  * A message of a conversation.
  *
  * @param role the speaker
- * @param content the text, without template markers
+ * @param content the text, without template markers; it can contain the tags of {@linkplain Image images}
  * @param extras other fields for chat templates (tool_calls, name, reasoning_content …), as JSON values (String,
  *         Number, Boolean, List, Map)
  */
@@ -96,6 +96,9 @@ public record Message(Role role, String content, Map<String, Object> extras) {
         return !(extras.get("weight") instanceof Number weight) || weight.doubleValue() != 0;
     }
 
+    /** The images whose tags are in the content. */
+    public List<Image> images() { return Image.in(content); }
+
     public boolean hasToolCalls() { return !givenCalls().isEmpty(); }
 
     /**
@@ -156,6 +159,11 @@ public record Message(Role role, String content, Map<String, Object> extras) {
     public static Message system(String content) { return new Message(Role.SYSTEM, content); }
 
     public static Message user(String content) { return new Message(Role.USER, content); }
+
+    /** A user message that begins with images. To place them elsewhere, write their tags into the text. */
+    public static Message user(List<Image> images, String content) {
+        return user(images.stream().map(Image::tag).collect(Collectors.joining()) + content);
+    }
 
     public static Message assistant(String content) { return new Message(Role.ASSISTANT, content); }
 }

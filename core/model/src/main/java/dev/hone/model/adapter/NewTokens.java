@@ -9,6 +9,7 @@ import dev.hone.model.layer.ModuleWeight;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
+import dev.hone.text.image.ImageTokens;
 
 /**
  * Finds tokens that were added to a model but never trained. LoRA cannot learn them while the token tables are frozen,
@@ -34,7 +35,7 @@ public final class NewTokens {
     public static LoraSpec with(LoraSpec spec, Decoder model, IntStream used) {
         Embedding words = model.modules().embeddings().getFirst();
         BitSet seen = new BitSet(); // a Set<Integer> would box every token of the data
-        used.forEach(seen::set);
+        used.filter(id -> !ImageTokens.isImage(id)).forEach(seen::set);
         List<Integer> untrained = untrained(words.held().own().value(), seen.stream().toArray());
         if (untrained.isEmpty() || !spec.tokens().equals(LoraSpec.Tokens.NONE)) { return spec; }
         TargetMatcher matcher = TargetMatcher.of(spec, model);

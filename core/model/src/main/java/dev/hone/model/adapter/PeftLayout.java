@@ -6,6 +6,7 @@ import dev.hone.model.HubConfig;
 import dev.hone.model.HubFolder;
 import dev.hone.model.ModelSpec;
 import dev.hone.model.backbone.Model;
+import dev.hone.model.backbone.Vision;
 import dev.hone.model.family.ExpertLayout;
 import dev.hone.model.family.Families;
 import dev.hone.model.family.StoredNames;
@@ -29,11 +30,12 @@ import tools.jackson.databind.node.ObjectNode;
  * checkpoints. The modules of a multimodal model have the paths of its wrapper. Experts that are stacked in the model's
  * files are PEFT's {@code target_parameters}, with one pair of factors for all experts of a projection.
  */
-record PeftLayout(String prefix, StoredNames names, boolean wrapped, int experts) {
+record PeftLayout(String prefix, StoredNames names, HubConfig model, int experts) {
     static final String PARAMETERS = "target_parameters";
     private static final Pattern EXPERT = Pattern.compile("(.*\\.experts)\\.\\d+\\.(gate_up_proj|up_proj|down_proj)");
     private static final Pattern FACTOR = Pattern.compile("(.*)\\.lora_(?:embedding_)?([AB])(?:\\.weight)?");
     private static final Pattern STACKED = Pattern.compile("\\.experts\\.(base_layer\\.)?lora_");
+    private static final Pattern PROJECTOR = Pattern.compile("projector|connector|merger");
     /** PEFT wraps the experts once for each projection; gate and up are inside if both have factors. */
     private static final String INNER = ".base_layer";
 
@@ -43,7 +45,7 @@ record PeftLayout(String prefix, StoredNames names, boolean wrapped, int experts
         ModelSpec.FeedForward inner = model.backbone().spec().feedForward();
         // PEFT converts the factors of separate experts itself, but only of those with a gate
         boolean stacked = names.experts() != ExpertLayout.SEPARATE || !inner.gated();
-        return new PeftLayout(AdapterBuilder.prefix(spec), names, config.isWrapped(),
+        return new PeftLayout(AdapterBuilder.prefix(spec), names, config,
                 stacked ? inner.experts().map(ModelSpec.Experts::count).orElse(0) : 0);
     }
 
@@ -53,12 +55,15 @@ record PeftLayout(String prefix, StoredNames names, boolean wrapped, int experts
     /** Whether a module is one of several that are one parameter in transformers. */
     boolean isStacked(String module) { return experts > 0 && EXPERT.matcher(module).matches(); }
 
+    /** Whether only the tensors of a saved adapter tell if a module has factors, and not its targets. */
+    boolean isKnownByTensors(String module) { return isStacked(module) || StoredNames.isOtherPart(module); }
+
     /** The name of a module in transformers. */
     String path(String module) {
         return inWrapper(isStacked(module) ? EXPERT.matcher(module).replaceFirst("$1.$2") : module);
     }
 
-    private String inWrapper(String name) { return wrapped ? names.inWrapper(name) : name; }
+    private String inWrapper(String name) { return names.inWrapper(name, model); }
 
     private String tensor(String name) {
         return name.startsWith(prefix) ? prefix + inWrapper(name.substring(prefix.length())) : name;
@@ -81,7 +86,7 @@ record PeftLayout(String prefix, StoredNames names, boolean wrapped, int experts
                 stack(wrapper(parameter, stacks::containsKey) + ".lora_" + factor + ".weight", parameter, each))));
         SafetensorsWriter.write(folder.resolve(AdapterFolder.WEIGHTS), all);
         HubFolder.write(folder.resolve(AdapterFolder.CONFIG),
-                withAllExperts(wrapped || !stacks.isEmpty()
+                withAllExperts(model.isWrapped() || !stacks.isEmpty()
                         ? config(config.deepCopy(), modules, stacks.keySet())
                         : config.deepCopy()));
     }
@@ -169,14 +174,20 @@ record PeftLayout(String prefix, StoredNames names, boolean wrapped, int experts
         AdapterFolder.requireWeights(folder);
         StoredTensors file = new StoredTensors.Safetensors(SafetensorsFile.open(folder.resolve(AdapterFolder.WEIGHTS)));
         DerivedTensors all = new DerivedTensors(file);
-        List<String> roots = List.of(prefix + names.inWrapper(names.root()), prefix + "language_model." + names.root());
-        for (String name : wrapped ? file.names() : List.<String>of()) {
+        List<String> roots = List.of(prefix + inWrapper(names.root()), prefix + "language_model." + names.root());
+        for (String name : model.isWrapped() ? file.names() : List.<String>of()) {
             if (STACKED.matcher(name).find()) { continue; }
             TensorInfo info = file.info(name);
             roots.stream().filter(name::startsWith).findFirst()
                     .ifPresent(root -> all.put(prefix + names.root() + name.substring(root.length()),
                             new Derived(info.dtype(), info.shape(), List.of(name), () -> file.read(name))));
-            if (isIdle(file, name)) { all.hide(name); }
+            String current = inTower(name);
+            if (isIdle(file, name) && !modules.contains(FACTOR.matcher(current.substring(prefix.length()))
+                    .replaceFirst("$1"))) {
+                all.hide(name);
+            } else if (!current.equals(name)) {
+                all.put(current, new Derived(info.dtype(), info.shape(), List.of(name), () -> file.read(name)));
+            }
         }
         List<String> listed = HubConfig.readFile(folder.resolve(AdapterFolder.CONFIG)).texts(PARAMETERS);
         Predicate<String> hasFactors = parameter -> listed.stream().anyMatch(("." + parameter)::endsWith);
@@ -186,6 +197,24 @@ record PeftLayout(String prefix, StoredNames names, boolean wrapped, int experts
             }
         }
         return all;
+    }
+
+    /** The current name of a tower's tensor that an older version of transformers has saved. */
+    private String inTower(String name) {
+        if (!name.startsWith(prefix) || !StoredNames.isOtherPart(name.substring(prefix.length()))) { return name; }
+        return prefix + name.substring(prefix.length()).replaceFirst("^(model\\.)?", "model.")
+                .replace("vision_tower.vision_model.", "vision_tower.");
+    }
+
+    /** The parts of the model's {@link Vision} that a saved adapter changes. */
+    Set<Vision.Part> visionParts(Path folder) {
+        if (!model.isWrapped()) { return Set.of(); }
+        try (StoredTensors stored = open(folder, List.of())) {
+            return stored.names().stream().filter(name -> name.startsWith(prefix))
+                    .map(name -> name.substring(prefix.length())).filter(StoredNames::isOtherPart)
+                    .map(name -> PROJECTOR.matcher(name).find() ? Vision.Part.PROJECTOR : Vision.Part.TOWER)
+                    .collect(Collectors.toCollection(TreeSet::new));
+        }
     }
 
     /** Whether a factor belongs to a part that text does not reach, and has never been trained. */

@@ -62,7 +62,8 @@ final class AttentionLayers implements AutoCloseable {
             Optional<Attention.Slots> slots) {
         return ropes.byLayer(ropes.angles(table -> table.of(rows)),
                 angles -> Kernels.of(device).attention(new Attention.Plan(heads, dtype, rows.starts(),
-                        rows.packed().parents(), rows.packed().shared(), learned, true, drops, angles, slots)));
+                        rows.packed().parents(), rows.packed().shared(), learned, true, drops, angles, slots,
+                        rows.images().ahead())));
     }
 
     /** Creates attention from one new token of some rows of a cache's batch. */
@@ -71,9 +72,9 @@ final class AttentionLayers implements AutoCloseable {
         Attending of(int first, int rows);
     }
 
-    /** @param newest as in {@link LayerStack#step} */
-    Step step(KvCache cache, Tensor newest) {
-        List<Optional<Rotation>> angles = ropes.angles(table -> table.newest(cache.newest(), newest));
+    /** As {@link LayerStack#step(dev.hone.tensor.kernel.DecodeCache, Tensor, Tensor)}. */
+    Step step(KvCache cache, Tensor newest, Tensor rotary) {
+        List<Optional<Rotation>> angles = ropes.angles(table -> table.newest(cache.newest(), rotary));
         return (first, rows) -> decode(cache, first, rows, angles, newest);
     }
 

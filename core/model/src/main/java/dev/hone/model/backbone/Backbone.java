@@ -37,6 +37,7 @@ public abstract sealed class Backbone implements AutoCloseable permits Decoder, 
     final Optional<LayerInputs> layerInputs;
     /** The norm after the last layer, or after the embedding of an encoder. */
     final NormLayer norm;
+    private final Vision vision;
     private volatile List<List<Tensor>> matrices = List.of();
     private OptionalDouble residualDropout = OptionalDouble.empty();
 
@@ -48,6 +49,7 @@ public abstract sealed class Backbone implements AutoCloseable permits Decoder, 
         this.spec = family.spec().apply(config);
         this.dtype = dtype;
         this.device = device;
+        this.vision = new Vision(config, dtype, device);
         this.words = new Embedding(table(source, names.words(), spec.size().vocabulary()));
         this.positions = names.positions().map(name -> new Embedding(table(source, name, spec.size().positions())));
         this.types = names.types().map(name -> new Embedding(table(source, name, spec.embedding().tokenTypes())));
@@ -71,6 +73,7 @@ public abstract sealed class Backbone implements AutoCloseable permits Decoder, 
         this.wordsNorm = whole.wordsNorm;
         this.layerInputs = whole.layerInputs;
         this.norm = whole.norm;
+        this.vision = whole.vision;
     }
 
     /** The layers, from lowest to highest. */
@@ -96,6 +99,9 @@ public abstract sealed class Backbone implements AutoCloseable permits Decoder, 
     public DType dtype() { return dtype; }
 
     public Device device() { return device; }
+
+    /** The vision tower and the projector, if the model {@linkplain Vision#exists has} them. */
+    public Vision vision() { return vision; }
 
     /** V, the number of rows in the embedding. */
     public int vocabulary() { return spec.size().vocabulary(); }
@@ -238,6 +244,7 @@ public abstract sealed class Backbone implements AutoCloseable permits Decoder, 
             Tape.Piece piece = (inner, input) -> pass.layer(inner, input, layer, options);
             x = options.layer(tape, layer, () -> current(layer), x,
                     sharded ? (inner, input) -> here(matrices().get(layer), inner, input, piece) : piece);
+            x = pass.after(tape, x, layer);
         }
         return x;
     }

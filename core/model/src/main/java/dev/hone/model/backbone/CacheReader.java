@@ -13,10 +13,12 @@ import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.Tape;
+import dev.hone.tensor.collective.Collective;
 import dev.hone.tensor.kernel.DecodeCache;
 import dev.hone.tensor.kernel.Kernels;
 import dev.hone.tensor.kernel.KvCache;
 import dev.hone.text.encode.Packed;
+import dev.hone.text.image.ImageTokens;
 
 /**
  * Lets a decoder read tokens into a cache: whole prompts, or one new token for every slot.
@@ -41,7 +43,7 @@ record CacheReader(Decoder model) {
     /** @param own the number of prompt tokens in each sequence; the model wrote the remaining tokens */
     Tensor prefill(List<int[]> prompts, int[] own, DecodeCache cache) {
         List<List<int[]>> parts = parts(prompts);
-        if (parts.size() < 2) {
+        if (parts.size() < 2 || prompts.stream().anyMatch(ImageTokens::any)) { // the tower uses all threads
             return Scope.tidy(() -> {
                 TokenBatch rows = rows(prompts, own); // refuses unknown tokens before a slot is taken
                 return read(rows, cache, begin(prompts, own, cache));
@@ -114,8 +116,9 @@ record CacheReader(Decoder model) {
     private Tensor read(TokenBatch prompts, DecodeCache cache, int slot) {
         Tape tape = Tape.inference();
         Decoder.LayerInput entry = model.enter(tape, prompts, ForwardOptions.PLAIN.embedded());
-        Tensor x = layers(entry.x(), model.layerStack().packed(tape, entry.rows(),
+        Tensor x = layers(entry.x(), entry.images(), model.layerStack().packed(tape, entry.rows(),
                 Optional.of(new LayerStack.Filled(cache, slot, prompts.given()))));
+        for (int n = 0; n < prompts.given(); n++) { noteShifts(entry.images(), n, cache, slot + n); }
         int[] last = new int[prompts.given()];
         Arrays.setAll(last, n -> entry.rows().starts()[n + 1] - 1);
         return normed(x.indexSelect(0, Tensors.indices(last).to(model.device())));
@@ -129,10 +132,21 @@ record CacheReader(Decoder model) {
             TokenBatch rows = TokenBatch.of(new Packed(tokens, new int[]{0, tokens.length}, new float[tokens.length]),
                     model.vocabulary(), model.device()).after(past);
             model.layerStack().reserve(past + tokens.length);
+            Tape tape = Tape.inference();
+            ImageRows images = new ImageRows(tape, model, rows, cache.shift(slot));
             cache.extend(slot, tokens.length);
-            return normed(layers(model.embed(Tape.inference(), rows.ids(), rows.positions()),
-                    model.layerStack().extend(Tape.inference(), rows, cache, slot, past)));
+            noteShifts(images, 0, cache, slot);
+            return normed(layers(images.place(tape, model.embed(tape, rows.ids(), rows.positions())), images,
+                    model.layerStack().extend(tape, images.rows(), cache, slot, past)));
         });
+    }
+
+    private static void noteShifts(ImageRows images, int sequence, DecodeCache cache, int slot) {
+        images.eachShift(sequence, (length, shift) -> cache.shift(slot, length, shift));
+    }
+
+    private Tensor layers(Tensor x, ImageRows images, LayerStack.Pass pass) {
+        return layers(x, images.adding(pass, new ContextParallel(Collective.ALONE, images.rows().tokens())));
     }
 
     private Tensor layers(Tensor x, LayerStack.Pass pass) {
@@ -160,11 +174,15 @@ record CacheReader(Decoder model) {
 
     private Tensor step(int[] tokens, DecodeCache cache, Output output) {
         int batch = cache.batch();
-        int[] both = Arrays.copyOf(tokens, 2 * batch);
+        boolean shifted = IntStream.range(0, tokens.length).anyMatch(slot -> cache.shift(slot) != 0);
+        int[] both = Arrays.copyOf(tokens, (shifted ? 3 : 2) * batch);
         System.arraycopy(cache.newest(), 0, both, batch, batch);
+        for (int row = 0; shifted && row < batch; row++) {
+            both[2 * batch + row] = both[batch + row] + cache.shift(row);
+        }
         if (cache instanceof KvCache own && replays(own)) {
             model.layerStack().reserve(own.room()); // a replay reads positions up to the end of the room
-            Tensor result = own.graphs().run(new StepShape(model, model.modules().active(), output, batch), both,
+            Tensor result = own.graphs().run(new StepShape(model, model.modules().active(), output, both.length, batch), both,
                     input -> step(input, cache, output));
             own.graphs().failure().ifPresent(CacheReader::warn);
             return result;
@@ -181,7 +199,8 @@ record CacheReader(Decoder model) {
     }
 
     /** Steps on one cache launch the same kernels if these values are equal. */
-    private record StepShape(Decoder model, Optional<ModuleTree.ActiveAdapter> adapter, Output output, int batch) {}
+    private record StepShape(Decoder model, Optional<ModuleTree.ActiveAdapter> adapter, Output output, int inputs,
+            int batch) {}
 
     /** Whether a step needs nothing from the host but its tokens and positions, so that a CUDA graph can replay it. */
     private boolean replays(KvCache cache) {
@@ -200,12 +219,13 @@ record CacheReader(Decoder model) {
                         || GroupedExperts.supports(mixture.experts()));
     }
 
-    /** @param input [2·batch] int64: the tokens, then their positions */
+    /** @param input int64: the tokens, their positions, and their rotary positions if images shift them */
     private Tensor step(Tensor input, DecodeCache cache, Output output) {
         int batch = cache.batch();
         Tensor ids = input.narrow(0, 0, batch);
         Tensor positions = input.narrow(0, batch, batch);
-        LayerStack.Step step = model.layerStack().step(cache, positions);
+        LayerStack.Step step = model.layerStack().step(cache, positions,
+                input.size(0) > 2L * batch ? input.narrow(0, 2L * batch, batch) : positions);
         int parts = cache.separate() && spreads() ? Math.min(Engine.threads(), batch) : 1;
         if (parts == 1) { return finish(layers(embedded(ids, positions), step.of(0, batch)), output); }
         Tensor out = Tensors.empty(model.dtype(), model.device(), batch,

@@ -38,6 +38,7 @@ public final class Decoder extends Backbone implements Model {
     /** The number of lower layers that another model computes for this {@link #branch}. */
     private int below;
     private Collective ranks = Collective.ALONE;
+    private boolean isPart;
 
     /** @param withHead whether to create a language-model head; without one, another head reads the hidden states */
     Decoder(HubConfig config, Families.Family family, ParameterSource source, DType dtype, Device device,
@@ -207,12 +208,16 @@ public final class Decoder extends Backbone implements Model {
         ContextParallel context = new ContextParallel(tape.context(), entry.rows().tokens());
         Tensor entered = context.own(tape, entry.x());
         List<Tensor> all = new ArrayList<>(Collections.nCopies(branches.size(), entered));
-        Tensor x = through(tape, entered, stack.packed(tape, entry.rows(), Optional.empty()), options, 0,
+        Tensor x = through(tape, entered, pass(tape, entry, context), options, 0,
                 (at, layer) -> IntStream.range(0, all.size()).filter(i -> branches.get(i).below == layer)
                         .forEach(i -> all.set(i, branches.get(i).above(tape, entry, context, at, options))));
         options.before(tape, Stream.concat(norm.parameters(), untiedHead()));
         all.addFirst(entry.given(tape, context.all(tape, norm.apply(tape, x))));
         return all;
+    }
+
+    private LayerStack.Pass pass(Tape tape, LayerInput entry, ContextParallel context) {
+        return entry.images.adding(stack.packed(tape, entry.rows(), Optional.empty()), context);
     }
 
     /**
@@ -221,7 +226,7 @@ public final class Decoder extends Backbone implements Model {
      */
     private Tensor above(Tape tape, LayerInput entry, ContextParallel context, Tensor at, ForwardOptions options) {
         Tensor own = tape.record(at.copy(), at, gradient -> tape.addGradient(at, gradient.copy()));
-        Tensor x = through(tape, own, stack.packed(tape, entry.rows(), Optional.empty()), options, below,
+        Tensor x = through(tape, own, pass(tape, entry, context), options, below,
                 (y, layer) -> {});
         options.before(tape, norm.parameters());
         return entry.given(tape, context.all(tape, norm.apply(tape, x)));
@@ -285,6 +290,7 @@ public final class Decoder extends Backbone implements Model {
         Decoder part = new Decoder(this, own, ((TransformerStack) stack).layers().stream()
                 .map(layer -> layer.part(split, own)).toList());
         part.ranks = among;
+        part.isPart = true;
         return part;
     }
 
@@ -297,10 +303,12 @@ public final class Decoder extends Backbone implements Model {
     /**
      * The input of the first layer.
      *
-     * @param rows the batch, including virtual tokens
      * @param wide the layout of given and learned rows, if learned rows were added
      */
-    record LayerInput(TokenBatch rows, Tensor x, Optional<VirtualRows> wide) {
+    record LayerInput(ImageRows images, Tensor x, Optional<VirtualRows> wide) {
+        /** The batch, including virtual tokens. */
+        TokenBatch rows() { return images.rows(); }
+
         Tensor given(Tape tape, Tensor hidden) { return wide.map(all -> all.own(tape, hidden)).orElse(hidden); }
     }
 
@@ -310,11 +318,14 @@ public final class Decoder extends Backbone implements Model {
             VirtualRows wide = VirtualRows.of(rows, virtualTokens(), vocabulary());
             Tensor tokens = embedded.change(tape, tokens(tape, rows.ids()), rows);
             Tensor all = prompt.before(tape, tokens, wide);
-            return new LayerInput(wide.rows(), entering(tape, all, wide.rows().positions()), Optional.of(wide));
+            ImageRows images = new ImageRows(tape, this, wide.rows(), 0);
+            return new LayerInput(images, images.place(tape, entering(tape, all, wide.rows().positions())),
+                    Optional.of(wide));
         }
         TokenBatch moved = rows.after(virtualTokens());
         Tensor x = embedded.change(tape, entering(tape, tokens(tape, moved.ids()), moved.positions()), moved);
-        return new LayerInput(moved, withLayerInputs(tape, x, moved.ids()), Optional.empty());
+        ImageRows images = new ImageRows(tape, this, moved, 0);
+        return new LayerInput(images, withLayerInputs(tape, images.place(tape, x), moved.ids()), Optional.empty());
     }
 
     Tensor embed(Tape tape, Tensor ids, Tensor at) {
@@ -442,6 +453,7 @@ public final class Decoder extends Backbone implements Model {
         modules.active().ifPresent(ModuleTree.ActiveAdapter::close);
         modules.own().stream().filter(parameter -> !borrowed.contains(parameter)).forEach(Parameter::close);
         quantised().stream().filter(weight -> !borrowed.contains(weight)).forEach(weight -> weight.close());
+        if (!isPart) { vision().close(); }
         stack.close();
         CLibrary.returnFreed();
     }

@@ -40,6 +40,9 @@ interface LayerStack extends AutoCloseable {
     interface Pass {
         /** [T, D] → [T, D]. */
         Tensor layer(Tape tape, Tensor x, int index, ForwardOptions options);
+
+        /** Changes the output of a layer. It is not recomputed with the layer, so it can read further tensors. */
+        default Tensor after(Tape tape, Tensor x, int index) { return x; }
     }
 
     /** Creates passes for one new token in some rows of a cache's batch. */
@@ -66,6 +69,13 @@ interface LayerStack extends AutoCloseable {
      * @param newest {@link DecodeCache#newest} on the device, int64
      */
     Step step(DecodeCache cache, Tensor newest);
+
+    /**
+     * As {@link #step(DecodeCache, Tensor)}, for layers of models that see.
+     *
+     * @param rotary the rotary positions of the new tokens, which images can shift
+     */
+    default Step step(DecodeCache cache, Tensor newest, Tensor rotary) { return step(cache, newest); }
 
     /** Whether a cached sequence can be extended by several known tokens at once. */
     default boolean lengthens() { return true; }

@@ -182,9 +182,11 @@ final class MixedStack implements LayerStack {
                 () -> History.extending(rows.tokens(), taps, device, slots(cache, slot, 1)), rows.positions());
     }
 
-    @Override public Step step(DecodeCache cache, Tensor newest) {
+    @Override public Step step(DecodeCache cache, Tensor newest) { return step(cache, newest, newest); }
+
+    @Override public Step step(DecodeCache cache, Tensor newest, Tensor rotary) {
         List<AttentionLayers.Step> steps = IntStream.range(0, groups.size())
-                .mapToObj(group -> groups.get(group).step(part(KvCache.class, cache, group), newest)).toList();
+                .mapToObj(group -> groups.get(group).step(part(KvCache.class, cache, group), newest, rotary)).toList();
         return (first, rows) -> new MixedPass(group -> steps.get(group).of(first, rows),
                 () -> new History.Step(slots(cache, first, rows)), newest.narrow(0, first, rows));
     }

@@ -29,6 +29,7 @@ final class RopeTable implements AutoCloseable {
      * @throws IllegalArgumentException for branched rows, if the angles depend on the length of the sequence
      */
     Rotation of(TokenBatch rows) {
+        if (rows.images().positions().length > 0) { return alongAxes(rows.images(), rows.longest()); }
         if (!spec.dependsOnLength(rows.longest())) { return at(rows.positions(), rows.longest()); }
         rows.requireSeparate("the angles of this model's rotary positions depend on the length of the whole sequence");
         int[] positions = new int[rows.tokens()];
@@ -40,6 +41,16 @@ final class RopeTable implements AutoCloseable {
             Arrays.fill(lengths, rows.starts()[n], end, end - start);
         }
         return each(positions, lengths);
+    }
+
+    /** The angles of rows with three positions, all below {@code end}. */
+    private Rotation alongAxes(TokenBatch.ImageLayout layout, int end) {
+        int[] axes = IntStream.range(0, spec.columns() / 2)
+                .map(pair -> pair < layout.axes().size() ? layout.axes().get(pair) : 0).toArray();
+        Tensor positions = TokenBatch.index(layout.positions(), device).view(-1, 3)
+                .indexSelect(1, TokenBatch.index(axes, device));
+        Rotation known = known(end);
+        return new Rotation(known.cosines().gather(0, positions), known.sines().gather(0, positions), spec.adjacent());
     }
 
     /**

@@ -42,8 +42,10 @@ final class TransformerStack implements LayerStack {
         return pass(attention.extend(rows, LayerStack.cast(KvCache.class, cache), slot, past));
     }
 
-    @Override public Step step(DecodeCache cache, Tensor newest) {
-        AttentionLayers.Step step = attention.step(LayerStack.cast(KvCache.class, cache), newest);
+    @Override public Step step(DecodeCache cache, Tensor newest) { return step(cache, newest, newest); }
+
+    @Override public Step step(DecodeCache cache, Tensor newest, Tensor rotary) {
+        AttentionLayers.Step step = attention.step(LayerStack.cast(KvCache.class, cache), newest, rotary);
         return (first, rows) -> pass(step.of(first, rows));
     }
 

@@ -1,6 +1,7 @@
 package dev.hone.model.family;
 
 import module java.base;
+import dev.hone.model.HubConfig;
 
 /**
  * Alternative tensor names in the files of a model folder.
@@ -15,10 +16,14 @@ public record StoredNames(String root, List<String> foreign, List<String> ignore
         List<String> kept, ExpertLayout experts) {
     /** Prefix of the language model's tensors in multimodal models. */
     private static final String TEXT = "language_model.";
+    /** The root of the language model in SmolVLM. */
+    private static final String TEXT_MODEL = "model.text_model.";
+    /** Older files have one more level in the names of a tower. */
+    private static final String TOWER = "vision_tower.";
     /** The root in Nemotron's files. */
     private static final String BACKBONE = "backbone.";
     /** The parts for images and sound in multimodal models, and the layers for multi-token prediction. */
-    private static final Pattern OTHER_PARTS = Pattern.compile("(model\\.)?(vision_tower|visual|vision_embedder"
+    private static final Pattern OTHER_PARTS = Pattern.compile("(model\\.)?(vision_tower|vision_model|connector|visual|vision_embedder"
             + "|multi_modal_projector|embed_vision|audio_tower|embed_audio|mtp)\\..*");
 
     public StoredNames(String root, List<String> foreign, List<String> ignored, Map<String, String> older) {
@@ -37,7 +42,10 @@ public record StoredNames(String root, List<String> foreign, List<String> ignore
     }
 
     private Stream<String> spellings(String name) {
-        return Stream.of(name, bare(name), TEXT + name, "model." + TEXT + bare(name), BACKBONE + bare(name));
+        return Stream.of(name, bare(name), TEXT + name, "model." + TEXT + bare(name), BACKBONE + bare(name),
+                TEXT_MODEL + bare(name)).flatMap(spelled -> spelled.contains(TOWER)
+                        ? Stream.of(spelled, spelled.replace(TOWER, TOWER + "vision_model."))
+                        : Stream.of(spelled));
     }
 
     private String bare(String name) { return name.startsWith(root) ? name.substring(root.length()) : name; }
@@ -55,15 +63,27 @@ public record StoredNames(String root, List<String> foreign, List<String> ignore
         if (words.startsWith(TEXT + root)) { return TEXT + name; }
         if (!name.startsWith(root)) { return name; }
         if (words.startsWith(BACKBONE)) { return BACKBONE + bare(name); }
+        if (words.startsWith(TEXT_MODEL)) { return TEXT_MODEL + bare(name); }
         return words.contains(TEXT) ? inWrapper(name) : name;
     }
 
     /** The path of a module of the language model in transformers' class for a multimodal model. */
     public String inWrapper(String name) { return name.startsWith(root) ? "model." + TEXT + bare(name) : name; }
 
+    /** As {@link #inWrapper(String)}, for the wrapper of this configuration. Other names do not change. */
+    public String inWrapper(String name, HubConfig config) {
+        if (!config.isWrapped() || isOtherPart(name)) { return name; }
+        boolean textModel = config.wrapper().flatMap(whole -> whole.text("model_type"))
+                .filter(Set.of("idefics3", "smolvlm")::contains).isPresent();
+        return textModel && name.startsWith(root) ? TEXT_MODEL + bare(name) : inWrapper(name);
+    }
+
+    /** Whether a name belongs to a part beside the language model, such as a vision tower. */
+    public static boolean isOtherPart(String name) { return OTHER_PARTS.matcher(name).matches(); }
+
     /** Whether a tensor belongs to a part of the model that Hone saves again without computing with it. */
     public boolean isKept(String name) {
-        return OTHER_PARTS.matcher(name).matches() || kept.stream().flatMap(this::spellings).anyMatch(name::startsWith);
+        return isOtherPart(name) || kept.stream().flatMap(this::spellings).anyMatch(name::startsWith);
     }
 
     /** Whether the files may contain this tensor although the model does not use it. */

@@ -32,6 +32,8 @@ import dev.hone.text.encode.Packed;
  * embeddings, like PaLM-rlhf-pytorch). Both are initialised to 0.
  */
 public final class RewardModel implements Model {
+    /** The key in the saved configuration of a model that was trained with images. */
+    public static final String SEES = "hone_sees_images";
     private static final String ROLES = "role_embeddings.weight";
 
     private final Families.Family family;
@@ -311,8 +313,9 @@ public final class RewardModel implements Model {
     @Override public List<Parameter> parameters() { return modules.all(); }
 
     @Override public ObjectNode savedConfig() {
-        return ScoreConfig.saved(backbone.config(), labels(), pooling, padToken, meaning, normaliser,
+        ObjectNode config = ScoreConfig.saved(backbone.config(), labels(), pooling, padToken, meaning, normaliser,
                 roles.isPresent());
+        return backbone.vision().isUsed() ? config.put(SEES, true) : config.without(SEES);
     }
 
     @Override public void close() {

@@ -8,6 +8,7 @@ import dev.hone.model.ModelException;
 import dev.hone.model.adapter.Adapter;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.family.Families;
+import dev.hone.model.family.StoredNames;
 import dev.hone.model.family.TensorNames;
 import dev.hone.model.head.QValueHeads;
 import dev.hone.model.head.RewardModel;
@@ -83,8 +84,9 @@ public final class ModelFolder {
                 names.stored().experts());
         config.remove(List.of("torch_dtype", QuantisedFormat.KEY));
         config.put("dtype", format.dtype().name().toLowerCase(Locale.ROOT));
-        // a reward model reads only text, and transformers has no class for scores for most wrappers
-        Optional<Path> origin = model instanceof RewardModel ? Optional.empty() : origin(source);
+        // transformers has no class for scores for most wrappers, so only a reward model that sees stays whole
+        boolean textOnly = model instanceof RewardModel && !model.backbone().vision().isUsed();
+        Optional<Path> origin = textOnly ? Optional.empty() : origin(source);
         if (origin.isEmpty()) {
             write(folder, entries, config, format);
             return;
@@ -93,13 +95,18 @@ public final class ModelFolder {
             String words = names.stored().find(names.words(), stored::contains).orElse(names.words());
             List<SafetensorsEntry> all = new ArrayList<>();
             for (SafetensorsEntry entry : entries) {
-                all.add(new SafetensorsEntry(names.stored().spelledLike(words, entry.name()), entry.dtype(),
-                        entry.shape(), entry.source()));
+                boolean scores = model instanceof RewardModel && !entry.name().startsWith(names.stored().root());
+                String name = scores || StoredNames.isOtherPart(entry.name())
+                        ? names.stored().find(entry.name(), stored::contains).orElse(entry.name())
+                        : names.stored().spelledLike(words, entry.name());
+                all.add(new SafetensorsEntry(name, entry.dtype(), entry.shape(), entry.source()));
             }
-            stored.names().stream().filter(names.stored()::isKept)
+            Set<String> own = all.stream().map(SafetensorsEntry::name).collect(Collectors.toSet());
+            stored.names().stream().filter(name -> names.stored().isKept(name) && !own.contains(name))
                     .forEach(name -> all.add(copy(stored, name, format.dtype())));
             // a checkpoint of a run has the configuration of the wrapper, but only the text side
-            boolean whole = source.isWrapped() && (all.size() > entries.size() || !words.equals(names.words()));
+            boolean whole = source.isWrapped() && (!words.equals(names.words())
+                    || all.stream().anyMatch(entry -> names.stored().isKept(entry.name())));
             write(folder, all, whole ? source.wrapped(config) : config, format);
             if (whole) { HubFolder.processorFiles().forEach(name -> HubFolder.copy(origin.get(), folder, name)); }
         }

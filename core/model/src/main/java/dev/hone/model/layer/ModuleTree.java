@@ -5,9 +5,9 @@ import dev.hone.tensor.autograd.Parameter;
 
 /** The modules of a model by name, and the active adapter. */
 public final class ModuleTree {
-    private final Body body;
+    private Body body;
     private final List<Linear> heads;
-    private final List<Parameter> parameters;
+    private List<Parameter> parameters;
     private Optional<ActiveAdapter> active = Optional.empty();
 
     /** The active adapter, as the model sees it. */
@@ -32,6 +32,13 @@ public final class ModuleTree {
         this.body = body;
         this.heads = heads;
         this.parameters = parameters;
+    }
+
+    /** Adds the modules of a further part of the model, such as a vision tower, which runs before the others. */
+    public void include(Body more, List<Parameter> added) {
+        body = new Body(Stream.concat(body.linears.stream(), more.linears.stream()).toList(), body.embeddings,
+                Stream.concat(body.norms.stream(), more.norms.stream()).toList(), body.routers);
+        parameters = Stream.concat(added.stream(), parameters.stream()).toList();
     }
 
     public List<Linear> linears() { return Stream.concat(body.linears.stream(), heads.stream()).toList(); }

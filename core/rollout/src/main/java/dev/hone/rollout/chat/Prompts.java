@@ -6,6 +6,7 @@ import dev.hone.text.Message;
 import dev.hone.text.RenderedText;
 import dev.hone.text.Span;
 import dev.hone.text.TextSources;
+import dev.hone.text.image.ImageTokenizer;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.template.ConversationRenderer;
 import dev.hone.text.tokenizer.Tokenizer;
@@ -39,6 +40,7 @@ record Prompts(Tokenizer tokenizer, Optional<ChatTemplate> template, Pattern spe
         ChatTemplate chosen = template.orElseThrow(() -> new DataException("the model has no chat template, which"
                 + " conversations need: choose one with chat_template, or ask for a completion of plain text"));
         List<?> tools = request.choice() == ChatRequest.ToolChoice.NONE ? List.of() : request.tools();
+        request.messages().forEach(message -> ImageTokenizer.requireSupport(tokenizer, message.content()));
         UnwrittenTools.check(chosen, request.messages(), tools);
         RenderedText rendered = request.continues()
                 ? chosen.render(request.messages(), new ChatTemplate.Options(false, true, tools, request.variables()))

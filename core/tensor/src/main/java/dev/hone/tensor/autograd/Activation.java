@@ -18,7 +18,11 @@ public enum Activation {
     /** x·σ(x), also called swish (arXiv 1702.03118). */
     SILU,
     /** max(x, 0)², "relu2" in Hugging Face configurations (arXiv 2109.08668). */
-    SQUARED_RELU;
+    SQUARED_RELU,
+    /** x·σ(1.702 x), "quick_gelu" in Hugging Face configurations. */
+    QUICK_GELU;
+
+    private static final double QUICK = 1.702;
 
     /** Applies the function; the result has the shape and type of x. */
     public Tensor apply(Tape tape, Tensor x) {
@@ -41,6 +45,7 @@ public enum Activation {
         return switch (this) {
             case GELU -> Tensor.wrap(torch.gelu(x.raw(), "none"));
             case GELU_TANH -> Tensor.wrap(torch.gelu(x.raw(), "tanh"));
+            case QUICK_GELU -> x.mul(x.mul(QUICK).sigmoid());
             case RELU -> x.clampMin(0);
             case TANH -> x.tanh();
             case SILU -> x.silu();
@@ -52,6 +57,7 @@ public enum Activation {
         return switch (this) {
             case GELU -> Tensor.wrap(torch.gelu_backward(gradient.raw(), x.raw(), "none"));
             case GELU_TANH -> Tensor.wrap(torch.gelu_backward(gradient.raw(), x.raw(), "tanh"));
+            case QUICK_GELU -> SILU.gradient(x.mul(QUICK), gradient);
             case RELU -> gradient.mul(x.gt(0).to(gradient.dtype()));
             case SQUARED_RELU -> gradient.mul(x.clampMin(0)).mul(2);
             case TANH -> gradient.sub(gradient.mul(x.tanh().square()));

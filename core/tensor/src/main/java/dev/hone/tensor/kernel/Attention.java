@@ -45,9 +45,18 @@ public interface Attention {
      * @param dropout dropout probability of attention weights; 0 outside training
      * @param rotation rotary embedding of every row
      * @param slots cache slots to fill with keys and values, for prompts that generation continues
+     * @param later [T] in causal attention, the number of later tokens that each token attends to as well; empty = none
      */
     record Plan(AttentionShape shape, DType dtype, int[] starts, int[] parents, int[] shared, int learned,
-            boolean causal, double dropout, Optional<Rotation> rotation, Optional<Slots> slots) {
+            boolean causal, double dropout, Optional<Rotation> rotation, Optional<Slots> slots, int[] later) {
+        public Plan(AttentionShape shape, DType dtype, int[] starts, int[] parents, int[] shared, int learned,
+                boolean causal, double dropout, Optional<Rotation> rotation, Optional<Slots> slots) {
+            this(shape, dtype, starts, parents, shared, learned, causal, dropout, rotation, slots, new int[0]);
+        }
+
+        /** Returns whether no token attends to a later one. */
+        boolean isStrictlyCausal() { return causal && later.length == 0; }
+
         int sequences() { return parents.length; }
 
         int tokens() { return starts[sequences()]; }

@@ -40,7 +40,7 @@ final class CpuKernels extends ReferenceKernels {
     }
 
     @Override public Attention attention(Attention.Plan plan) {
-        return plan.causal() && reads(plan.dtype()) && plan.shape().scores().linear()
+        return plan.isStrictlyCausal() && reads(plan.dtype()) && plan.shape().scores().linear()
                 ? new CpuAttention(plan)
                 : super.attention(plan);
     }

@@ -108,7 +108,7 @@ final class CudaKernels extends ReferenceKernels {
     }
 
     @Override public Attention attention(Attention.Plan plan) {
-        return paths.contains(FastPath.FLASH_ATTENTION) && fitsFlash(plan.shape(), plan.dtype()) && plan.causal()
+        return paths.contains(FastPath.FLASH_ATTENTION) && fitsFlash(plan.shape(), plan.dtype()) && plan.isStrictlyCausal()
                 && plan.dropout() == 0 ? flash(plan) : super.attention(plan);
     }
 

@@ -13,6 +13,8 @@ public abstract class DecodeCache implements AutoCloseable {
     private int capacity;
     private int[] lengths;
     private int[] prompts;
+    /** For each slot, the shift of the rotary positions from each length on. The maps never change. */
+    private final Map<Integer, NavigableMap<Integer, Integer>> shifts = new HashMap<>();
     private int live;
 
     /**
@@ -66,8 +68,14 @@ public abstract class DecodeCache implements AutoCloseable {
      * @param length number of tokens, virtual ones included
      * @param prompt as {@link DecodeCache#prompt}
      * @param tensors state of all layers, in the order of the cache that created them
+     * @param shifts as {@link DecodeCache#shift(int, int, int)} has set them, by length
      */
-    public record Parked(int length, int prompt, List<Tensor> tensors) implements AutoCloseable {
+    public record Parked(int length, int prompt, List<Tensor> tensors, NavigableMap<Integer, Integer> shifts)
+            implements AutoCloseable {
+        public Parked(int length, int prompt, List<Tensor> tensors) {
+            this(length, prompt, tensors, Collections.emptyNavigableMap());
+        }
+
         public long bytes() { return tensors.stream().mapToLong(each -> each.count() * each.dtype().bytes()).sum(); }
 
         @Override public void close() { tensors.forEach(Tensor::close); }
@@ -85,7 +93,7 @@ public abstract class DecodeCache implements AutoCloseable {
     /** Copies a live sequence, to continue it later in this cache or another one of the same model. */
     public Parked park(int slot) {
         requireLive(slot);
-        return new Parked(lengths[slot], prompts[slot], copyOut(slot, lengths[slot]));
+        return new Parked(lengths[slot], prompts[slot], copyOut(slot, lengths[slot]), shifts(slot));
     }
 
     /**
@@ -102,6 +110,7 @@ public abstract class DecodeCache implements AutoCloseable {
         int slot = live++;
         lengths[slot] = length;
         prompts[slot] = Math.min(length, parked.prompt);
+        keepShifts(slot, parked.shifts);
         makeRoom();
         copyIn(slot, parked.tensors, length);
         return slot;
@@ -113,6 +122,7 @@ public abstract class DecodeCache implements AutoCloseable {
         requireShorter(before + tokens, lengths[slot]);
         lengths[slot] = before + tokens;
         prompts[slot] = Math.min(prompts[slot], lengths[slot]);
+        keepShifts(slot, shifts(slot));
     }
 
     private void requireShorter(int length, int known) {
@@ -150,6 +160,32 @@ public abstract class DecodeCache implements AutoCloseable {
 
     /** Returns the number of prompt tokens in a slot, virtual ones included; 0 for an idle slot. */
     public int prompt(int slot) { return slot < live ? prompts[slot] : 0; }
+
+    /**
+     * Returns the rotary position of a slot's next token minus its index. It is negative after an image that takes
+     * fewer positions than tokens, and 0 for an idle slot.
+     */
+    public int shift(int slot) { return slot >= live || shifts(slot).isEmpty() ? 0 : shifts(slot).lastEntry().getValue(); }
+
+    /** Sets the {@linkplain #shift(int) shift} of a slot after a number of tokens, virtual ones included. */
+    public void shift(int slot, int length, int shift) {
+        NavigableMap<Integer, Integer> all = new TreeMap<>(shifts(slot));
+        all.put(length, shift);
+        shifts.put(slot, all);
+    }
+
+    private NavigableMap<Integer, Integer> shifts(int slot) {
+        return shifts.getOrDefault(slot, Collections.emptyNavigableMap());
+    }
+
+    /** Gives a slot the shifts within its length. */
+    private void keepShifts(int slot, NavigableMap<Integer, Integer> all) {
+        if (all.isEmpty()) {
+            shifts.remove(slot);
+        } else {
+            shifts.put(slot, new TreeMap<>(all.headMap(lengths[slot], true)));
+        }
+    }
 
     /** Returns the number of virtual tokens in front of every sequence. */
     public int before() { return before; }
@@ -194,6 +230,7 @@ public abstract class DecodeCache implements AutoCloseable {
         for (int n = 0; n < tokens.length; n++) {
             lengths[first + n] = tokens[n];
             prompts[first + n] = own[n];
+            shifts.remove(first + n);
             requireCapacity(tokens[n]);
         }
         live += tokens.length;
@@ -243,6 +280,7 @@ public abstract class DecodeCache implements AutoCloseable {
         copy(from, to, count, length);
         Arrays.fill(lengths, to, to + count, length);
         Arrays.fill(prompts, to, to + count, Math.min(length, prompts[from]));
+        for (int slot = to; slot < to + count; slot++) { keepShifts(slot, shifts(from)); }
     }
 
     private void requireLive(int slot) {

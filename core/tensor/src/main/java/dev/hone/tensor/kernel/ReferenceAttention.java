@@ -276,6 +276,7 @@ final class ReferenceAttention implements Attention {
                     own[place] = plan.ahead(n) + Math.min(i, length - 1);
                     last[place] = plan.causal() ? own[place] : keys.length - 1;
                     if (i < length) {
+                        last[place] += plan.later().length == 0 ? 0 : plan.later()[plan.starts()[n] + i];
                         queryRows[place] = plan.starts()[n] + i;
                         real.add(place);
                     }
@@ -285,9 +286,12 @@ final class ReferenceAttention implements Attention {
             Function<int[], Tensor> backFrom = from -> indices(from, device).view(count, 1, size.queries, 1)
                     .sub(indices(position, device).view(count, 1, 1, size.keys));
             // without causality, a window reaches equally far to both sides
-            Tensor back = Scope.tidy(() -> plan.causal()
-                    ? backFrom.apply(last)
-                    : backFrom.apply(own).abs().maskedFill(backFrom.apply(last).lt(0), -1));
+            Tensor back = Scope.tidy(() -> {
+                if (plan.isStrictlyCausal()) { return backFrom.apply(last); }
+                Tensor apart = backFrom.apply(own);
+                return (plan.causal() ? apart.maskedFill(apart.lt(0), 0) : apart.abs())
+                        .maskedFill(backFrom.apply(last).lt(0), -1);
+            });
             return new Block(count, size.queries, size.keys, indices(queryRows, device), indices(keyRows, device),
                     indices(places, device), IntStream.of(places).map(place -> queryRows[place]).toArray(),
                     masks(back, plan.shape(), plan.dtype()));

@@ -61,6 +61,7 @@ class ActivationTest {
             case GELU_TANH -> x -> x / 2 * (1 + Math.tanh(Math.sqrt(2 / Math.PI) * (x + 0.044715 * x * x * x)));
             case RELU -> x -> Math.max(x, 0);
             case SQUARED_RELU -> x -> Math.pow(Math.max(x, 0), 2);
+            case QUICK_GELU -> x -> x / (1 + Math.exp(-1.702 * x));
             case TANH -> Math::tanh;
             case SILU -> x -> x / (1 + Math.exp(-x));
         };

@@ -72,7 +72,8 @@ final class DatasetReader {
         List<String> others = ways.entrySet().stream().skip(1)
                 .map(way -> Path.of(way.getValue()).getFileName() + " as " + way.getKey()).toList();
         samples.warning().ifPresent(warnings::add);
-        return new Dataset(samples.all(), first.withOtherFiles(others).warning(warnings),
+        return new Dataset(samples.all(), first.withOtherFiles(others).warning(warnings)
+                .using(options.images().marker().isEmpty() ? List.of() : RowImages.COLUMNS),
                 new Dataset.Skipped(skipped, examples));
     }
 
@@ -173,19 +174,21 @@ final class DatasetReader {
                 && known.dialogues() != DialogueFormat.NONE;
         try {
             Schema own = anyKind && !hasParts(row, known) ? alone(row, known) : own(row, known);
-            boolean prompts = own.shape() == Shape.PROMPT;
-            Map<String, String> fields = row.typedTexts(anyKind ? row.fields().propertyNames() : options.fields());
-            for (Sample read : SampleReader.read(row, own)) {
-                Sample sample = prompts && !anyKind ? read : read.at(row.origin(), fields);
-                if (anyKind) {
-                    samples.add(prompts ? sample.withAnswers(unordered(row)) : sample);
-                } else {
-                    samples.add(options.kind() == DataKind.DEMONSTRATIONS ? sample.best() : sample);
-                }
-            }
+            RowImages.read(row, own, options.images(), RowImages.COLUMNS.stream().anyMatch(columns::contains),
+                    tagged -> samples(tagged, own)).forEach(samples::add);
         } catch (BadRowException e) {
             skip(e, options.skipBadRows() || found);
         }
+    }
+
+    private List<Sample> samples(Row row, Schema own) {
+        boolean prompts = own.shape() == Shape.PROMPT;
+        Map<String, String> fields = row.typedTexts(anyKind ? row.fields().propertyNames() : options.fields());
+        return SampleReader.read(row, own).stream().map(read -> {
+            Sample sample = prompts && !anyKind ? read : read.at(row.origin(), fields);
+            if (anyKind) { return prompts ? sample.withAnswers(unordered(row)) : sample; }
+            return options.kind() == DataKind.DEMONSTRATIONS ? sample.best() : sample;
+        }).toList();
     }
 
     private static boolean hasParts(Row row, Schema schema) {

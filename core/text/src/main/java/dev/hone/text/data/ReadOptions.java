@@ -12,10 +12,17 @@ import module java.base;
  * @param fields columns to keep as text in the samples; prompts keep all
  * @param characters maximum amount of text to keep. If there is more, an even selection of the samples is kept; all
  *         rows are still read
+ * @param images how to read the images of the rows
  */
 public record ReadOptions(Columns columns, DialogueFormat dialogueFormat, boolean skipBadRows, DataKind kind,
-        List<String> fields, long characters) {
+        List<String> fields, long characters, ImageOptions images) {
     public ReadOptions { fields = List.copyOf(fields); }
+
+    /** Reads only text. */
+    public ReadOptions(Columns columns, DialogueFormat dialogueFormat, boolean skipBadRows, DataKind kind,
+            List<String> fields, long characters) {
+        this(columns, dialogueFormat, skipBadRows, kind, fields, characters, ImageOptions.NONE);
+    }
 
     /** Keeps all samples. */
     public ReadOptions(Columns columns, DialogueFormat dialogueFormat, boolean skipBadRows, DataKind kind,
@@ -36,23 +43,27 @@ public record ReadOptions(Columns columns, DialogueFormat dialogueFormat, boolea
     public static ReadOptions defaults() { return new ReadOptions(Columns.detected(), DialogueFormat.NONE, false); }
 
     public ReadOptions withColumns(Columns chosen) {
-        return new ReadOptions(chosen, dialogueFormat, skipBadRows, kind, fields, characters);
+        return new ReadOptions(chosen, dialogueFormat, skipBadRows, kind, fields, characters, images);
     }
 
     public ReadOptions withDialogueFormat(DialogueFormat chosen) {
-        return new ReadOptions(columns, chosen, skipBadRows, kind, fields, characters);
+        return new ReadOptions(columns, chosen, skipBadRows, kind, fields, characters, images);
     }
 
     public ReadOptions withKind(DataKind chosen) {
-        return new ReadOptions(columns, dialogueFormat, skipBadRows, chosen, fields, characters);
+        return new ReadOptions(columns, dialogueFormat, skipBadRows, chosen, fields, characters, images);
     }
 
     public ReadOptions withFields(List<String> kept) {
-        return new ReadOptions(columns, dialogueFormat, skipBadRows, kind, kept, characters);
+        return new ReadOptions(columns, dialogueFormat, skipBadRows, kind, kept, characters, images);
+    }
+
+    public ReadOptions withImages(ImageOptions chosen) {
+        return new ReadOptions(columns, dialogueFormat, skipBadRows, kind, fields, characters, chosen);
     }
 
     /** For inspecting data of any size. */
     public ReadOptions withCharacters(long most) {
-        return new ReadOptions(columns, dialogueFormat, skipBadRows, kind, fields, most);
+        return new ReadOptions(columns, dialogueFormat, skipBadRows, kind, fields, most, images);
     }
 }

@@ -247,6 +247,10 @@ final class TurnReader {
         }
         if (!value.isArray()) { return row.text(AnswerText.written(value), at + "." + key); }
         return value.valueStream().map(part -> {
+            if (RowImages.isPart(part)) {
+                throw row.bad(at + "." + key, "found an image, expected parts of type text only: images need a model"
+                        + " that sees (docs/vision.md)");
+            }
             if (!part.path("text").isString()) {
                 throw row.unexpected(at + "." + key, part, "parts of type text only");
             }

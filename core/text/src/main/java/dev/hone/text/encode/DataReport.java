@@ -1,10 +1,14 @@
 package dev.hone.text.encode;
 
 import module java.base;
+import dev.hone.text.Image;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.Label;
 import dev.hone.text.data.Schema;
+import dev.hone.text.image.ImageProcessor;
+import dev.hone.text.image.ImageTokenizer;
+import dev.hone.text.image.ImageTokens;
 import dev.hone.text.tokenizer.Tokenizer;
 
 /**
@@ -54,6 +58,7 @@ public record DataReport(Schema schema, Map<String, String> facts, Map<String, D
             case STEPS -> found.steps();
             case PROMPTS -> found.length("prompt", found.rows.stream().mapToInt(Example::promptLength));
         }
+        if (ImageTokenizer.hasEncodedImages(tokenizer)) { found.images(); }
         int count = Math.min(kind == DataKind.DEMONSTRATIONS ? ROWS : ROWS - 1, encoded.size());
         IntStream.range(0, count) // the first, the last and one between them
                 .mapToObj(i -> found.rows.get((int) ((long) i * (encoded.size() - 1) / Math.max(1, count - 1))))
@@ -156,7 +161,9 @@ public record DataReport(Schema schema, Map<String, String> facts, Map<String, D
             dataset.schema().unusedColumns().ifPresent(warnings::add);
             warn(counts.equal() > 0, number(counts.equal()) + " pairs have two equal answers and are skipped");
             warn(counts.tooLong() > 0, number(counts.tooLong())
-                    + " samples do not fit max_length and are skipped; raise it or shorten them");
+                    + " samples do not fit max_length and are skipped; raise it or shorten them"
+                            + counts.problems().stream().limit(1).map("; the first: "::concat)
+                                    .collect(Collectors.joining()));
             warn(bad > 0, number(bad) + " bad rows were skipped; the first: "
                     + String.join("", dataset.skipped().examples().stream().limit(1).toList()));
         }
@@ -208,6 +215,31 @@ public record DataReport(Schema schema, Map<String, String> facts, Map<String, D
             warn(doubled > 0, number(doubled)
                     + " rows begin with two begin tokens, because the texts already have one; remove it from the"
                     + " data");
+        }
+
+        /** The sizes of the images and their numbers of tokens. A prompt with several answers counts once. */
+        private void images() {
+            LongStream.Builder sizes = LongStream.builder();
+            IntStream.Builder tokens = IntStream.builder();
+            int withImages = 0;
+            for (Example row : rows) {
+                List<ImageTokens.Run> runs = ImageTokens.runs(row.sequence(0).ids());
+                withImages += runs.isEmpty() ? 0 : 1;
+                runs.stream().map(ImageTokens.Run::tile).filter(tile -> tile.index() == 0).forEach(tile -> {
+                    Image image = tile.image();
+                    sizes.add((long) image.width() * image.height() << Integer.SIZE | image.width());
+                    tokens.add(tile.processor().expand(image.width(), image.height()).tiles().stream()
+                            .mapToInt(ImageProcessor.Grid::tokens).sum());
+                });
+            }
+            long[] sorted = sizes.build().sorted().toArray(); // by area, with the width in the lower bits
+            if (sorted.length == 0) { return; }
+            IntFunction<String> size = i -> (int) sorted[i] + " × " + (sorted[i] >> Integer.SIZE) / (int) sorted[i];
+            facts.put("images", number(sorted.length) + " in " + number(withImages) + " of " + number(rows.size())
+                    + " rows");
+            facts.put("image sizes", "smallest " + size.apply(0) + ", median " + size.apply(sorted.length / 2)
+                    + ", largest " + size.apply(sorted.length - 1) + " pixels");
+            length("image tokens", tokens.build());
         }
 
         private void prompts() {

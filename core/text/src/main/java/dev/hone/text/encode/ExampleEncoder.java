@@ -12,6 +12,7 @@ import dev.hone.text.data.Label;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.Origin;
+import dev.hone.text.image.ImageTokens;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.template.ConversationRenderer;
 import dev.hone.text.template.ReplySpans;
@@ -76,9 +77,18 @@ public final class ExampleEncoder {
         List<Example> examples = new RowList<>();
         IntStream.Builder kept = IntStream.builder();
         int[] lengths = new int[dataset.size()];
+        List<String> problems = new ArrayList<>();
+        BitSet cutImages = new BitSet();
         attempts(dataset, sample -> whole(sample, dialogues), problem -> true, (attempt, place) -> {
             Encoded whole = attempt.row().orElseThrow();
             lengths[place] = whole.length();
+            if (losesImage(whole)) {
+                cutImages.set(place);
+                if (problems.size() < EXAMPLES) {
+                    problems.add(dataset.samples().get(place).origin() + ": " + cutImage(whole).getMessage());
+                }
+                return;
+            }
             Encoded cut = truncated(whole);
             if (cut.trainedTokens() > 0) {
                 examples.add(new Example(Packer.batch(List.of(cut))));
@@ -86,7 +96,9 @@ public final class ExampleEncoder {
             }
         });
         int[] places = kept.build().toArray();
-        int truncated = (int) IntStream.of(lengths).filter(length -> length > options.maxLength()).count();
+        int truncated = (int) IntStream.of(lengths).filter(length -> length > options.maxLength()).count()
+                - cutImages.cardinality();
+        if (places.length == 0 && !problems.isEmpty()) { throw new DataException(problems.getFirst()); }
         if (places.length == 0) {
             throw new DataException("none of the " + dataset.size() + " samples has a trained token with loss mode "
                     + options.loss() + " and max_length " + options.maxLength() + " (" + truncated
@@ -95,7 +107,8 @@ public final class ExampleEncoder {
                     + " choose another loss");
         }
         return new EncodedDataset(examples, places, origins(dataset, places), new EncodedDataset.Counts(dataset.size(),
-                truncated, 0, 0, dataset.size() - places.length, lengths, List.of()));
+                truncated, cutImages.cardinality(), 0, dataset.size() - places.length - cutImages.cardinality(),
+                lengths, problems));
     }
 
     private static List<Origin> origins(Dataset dataset, int[] places) {
@@ -111,7 +124,18 @@ public final class ExampleEncoder {
 
     /** @param among whether there are dialogues in the dataset too, in which case plain texts are trained completely */
     private Encoded whole(Sample given, boolean among) {
-        Sample sample = plainTurns.apply(given);
+        Encoded whole = weighted(prepared(given), among);
+        ImageTokens.clearWeights(whole.ids(), whole.weight());
+        return whole;
+    }
+
+    private Sample prepared(Sample given) {
+        parts.requireSupport(given.prompt());
+        given.answers().forEach(parts::requireSupport);
+        return plainTurns.apply(given);
+    }
+
+    private Encoded weighted(Sample sample, boolean among) {
         if (!(sample.prompt() instanceof Passage.Dialogue prompt)) {
             return document(sample.answers().getFirst().text(), among);
         }
@@ -150,7 +174,19 @@ public final class ExampleEncoder {
         return new Encoded(tokens.ids(), weight);
     }
 
+    /** Whether truncation would remove tokens of an image. */
+    private boolean losesImage(Encoded whole) {
+        return options.truncation() == Truncation.KEEP_START
+                ? ImageTokens.any(whole.ids(), options.maxLength(), whole.length())
+                : ImageTokens.any(whole.ids(), 0, whole.length() - options.maxLength());
+    }
+
+    private LeftOutException cutImage(Encoded whole) {
+        return LeftOutException.cutImage(whole.length(), options.maxLength());
+    }
+
     private Encoded truncated(Encoded whole) {
+        if (losesImage(whole)) { throw cutImage(whole); }
         int excess = whole.length() - options.maxLength();
         if (excess <= 0) { return whole; }
         return options.truncation() == Truncation.KEEP_START
@@ -180,7 +216,7 @@ public final class ExampleEncoder {
     private record Fitted(Example example, boolean shortened) {}
 
     private Fitted fitted(Sample given, DataKind kind) {
-        Sample sample = plainTurns.apply(given);
+        Sample sample = prepared(given);
         Optional<Label> label = needed(kind);
         if (label.isPresent() && sample.numbers(label.get()).isEmpty()) {
             throw new DataException("found " + sample.describe() + ", expected " + label.get().text()

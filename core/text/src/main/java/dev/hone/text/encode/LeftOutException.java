@@ -10,4 +10,10 @@ final class LeftOutException extends DataException {
         super(message);
         this.tooLong = tooLong;
     }
+
+    /** For a row whose truncation would remove an image or a part of one. */
+    static LeftOutException cutImage(int tokens, int maxLength) {
+        return new LeftOutException("the row has " + tokens + " tokens, and max_length " + maxLength + " would cut an"
+                + " image; raise it, or give images fewer tokens with image_processor", true);
+    }
 }

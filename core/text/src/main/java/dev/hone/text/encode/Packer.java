@@ -2,6 +2,7 @@ package dev.hone.text.encode;
 
 import module java.base;
 import dev.hone.text.DataException;
+import dev.hone.text.image.ImageTokens;
 
 /**
  * Packs rows into bins of a fixed length. Bins and their order are those of TRL's {@code pack_dataset}. Unlike there,
@@ -45,7 +46,12 @@ public final class Packer {
      * @return the bins in TRL's order: full ones first for best fit, in the order of the rows for wrapped
      */
     public List<Packed> pack(List<Encoded> rows) {
-        return plan(rows.stream().mapToInt(Encoded::length).toArray()).stream().map(bin -> fill(bin, rows)).toList();
+        List<List<Piece>> bins = plan(rows.stream().mapToInt(Encoded::length).toArray());
+        if (bins.stream().flatMap(List::stream).anyMatch(piece -> piece.length() < rows.get(piece.row()).length()
+                && ImageTokens.any(rows.get(piece.row()).ids()))) {
+            throw new DataException("packing would split a row with an image: choose packing_strategy bfd");
+        }
+        return bins.stream().map(bin -> fill(bin, rows)).toList();
     }
 
     /** Assigns rows of these lengths to bins. Empty rows are omitted. */

@@ -7,6 +7,8 @@ import dev.hone.text.RenderedText;
 import dev.hone.text.Role;
 import dev.hone.text.Span;
 import dev.hone.text.data.Passage;
+import dev.hone.text.image.ImageTokenizer;
+import dev.hone.text.image.ImageTokens;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.template.ConversationRenderer;
 import dev.hone.text.template.ReplySpans;
@@ -27,6 +29,12 @@ record PartsEncoder(Tokenizer tokenizer, @Nullable ConversationRenderer renderer
         int[] ids = plain.prompt(text);
         return new Parts(ids, answers.stream().map(answer -> Parts.Answer.whole(
                 plain.answer(plain.completion(text, ids, singleTurn(answer, Role.ASSISTANT))))).toList(), false);
+    }
+
+    /** @throws DataException if the passage has an image that the model cannot see */
+    void requireSupport(Passage passage) {
+        if (passage instanceof Passage.Plain(String text)) { ImageTokenizer.requireSupport(tokenizer, text); }
+        passage.messages().forEach(message -> ImageTokenizer.requireSupport(tokenizer, message.content()));
     }
 
     /** A text, or the only message of a dialogue. Several messages and tools need a template. */
@@ -121,6 +129,9 @@ record PartsEncoder(Tokenizer tokenizer, @Nullable ConversationRenderer renderer
                                 + ", which leaves no room for the prompt; answers are never truncated" + wayOut(),
                         true);
             }
+            if (ImageTokens.any(prompt, 0, prompt.length - space + 1)) {
+                throw LeftOutException.cutImage(prompt.length + longest(), window);
+            }
             int[] kept = Arrays.copyOfRange(prompt, prompt.length - space, prompt.length);
             if (space > 1 && bos.isPresent() && prompt[0] == bos.getAsInt()) { kept[0] = prompt[0]; }
             return new Parts(kept, answers, true);
@@ -133,7 +144,10 @@ record PartsEncoder(Tokenizer tokenizer, @Nullable ConversationRenderer renderer
 
         /** The prompt with each answer; the answers share it. */
         Packed packed() {
-            for (Answer answer : answers) { requireTrained(answer); }
+            for (Answer answer : answers) {
+                ImageTokens.clearWeights(answer.ids(), answer.weight());
+                requireTrained(answer);
+            }
             return Packer.family(prompt, answers.stream().map(Answer::ids).toList(),
                     answers.stream().map(Answer::weight).toList());
         }

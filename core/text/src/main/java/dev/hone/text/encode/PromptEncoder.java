@@ -62,6 +62,7 @@ public final class PromptEncoder {
      * @throws DataException for several messages, or tools, without a template
      */
     public int[] encode(Passage.Dialogue conversation) {
+        parts.requireSupport(conversation);
         return parts.promptAlone(conversation.with(conversation.messages().stream().map(asking).toList()));
     }
 }

@@ -1,6 +1,7 @@
 package dev.hone.text.encode;
 
 import module java.base;
+import dev.hone.text.image.ImageTokenizer;
 import dev.hone.text.tokenizer.StreamDecoder;
 import dev.hone.text.tokenizer.TokenSpans;
 import dev.hone.text.tokenizer.Tokenizer;
@@ -29,7 +30,17 @@ public record TokenAlignment(int[] ids, List<Span> spans) {
         StringBuilder text = new StringBuilder();
         NavigableMap<Integer, Integer> cuts = new TreeMap<>(); // number of tokens before each position
         StreamDecoder decoder = new StreamDecoder(one);
+        Deque<ImageTokenizer.Piece> images = new ArrayDeque<>(
+                one instanceof ImageTokenizer seeing ? seeing.pieces(ids) : List.of());
         for (int i = 0; i < ids.length; i++) {
+            if (!images.isEmpty() && i >= images.element().from()) {
+                if (i + 1 == images.element().to()) {
+                    ImageTokenizer.requireSupport(other, images.element().text());
+                    cuts.put(text.append(images.remove().text()).length(), i + 1);
+                    decoder = new StreamDecoder(one);
+                }
+                continue;
+            }
             boolean special = one.vocabulary().isSpecial(ids[i]);
             String piece = special ? one.vocabulary().token(ids[i]).orElse("") : decoder.next(ids[i]);
             if (special) { decoder = new StreamDecoder(one); }

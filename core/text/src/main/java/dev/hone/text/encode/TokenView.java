@@ -1,6 +1,7 @@
 package dev.hone.text.encode;
 
 import module java.base;
+import dev.hone.text.image.ImageTokens;
 import dev.hone.text.tokenizer.Tokenizer;
 
 /** Formats a row token by token for users. */
@@ -24,7 +25,12 @@ public record TokenView(List<Shown> tokens) {
     public static TokenView of(Encoded row, Tokenizer tokenizer) {
         List<Shown> tokens = new ArrayList<>();
         for (int i = 0; i < row.length(); i++) {
-            tokens.add(new Shown(text(row.ids(), i, tokenizer), row.weight()[i] > 0));
+            if (ImageTokens.isImage(row.ids()[i])) {
+                ImageTokens.tileAt(row.ids(), i).ifPresent(
+                        tile -> tokens.add(new Shown("[" + tile.grid().tokens() + " image tokens]", false)));
+            } else {
+                tokens.add(new Shown(text(row.ids(), i, tokenizer), row.weight()[i] > 0));
+            }
         }
         return new TokenView(tokens);
     }

@@ -33,11 +33,14 @@ public final class ChatTemplate {
     private final Clock clock;
     private final Optional<ChatTemplate> withTools;
     private final Map<String, Object> defaults;
+    /** The text that the template writes for an image; empty for a model that reads only text. */
+    private final String imageMarker;
     private final MessageForm form = new MessageForm(this);
     private volatile @Nullable ReplyFormat replyFormat;
 
     private ChatTemplate(String source, JinjaTemplate parsed, Map<String, Object> specialTokens, Clock clock,
-            Optional<ChatTemplate> withTools, Map<String, Object> defaults) {
+            Optional<ChatTemplate> withTools, Map<String, Object> defaults, String imageMarker) {
+        this.imageMarker = imageMarker;
         this.source = source;
         this.parsed = parsed;
         this.specialTokens = specialTokens;
@@ -77,7 +80,7 @@ public final class ChatTemplate {
     public static ChatTemplate parse(String source) {
         JinjaTemplate parsed = guarded(() -> JinjaTemplate.parse(source));
         return new ChatTemplate(source, parsed, Map.of(), CLOCK.orElse(Clock.systemDefaultZone()), Optional.empty(),
-                Map.of());
+                Map.of(), "");
     }
 
     /**
@@ -94,7 +97,7 @@ public final class ChatTemplate {
             try {
                 ChatTemplate one = parse(source);
                 return new ChatTemplate(source, one.parsed, Map.of(), one.clock,
-                        files.toolSource().map(ChatTemplate::parse), Map.of()).withSpecialTokens(files.specialTokens());
+                        files.toolSource().map(ChatTemplate::parse), Map.of(), "").withSpecialTokens(files.specialTokens());
             } catch (TemplateException e) {
                 throw new TemplateException(folder + ": " + e.getMessage(), e);
             }
@@ -167,7 +170,7 @@ public final class ChatTemplate {
     /** Replaces the special tokens, which are variables such as {@code eos_token}. */
     public ChatTemplate withSpecialTokens(Map<String, ?> tokens) {
         return new ChatTemplate(source, parsed, Collections.unmodifiableMap(new LinkedHashMap<>(tokens)), clock,
-                withTools.map(other -> other.withSpecialTokens(tokens)), defaults);
+                withTools.map(other -> other.withSpecialTokens(tokens)), defaults, imageMarker);
     }
 
     /**
@@ -182,7 +185,18 @@ public final class ChatTemplate {
         Map<String, Object> all = new LinkedHashMap<>(defaults);
         all.putAll(TemplateVariables.checked(variables));
         return new ChatTemplate(source, parsed, specialTokens, clock,
-                withTools.map(other -> other.withVariables(variables)), Collections.unmodifiableMap(all));
+                withTools.map(other -> other.withVariables(variables)), Collections.unmodifiableMap(all),
+                imageMarker);
+    }
+
+    /**
+     * Lets the template place {@linkplain dev.hone.text.Image images}: it gets them as content parts.
+     *
+     * @param marker the text that the template writes for such a part
+     */
+    public ChatTemplate withImageMarker(String marker) {
+        return new ChatTemplate(source, parsed, specialTokens, clock,
+                withTools.map(other -> other.withImageMarker(marker)), defaults, marker);
     }
 
     /** The format in which this template writes reasoning and tool calls. */
@@ -203,7 +217,7 @@ public final class ChatTemplate {
     /** Replaces the clock for {@code strftime_now}. */
     public ChatTemplate withClock(Clock other) {
         return new ChatTemplate(source, parsed, specialTokens, other, withTools.map(one -> one.withClock(other)),
-                defaults);
+                defaults, imageMarker);
     }
 
     /** The template for conversations with these tools, because a model can have a separate one. */
@@ -249,7 +263,11 @@ public final class ChatTemplate {
      */
     public RenderedText renderMaps(List<? extends Map<String, ?>> messages, Options options) {
         ChatTemplate chosen = forTools(options.tools());
-        return chosen.renderForm(chosen.form.of(messages), options);
+        List<Map<String, Object>> fitting = chosen.form.of(messages);
+        if (imageMarker.isEmpty()) { return chosen.renderForm(fitting, options); }
+        ImageParts images = new ImageParts(imageMarker);
+        fitting.forEach(message -> images.split(message, role -> chosen.form.writesImages(role, imageMarker)));
+        return images.withTags(chosen.renderForm(fitting, options));
     }
 
     private RenderedText renderForm(List<Map<String, Object>> messages, Options options) {

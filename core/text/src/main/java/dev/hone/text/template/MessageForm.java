@@ -15,6 +15,7 @@ final class MessageForm {
     private final ChatTemplate template;
     private final Map<String, Boolean> readsParts = new ConcurrentHashMap<>();
     private final Map<String, Boolean> readsText = new ConcurrentHashMap<>();
+    private final Map<String, Boolean> writesImages = new ConcurrentHashMap<>();
 
     MessageForm(ChatTemplate template) { this.template = template; }
 
@@ -76,8 +77,21 @@ final class MessageForm {
         return new Message(message.role(), message.content(), extras);
     }
 
+    /** Whether the template writes a marker for an image part in a message of this role. */
+    boolean writesImages(String role, String marker) {
+        return writesImages.computeIfAbsent(role,
+                any -> written(role, List.of(ImageParts.IMAGE, Map.of("type", "text", "text", PROBE)))
+                        .contains(marker));
+    }
+
     /** Whether the template writes the text of a content. Others reject it, or print it as a list. */
     private boolean writes(String role, Object content) {
+        String text = written(role, content);
+        return text.contains(PROBE) && !text.contains("'text'") && !text.contains("\"text\"");
+    }
+
+    /** A short conversation with this content; empty if the template rejects it. */
+    private String written(String role, Object content) {
         List<Map<String, Object>> turns = new ArrayList<>();
         if (!role.equals("user")) { turns.add(turn("user", PROBE.toLowerCase(Locale.ROOT))); }
         turns.add(role.equals("system") ? 0 : turns.size(), turn(role, content));
@@ -87,10 +101,9 @@ final class MessageForm {
         variables.put("documents", null);
         variables.put("add_generation_prompt", false);
         try {
-            String text = template.renderVariables(variables).text();
-            return text.contains(PROBE) && !text.contains("'text'") && !text.contains("\"text\"");
+            return template.renderVariables(variables).text();
         } catch (TemplateException refused) {
-            return false;
+            return "";
         }
     }
 

@@ -13,7 +13,9 @@ import dev.hone.rollout.StoppingCriteria;
 import dev.hone.rollout.sampling.Sampling;
 import dev.hone.tensor.ComputeDType;
 import dev.hone.tensor.Device;
+import dev.hone.text.Image;
 import dev.hone.text.encode.PromptEncoder;
+import dev.hone.text.image.ImageTokenizer;
 import dev.hone.text.tokenizer.Tokenizer;
 
 /** A chat model in this process. Its answers are greedy. */
@@ -41,7 +43,9 @@ final class LocalJudge implements Judge {
         Map<Integer, Reply> replies = new TreeMap<>();
         List<PromptTokens> read = new ArrayList<>();
         for (int i = 0; i < asked.size(); i++) {
-            int[] ids = prompts.encode(asked.get(i));
+            int[] ids = prompts.encode(tokenizer instanceof ImageTokenizer
+                    ? asked.get(i)
+                    : Image.replace(asked.get(i), image -> "[image]"));
             if (ids.length >= model.longest()) {
                 replies.put(i, new Reply(Optional.empty(), "the answers are too long for the judge"));
             } else {

@@ -12,6 +12,7 @@ import dev.hone.reward.BatchReward;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.RewardSpec;
 import dev.hone.reward.Score;
+import dev.hone.rollout.ModelText;
 import dev.hone.tensor.ComputeDType;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
@@ -23,8 +24,6 @@ import dev.hone.text.data.Sample;
 import dev.hone.text.encode.EncodeOptions;
 import dev.hone.text.encode.Example;
 import dev.hone.text.encode.ExampleEncoder;
-import dev.hone.text.template.ChatTemplate;
-import dev.hone.text.tokenizer.Tokenizer;
 
 /**
  * An implicit process reward (arXiv 2412.01981, eq. 3; PRIME, arXiv 2502.01456). A model trained on preferences between
@@ -99,8 +98,8 @@ public final class ImplicitReward implements BatchReward, AutoCloseable {
 
         @Override public ImplicitReward open() {
             Device device = Device.best();
-            Tokenizer tokenizer = Tokenizer.load(path);
-            ExampleEncoder encoder = ExampleEncoder.of(tokenizer, ChatTemplate.of(path, tokenizer.vocabulary(), ""),
+            ModelText text = ModelText.open(path, "");
+            ExampleEncoder encoder = ExampleEncoder.of(text.tokenizer(), text.template(),
                     EncodeOptions.of(Integer.MAX_VALUE));
             Decoder model = Models.decoder(path, dtype.on(device), device);
             try {

@@ -23,6 +23,7 @@ import dev.hone.reward.References;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.RewardSpec;
 import dev.hone.reward.Score;
+import dev.hone.rollout.ModelText;
 import dev.hone.tensor.ComputeDType;
 import dev.hone.tensor.Device;
 import dev.hone.text.DataException;
@@ -34,9 +35,6 @@ import dev.hone.text.data.Sample;
 import dev.hone.text.encode.EncodeOptions;
 import dev.hone.text.encode.Example;
 import dev.hone.text.encode.ExampleEncoder;
-import dev.hone.text.template.ChatTemplate;
-import dev.hone.text.template.TemplateVariables;
-import dev.hone.text.tokenizer.Tokenizer;
 
 /**
  * A reward model or classifier in this process. It reads the text of prompt and completion with its own chat template
@@ -74,16 +72,13 @@ public final class ModelReward implements BatchReward, AutoCloseable {
 
     private static ModelReward open(Settings settings, Supplier<RewardModel> weights) {
         HubConfig config = HubConfig.read(settings.path());
-        Path text = AdapterFolder.text(settings.path());
-        Tokenizer tokenizer = Tokenizer.load(text);
-        Optional<ChatTemplate> template = TemplateVariables.apply(settings.chatTemplateKwargs(),
-                ChatTemplate.of(text, tokenizer.vocabulary(), settings.chatTemplate()));
-        Decoder.requireFits(tokenizer.vocabulary(), config);
+        ModelText text = ModelText.open(settings.path(), settings.chatTemplate(), settings.chatTemplateKwargs());
+        Decoder.requireFits(text.tokenizer().vocabulary(), config);
         RewardModel model = weights.get();
         try {
             int window = settings.maxLength() > 0 ? settings.maxLength() : Math.max(2, model.backbone().longest());
             EncodeOptions options = EncodeOptions.of(window).withStepSeparator(model.meaning().stepSeparator());
-            ExampleEncoder encoder = ExampleEncoder.of(tokenizer, template, options);
+            ExampleEncoder encoder = ExampleEncoder.of(text.tokenizer(), text.template(), options);
             return new ModelReward(model, encoder, settings);
         } catch (RuntimeException e) {
             model.close();

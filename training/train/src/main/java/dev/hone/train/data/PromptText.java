@@ -30,19 +30,17 @@ public record PromptText(ModelText modelText, List<PromptRow> training,
         List<PromptRow> evaluation, Optional<Mixture> mixture, List<String> warnings) {
     /** Reads and encodes the prompts. */
     public static PromptText load(Path model, DataSettings data) {
-        ModelText modelText = ModelText.open(model, data.chatTemplate(), data.chatTemplateKwargs());
+        ModelText modelText = data.text(model);
         Tokenizer tokenizer = modelText.tokenizer();
         Optional<ChatTemplate> template = modelText.template();
         ExampleEncoder encoder = ExampleEncoder.of(tokenizer, template,
                 EncodeOptions.of(data.maxLength()).withSkipLongRows(data.skipBadRows()));
         List<String> warnings = new ArrayList<>();
-        List<PromptRow> whole = rows(DataFolder.forTraining(data.inputs()), data, encoder, tokenizer, template,
-                warnings);
+        List<PromptRow> whole = rows(DataFolder.forTraining(data.inputs()), data, encoder, modelText, warnings);
         int held = data.evalData().isEmpty() ? DataSplit.held(data, whole.size()) : 0;
         List<PromptRow> evaluation = data.evalData().isEmpty()
                 ? whole.subList(whole.size() - held, whole.size())
-                : heldOut(data, rows(DataFolder.forEvaluation(data.evalInputs()), data, encoder, tokenizer, template,
-                        warnings));
+                : heldOut(data, rows(DataFolder.forEvaluation(data.evalInputs()), data, encoder, modelText, warnings));
         List<PromptRow> training = RowList.derived(whole.size() - held, whole::get, whole);
         DataWarnings.seen(samples(training), samples(evaluation)).ifPresent(warnings::add);
         return new PromptText(modelText, training, List.copyOf(evaluation),
@@ -106,9 +104,10 @@ public record PromptText(ModelText modelText, List<PromptRow> training,
     }
 
     private static List<PromptRow> rows(List<String> files, DataSettings data, ExampleEncoder encoder,
-            Tokenizer tokenizer, Optional<ChatTemplate> template, List<String> warnings) {
-        Dataset given = TextOpenings.of(Dataset.read(files, DataSettings.marked(data.promptOptions(), template)),
-                data.promptTokens(), tokenizer);
+            ModelText text, List<String> warnings) {
+        Optional<ChatTemplate> template = text.template();
+        Dataset given = TextOpenings.of(Dataset.read(files, data.forModel(data.promptOptions(), text)),
+                data.promptTokens(), text.tokenizer());
         Dataset read = CallArguments.fit(data.withInstructions(given, template), template);
         warnings.addAll(read.schema().warnings());
         EncodedDataset encoded = encoder.encode(read, DataKind.PROMPTS);

@@ -87,13 +87,13 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
         labelled.requireFor(kind, data);
         new Checks().require(data.promptTokens() == 0, "prompt_tokens", data.promptTokens(), "0",
                 "It applies where the model generates completions: in RL methods and in hone evaluate.").done();
-        ModelText modelText = ModelText.open(model, data.chatTemplate(), data.chatTemplateKwargs());
+        ModelText modelText = data.text(model);
         Tokenizer tokenizer = modelText.tokenizer();
         Optional<ChatTemplate> template = modelText.template();
         boolean demonstrations = kind == DataKind.DEMONSTRATIONS;
         if (demonstrations && data.hasStreams()) { return streams(modelText, model, data, reads); }
-        ReadOptions reading = DataSettings.marked(
-                demonstrations ? data.readOptions() : labelled.readOptions(data, kind), template)
+        ReadOptions reading = data.forModel(
+                demonstrations ? data.readOptions() : labelled.readOptions(data, kind), modelText)
                 .withFields(data.fields()).withCharacters(characters);
         DataSplit split = demonstrations || kind == DataKind.PROMPTS
                 ? DataSplit.byRow(data, files -> Dataset.read(files, reading))

@@ -19,6 +19,7 @@ import dev.hone.objective.distillation.AlignedObjective.Joining;
 import dev.hone.objective.distillation.AlignedObjective;
 import dev.hone.objective.distillation.AnswerObjective;
 import dev.hone.objective.registry.Objectives;
+import dev.hone.rollout.ModelText;
 import dev.hone.rollout.StoppingCriteria;
 import dev.hone.tensor.ComputeDType;
 import dev.hone.tensor.DType;
@@ -279,7 +280,14 @@ public final class DistillationRecipe extends OfflineRecipe<Decoder> {
         if (aligned) { return loss(aligned(student, teacher.get())); }
         return objective instanceof AnswerObjective own && !own.compares()
                 ? loss(WrittenTokens.alone())
-                : loss(new TeacherModel(teacher.get(), prompts));
+                : loss(new TeacherModel(teacher.get(), forTeacher()));
+    }
+
+    /** Converts the student's rows, unless the teacher reads the same tokens. */
+    private Optional<UnaryOperator<Example>> forTeacher() {
+        Optional<TeacherImages> images = TeacherImages.of(data.tokenizer(), settings.model().model(), folder());
+        return Stream.<UnaryOperator<Example>>concat(prompts.stream(), images.stream())
+                .reduce((first, second) -> row -> second.apply(first.apply(row)));
     }
 
     private Path folder() { return named.teacherModel().orElse(settings.model().model()); }
@@ -290,7 +298,7 @@ public final class DistillationRecipe extends OfflineRecipe<Decoder> {
     }
 
     private AlignedTeacher aligned(Decoder student, ReferenceModel opened) {
-        Tokenizer others = Tokenizer.load(AdapterFolder.text(folder()));
+        Tokenizer others = ModelText.open(folder(), "none").tokenizer();
         int teachers = opened.decoder().vocabulary();
         AlignedTeacher.CommonTokens common = AlignedTeacher.CommonTokens.of(data.tokenizer().vocabulary(),
                 student.vocabulary(), others.vocabulary(), teachers);

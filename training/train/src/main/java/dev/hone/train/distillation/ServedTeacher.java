@@ -6,6 +6,7 @@ import dev.hone.tensor.collective.Collective;
 import dev.hone.text.DataException;
 import dev.hone.text.encode.Column;
 import dev.hone.text.encode.Example;
+import dev.hone.text.image.ImageTokens;
 import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.train.data.Microbatches;
 import dev.hone.train.data.UnavailableException;
@@ -54,6 +55,9 @@ record ServedTeacher(TeacherServer settings, int best, Tokenizer tokenizer, Http
 
     private float[] value(Example row, Consumer<String> log) throws InterruptedException {
         int[] ids = row.packed().ids();
+        if (ImageTokens.any(ids)) {
+            throw new DataException("a row has an image, but teacher_url gets only token ids: use teacher_model");
+        }
         HttpService.Reply reply = service.post(request(ids),
                 failure -> log.accept("waiting for the teacher: " + failure));
         if (reply.body().isEmpty()) {

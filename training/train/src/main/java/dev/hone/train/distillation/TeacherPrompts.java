@@ -21,7 +21,7 @@ import dev.hone.train.settings.TeacherSettings;
  *
  * @param longer maps the student's prompt tokens to the teacher's
  */
-public record TeacherPrompts(Map<IntBuffer, int[]> longer) {
+public record TeacherPrompts(Map<IntBuffer, int[]> longer) implements UnaryOperator<Example> {
     /** @throws DataException if a row lacks the {@code privileged_context} column */
     static TeacherPrompts read(JobSettings settings, TeacherSettings named) {
         PromptText text = PromptText.load(settings.model().text(), settings.data());
@@ -56,7 +56,7 @@ public record TeacherPrompts(Map<IntBuffer, int[]> longer) {
     }
 
     /** The row with the teacher's prompt and the same completion. */
-    Example of(Example row) {
+    @Override public Example apply(Example row) {
         int[] prompt = AnswerWriter.prompt(row);
         int[] other = Optional.ofNullable(longer.get(IntBuffer.wrap(prompt))).orElseThrow(() -> new DataException(
                 "a row's prompt was truncated, so the teacher's prompt for it cannot be built: raise max_length"));

@@ -176,6 +176,7 @@ public record MemoryPlan(int microbatchTokens, int stepTokens, int checkpointedL
                             .mapToLong(value -> StepMemory.start(value.count(), value.dtype().bytes())).sum();
             double kept = part.kept(several);
             return (part.returns() || !policy.backbone().device().isCpu() ? 0 : batch.gaps(start)) + layer()
+                    + policy.backbone().vision().bytes(tokens, cut.longestSequence())
                     + Math.max((several ? (long) (kept * gradients(true)) : 0) + batch.ahead(head(own, several)),
                             (long) (kept * gradients(several || cut.ranks().size() > 1)) + part.moving()
                                     + batch.behind());

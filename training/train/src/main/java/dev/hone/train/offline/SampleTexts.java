@@ -13,7 +13,9 @@ import dev.hone.text.Message;
 import dev.hone.text.Role;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
+import dev.hone.text.image.ImageTokens;
 import dev.hone.text.template.ChatTemplate;
+import dev.hone.text.template.ConversationRenderer;
 import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.train.data.PromptRow;
 import dev.hone.train.loop.Training;
@@ -77,8 +79,8 @@ public final class SampleTexts {
         if (before.isEmpty()) { return; }
         String last = before.getLast().content();
         if (template.isPresent()) {
-            ChatTemplate.Options options = new ChatTemplate.Options(true, false, prompt.tools(), prompt.variables());
-            add(last, tokenizer.encode(template.get().render(before, options).text()));
+            ConversationRenderer renderer = prompt.renderer(ConversationRenderer.ofTexts(template.get()));
+            add(last, tokenizer.encode(renderer.render(before, true).text()));
         } else {
             text(last);
         }
@@ -87,7 +89,7 @@ public final class SampleTexts {
     private void text(String text) { add(text, tokenizer.encodeWithSpecialTokens(text)); }
 
     private void add(String text, int[] ids) {
-        if (ids.length > 0 && ids.length <= LONGEST_PROMPT) {
+        if (ids.length > 0 && Arrays.stream(ids).filter(id -> !ImageTokens.isImage(id)).count() <= LONGEST_PROMPT) {
             texts.add(text);
             prompts.add(ids);
         }

@@ -3,6 +3,7 @@ package dev.hone.train.optim;
 import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.model.backbone.Model;
+import dev.hone.model.backbone.Vision;
 import dev.hone.tensor.autograd.Parameter;
 
 /**
@@ -59,6 +60,7 @@ public final class ParameterPlan {
     /** Number of layers at the bottom that the backward pass never reaches. */
     public int frozenLayers() {
         if (settings.lisaActivatedLayers() > 0 || below.stream().anyMatch(Parameter::trainable)) { return 0; }
+        if (Stream.of(Vision.Part.values()).anyMatch(model.backbone().vision()::includes)) { return 0; }
         boolean elsewhere = model.adapter().stream().flatMap(adapter -> adapter.parameters().stream())
                 .anyMatch(parameter -> !layerOf.containsKey(parameter) && !heads.contains(parameter));
         if (elsewhere) {

@@ -5,12 +5,14 @@ import dev.hone.config.Checks;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.config.io.RowList;
+import dev.hone.rollout.ModelText;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
 import dev.hone.text.data.Columns;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.DialogueFormat;
+import dev.hone.text.data.ImageOptions;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.ReplyProperties;
@@ -74,7 +76,15 @@ public record DataSettings(
                 + " request them when generating. length is computed from the reply.")
         List<String> properties,
         @Setting(value = "0.5", min = 0, below = 1, doc = "Probability of leaving out a property.")
-        double propertyDropout) {
+        double propertyDropout,
+        @Setting(doc = "Folder in which the relative paths of images begin; empty = the folder of the data file.")
+        Optional<Path> imageFolder,
+        @Setting(value = "any", doc = "Images that rows may have, for a model that sees: any = files, web addresses and"
+                + " embedded data; embedded = only data in the rows; none = columns with images are not used.")
+        ImageOptions.Sources imageSources,
+        @Setting(doc = "Other values for the model's image processor, such as do_image_splitting=false or"
+                + " max_pixels=200704. They are saved with the model.")
+        Map<String, String> imageProcessor) {
     public DataSettings {
         new Checks()
                 .require(evalData.isEmpty() || evalSplit == 0, "eval_split", evalSplit + " together with eval_data",
@@ -115,6 +125,14 @@ public record DataSettings(
         return options.dialogueFormat() == DialogueFormat.AUTO && template.isEmpty()
                 ? options.withDialogueFormat(DialogueFormat.NONE)
                 : options;
+    }
+
+    /** Opens the tokenizer, the chat template and the image processor of a model, with the changes in these settings. */
+    public ModelText text(Path model) { return ModelText.open(model, chatTemplate, chatTemplateKwargs, imageProcessor); }
+
+    /** Adapts options for reading to a model's chat template and to its ability to see. */
+    public ReadOptions forModel(ReadOptions options, ModelText text) {
+        return marked(options, text.template()).withImages(text.images(imageSources, imageFolder));
     }
 
     /** Additional columns to read: properties and priorities. */
@@ -180,7 +198,7 @@ public record DataSettings(
                 completionField, promptTokens, dialogueFormat, skipBadRows, chatTemplate, chatTemplateKwargs,
                 systemPrompt, maxLength, truncationMode,
                 completionOnlyLoss, assistantOnlyLoss, packing, packingStrategy, shuffleDataset, properties,
-                propertyDropout);
+                propertyDropout, imageFolder, imageSources, imageProcessor);
     }
 
     /**
@@ -192,6 +210,7 @@ public record DataSettings(
                 chatTemplateKwargs,
                 systemPrompt, maxLength,
                 Truncation.KEEP_START, Optional.empty(), Optional.empty(), false, packingStrategy, shuffleDataset,
-                List.of(), 0);
+                List.of(), 0,
+                imageFolder, imageSources, imageProcessor);
     }
 }

@@ -2,18 +2,27 @@ package dev.hone.text.data.file;
 
 import module java.base;
 import dev.hone.text.DataException;
+import java.sql.Blob;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import org.duckdb.DuckDBStruct;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.BinaryNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * Reads Parquet through DuckDB without network access. Each row is converted to JSON text, which is the fastest way for
- * nested columns.
+ * nested columns. Columns with the bytes of images are read separately, because their text would be 3.6 times longer.
  */
 final class ParquetRows extends RowReader {
     private final ResultSet rows;
+    private final List<String> images = new ArrayList<>();
     private long number;
 
     ParquetRows(Path file) { this(file, connection()); }
@@ -21,14 +30,48 @@ final class ParquetRows extends RowReader {
     private ParquetRows(Path file, Connection connection) {
         super(file, connection);
         try {
-            PreparedStatement statement = connection
-                    .prepareStatement("SELECT CAST(to_json(t) AS VARCHAR) FROM read_parquet(?) t");
-            statement.closeOnCompletion();
-            statement.setString(1, literal(file.toAbsolutePath().toString()));
-            this.rows = statement.executeQuery();
+            String name = literal(file.toAbsolutePath().toString());
+            try (ResultSet columns = query(connection, "DESCRIBE SELECT * FROM read_parquet(?)", name)) {
+                while (columns.next()) {
+                    if (columns.getString(1).matches("images?") && columns.getString(2).contains("BLOB")) {
+                        images.add(columns.getString(1));
+                    }
+                }
+            }
+            String others = images.stream().map(column -> ", " + column + " := NULL").collect(Collectors.joining());
+            this.rows = query(connection, "SELECT CAST(to_json(" + (images.isEmpty() ? "t" : "struct_update(t" + others
+                    + ")") + ") AS VARCHAR)" + others.replace(" := NULL", "") + " FROM read_parquet(?) t", name);
         } catch (SQLException e) {
             close();
             throw damaged(e);
+        }
+    }
+
+    private static ResultSet query(Connection connection, String sql, String file) throws SQLException {
+        PreparedStatement statement = connection.prepareStatement(sql);
+        statement.closeOnCompletion();
+        statement.setString(1, file);
+        return statement.executeQuery();
+    }
+
+    /** A value of a column with images: bytes, a path, a struct of both, or a list of these. */
+    private static JsonNode json(@Nullable Object value) throws SQLException {
+        switch (value) {
+            case Blob blob -> { return BinaryNode.valueOf(blob.getBytes(1, Math.toIntExact(blob.length()))); }
+            case DuckDBStruct struct -> {
+                ObjectNode object = JsonText.MAPPER.createObjectNode();
+                for (Map.Entry<String, Object> field : struct.getMap().entrySet()) {
+                    object.set(field.getKey(), json(field.getValue()));
+                }
+                return object;
+            }
+            case java.sql.Array array -> {
+                ArrayNode list = JsonText.MAPPER.createArrayNode();
+                for (Object element : (Object[]) array.getArray()) { list.add(json(element)); }
+                return list;
+            }
+            case null -> { return JsonText.MAPPER.nullNode(); }
+            default -> { return StringNode.valueOf(value.toString()); }
         }
     }
 
@@ -50,7 +93,9 @@ final class ParquetRows extends RowReader {
         try {
             if (!rows.next()) { return Optional.empty(); }
             number++;
-            return Optional.of(Row.of(JsonText.MAPPER.readTree(rows.getString(1)), Origin.row(file, number)));
+            Row row = Row.of(JsonText.MAPPER.readTree(rows.getString(1)), Origin.row(file, number));
+            for (int i = 0; i < images.size(); i++) { row.fields().set(images.get(i), json(rows.getObject(i + 2))); }
+            return Optional.of(row);
         } catch (SQLException e) {
             throw damaged(e);
         }

@@ -1,0 +1,68 @@
+package dev.hone.model.vision;
+
+import module java.base;
+import dev.hone.model.layer.ParameterSource;
+import dev.hone.model.layer.RowOps;
+import dev.hone.model.vision.VisionSpec.Projector;
+import dev.hone.model.vision.VisionSpec.Step;
+import dev.hone.tensor.Tensor;
+import dev.hone.tensor.autograd.Ops;
+import dev.hone.tensor.autograd.Parameter;
+import dev.hone.tensor.autograd.Tape;
+
+/** Maps the outputs of a {@link Tower} to rows of the text model's width. */
+public final class Projectors {
+    private final Modules modules;
+    /** The number of patches in a token. */
+    private final int members;
+    private final long[] inputs;
+    private final List<List<Tape.Piece>> projectors = new ArrayList<>();
+
+    public Projectors(VisionSpec spec, ParameterSource source) {
+        this.modules = new Modules(source);
+        this.members = spec.patches().block() * spec.patches().block();
+        this.inputs = spec.projectors().stream()
+                .mapToLong(projector -> (long) projector.outputs() * spec.layers().size().width()).toArray();
+        for (Projector projector : spec.projectors()) {
+            List<Tape.Piece> pieces = new ArrayList<>();
+            long width = inputs[projectors.size()];
+            for (Step step : projector.steps()) {
+                pieces.add(piece(step, width));
+                width = switch (step) {
+                    case Step.Concatenate() -> width * members;
+                    case Step.Project project -> project.outputs();
+                    case Step.Multiply multiply -> multiply.outputs();
+                    default -> width;
+                };
+            }
+            projectors.add(pieces);
+        }
+    }
+
+    /** @param width of the step's input */
+    private Tape.Piece piece(Step step, long width) {
+        return switch (step) {
+            case Step.Normalise each -> modules.norm(each.name(), width, each.norm())::apply;
+            case Step.Concatenate() -> (tape, x) -> RowOps.rows(tape, x, width * members);
+            case Step.Average() -> (tape, x) -> Ops.recomputed(tape, List.of(x), List.of(),
+                    given -> given.getFirst().reshape(-1, members, width).mean(1, false));
+            case Step.Project each -> modules.linear(List.of(each.name()), each.outputs(), width, each.bias())::apply;
+            case Step.Multiply each -> {
+                Parameter matrix = modules.parameter(each.name(), width, each.outputs());
+                yield (tape, x) -> Ops.linearInOut(tape, x, matrix, Optional.empty());
+            }
+            case Step.Activate each -> each.function()::apply;
+        };
+    }
+
+    public Modules modules() { return modules; }
+
+    /** [P, outputs · W] → [tokens, projectors · D]. */
+    public Tensor project(Tape tape, Tensor encoded) {
+        List<Tensor> rows = new ArrayList<>(RowOps.split(tape, encoded, inputs));
+        for (int i = 0; i < rows.size(); i++) {
+            for (Tape.Piece piece : projectors.get(i)) { rows.set(i, piece.run(tape, rows.get(i))); }
+        }
+        return RowOps.join(tape, rows);
+    }
+}

@@ -1,0 +1,266 @@
+package dev.hone.text.data;
+
+import module java.base;
+import dev.hone.text.DataException;
+import dev.hone.text.Image;
+import dev.hone.text.Message;
+import dev.hone.text.Role;
+import dev.hone.text.data.file.BadRowException;
+import dev.hone.text.data.file.JsonText;
+import dev.hone.text.data.file.Row;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
+
+/**
+ * Moves the images of a row into its texts, as tags. The readers of all shapes then need to know only text. Images
+ * come from content parts, or from a column that markers and parts without a source use in order.
+ */
+public final class RowImages {
+    /** The names of the column with a row's images. */
+    static final List<String> COLUMNS = List.of("images", "image");
+    private static final String MARKER = "<image>";
+    private static final Set<String> PARTS = Set.of("image", "image_url", "input_image");
+    private static final List<String> SOURCES = List.of("bytes", "base64", "image", "image_url", "url", "path");
+    /** LLaVA's files separate a marker from the text by a line break, which belongs to the chat template. */
+    private static final Pattern AT_EDGE = Pattern.compile("\\A(<image>)\\n|\\n(<image>)\\z");
+    private static final Pattern WEB = Pattern.compile("(?is)(https?|file)://.*");
+
+    private final ImageOptions options;
+    private final Row row;
+    /** Images without a marker. They precede the first text of the user. */
+    private String leading = "";
+
+    private RowImages(Row row, ImageOptions options) {
+        this.options = options;
+        this.row = row;
+    }
+
+    /**
+     * The samples of a row.
+     *
+     * @param expected whether other rows of the file have images, so that {@code <image>} is a marker for all models
+     * @param reader creates the samples from the row with tags
+     * @throws BadRowException if an image is missing or damaged, or if markers and images differ in number
+     */
+    static List<Sample> read(Row row, Schema schema, ImageOptions options, boolean expected,
+            Function<Row, List<Sample>> reader) {
+        if (options.sources() == ImageOptions.Sources.NONE) { return reader.apply(row); }
+        ObjectNode copy = JsonText.MAPPER.createObjectNode().setAll(row.fields());
+        RowImages images = new RowImages(new Row(copy, row.origin()), options);
+        images.place(schema, expected);
+        return reader.apply(images.row).stream().map(images::withLeading).toList();
+    }
+
+    /** Whether a content part is an image. */
+    static boolean isPart(JsonNode part) { return PARTS.contains(part.path("type").asString("")); }
+
+    private void place(Schema schema, boolean expected) {
+        List<String> texts = Stream.of(schema.column("system").stream(), schema.column("history").stream(),
+                schema.prompt().stream(), schema.texts().stream()).flatMap(names -> names).distinct()
+                .filter(name -> row.fields().has(name) && !schema.column("tools").equals(Optional.of(name))).toList();
+        Optional<String> column = COLUMNS.stream().filter(name -> !texts.contains(name) && !cells(name).isEmpty())
+                .findFirst();
+        List<String> parts = new ArrayList<>(); // the columns with parts that have no source
+        for (String name : texts) { row.fields().set(name, joined(row.fields().path(name), name, parts)); }
+        boolean marked = expected || column.isPresent() || !parts.isEmpty() || options.marker().equals(MARKER);
+        Pattern marker = Pattern.compile(Stream.of(marked ? MARKER : "", options.marker())
+                .filter(each -> !each.isEmpty()).map(Pattern::quote).reduce((one, other) -> one + "|" + other)
+                .orElse("(?!)"));
+        int[] counts = texts.stream().mapToInt(name -> count(row.fields().path(name), marker)).toArray();
+        int markers = IntStream.of(counts).sum();
+        if (options.marker().isEmpty() && parts.isEmpty()
+                && column.filter(name -> cells(name).stream().allMatch(this::isClearlyImage)).isEmpty()) {
+            return;
+        }
+        List<String> tags = column.stream().flatMap(name -> cells(name).stream().map(cell -> open(cell, name).tag()))
+                .toList();
+        COLUMNS.stream().filter(name -> !texts.contains(name)).forEach(row.fields()::remove);
+        if (markers == 0) {
+            leading = String.join("", tags);
+            return;
+        }
+        // both answers of a pair can repeat the prompt
+        boolean repeated = IntStream.of(counts).allMatch(count -> count == 0 || count == tags.size());
+        if (markers != tags.size() && !repeated) {
+            throw row.bad(column.orElse(COLUMNS.getFirst()), "found " + tags.size()
+                    + (tags.size() == 1 ? " image" : " images") + " for " + markers
+                    + (markers == 1 ? " marker" : " markers") + " (" + MARKER + " or a part of type image), expected"
+                    + " one image for each marker");
+        }
+        int[] next = {0};
+        for (String name : texts) {
+            row.fields().set(name, eachText(row.fields().path(name), text -> marker
+                    .matcher(parts.contains(name) ? text : AT_EDGE.matcher(text).replaceAll("$1$2"))
+                    .replaceAll(found -> tags.get(next[0]++ % tags.size()))));
+        }
+    }
+
+    private static int count(JsonNode value, Pattern marker) {
+        return value.isString()
+                ? (int) marker.matcher(value.stringValue()).results().count()
+                : value.valueStream().mapToInt(inner -> count(inner, marker)).sum();
+    }
+
+    /** A copy of a value with other texts. */
+    private static JsonNode eachText(JsonNode value, UnaryOperator<String> change) {
+        return value.isString()
+                ? StringNode.valueOf(change.apply(value.stringValue()))
+                : eachChild(value, (key, inner) -> eachText(inner, change));
+    }
+
+    private static JsonNode eachChild(JsonNode value, BiFunction<String, JsonNode, JsonNode> change) {
+        if (value.isArray()) {
+            ArrayNode list = JsonText.MAPPER.createArrayNode();
+            value.forEach(inner -> list.add(change.apply("", inner)));
+            return list;
+        }
+        if (!value.isObject()) { return value; }
+        ObjectNode object = JsonText.MAPPER.createObjectNode();
+        value.forEachEntry((key, inner) -> object.set(key, change.apply(key, inner)));
+        return object;
+    }
+
+    /** Joins each content that has image parts to a text, with a tag or a marker for each image. */
+    private JsonNode joined(JsonNode value, String field, List<String> withoutSource) {
+        if (value.isString() && value.stringValue().contains("image") && TurnReader.isDialogue(value)) {
+            return joined(row.json(value.stringValue(), field, "turns as JSON"), field, withoutSource);
+        }
+        return eachChild(value, (key, inner) -> {
+            if (!key.equals("content") || !inner.isArray() || inner.valueStream().noneMatch(RowImages::isPart)) {
+                return inner.isContainer() ? joined(inner, field, withoutSource) : inner;
+            }
+            StringBuilder text = new StringBuilder();
+            boolean afterText = false;
+            for (JsonNode part : inner) {
+                if (!isPart(part)) {
+                    if (!part.path("text").isString()) { throw row.unexpected(field, part, "text and images"); }
+                    text.append(afterText ? "\n" : "").append(part.path("text").stringValue());
+                } else if (isEmpty(part)) {
+                    withoutSource.add(field);
+                    text.append(MARKER);
+                } else {
+                    text.append(open(part, field).tag());
+                }
+                afterText = !isPart(part);
+            }
+            return StringNode.valueOf(text.toString());
+        });
+    }
+
+    /** The images in a column: one, a list, or a list as text in a cell. */
+    private List<JsonNode> cells(String column) {
+        JsonNode value = JsonText.unpacked(row.fields().path(column));
+        return (value.isArray() ? value.valueStream() : Stream.of(value)).filter(cell -> !isEmpty(cell)).toList();
+    }
+
+    /** Arrow gives all parts the same keys, with null for the unused ones. */
+    private static boolean isEmpty(JsonNode cell) {
+        return cell.isObject()
+                ? SOURCES.stream().map(cell::path).allMatch(RowImages::isEmpty)
+                : cell.isMissingNode() || cell.isNull() || cell.isString() && cell.stringValue().isBlank();
+    }
+
+    private boolean isClearlyImage(JsonNode cell) {
+        if (cell.isObject()) { return SOURCES.stream().map(cell::path).anyMatch(this::isClearlyImage); }
+        String text = cell.isString() ? cell.stringValue() : "";
+        return cell.isBinary() || Image.isDataUrl(text) || !WEB.matcher(text).matches()
+                && text.matches("(?i)[^\\x00]+\\.(png|jpe?g|webp|gif|bmp|tiff?)") && Files.exists(file(text));
+    }
+
+    private Image open(JsonNode cell, String field) {
+        try {
+            return open(cell, false);
+        } catch (DataException | IllegalArgumentException problem) {
+            throw row.bad(field, String.valueOf(problem.getMessage()));
+        }
+    }
+
+    /** @param encoded whether a text is the content of the image, not its address */
+    private Image open(JsonNode cell, boolean encoded) {
+        if (cell.isBinary()) { return Image.of(cell.binaryValue()); }
+        if (cell.isObject()) {
+            String key = SOURCES.stream().filter(name -> !isEmpty(cell.path(name))).findFirst().orElseThrow();
+            return open(cell.path(key), key.equals("bytes") || key.equals("base64"));
+        }
+        if (!cell.isString()) {
+            throw new DataException("found " + Row.describe(cell) + ", expected a path, a URL or the bytes of an image");
+        }
+        String text = cell.stringValue();
+        if (Image.isDataUrl(text)) { return Image.ofUrl(text); }
+        if (encoded) { return Image.of(text.contains("\\x") ? unescaped(text) : Base64.getMimeDecoder().decode(text)); }
+        if (options.sources() == ImageOptions.Sources.EMBEDDED) {
+            throw new DataException("found " + Row.describe(cell) + ", expected a data URL (data:image/png;base64,…):"
+                    + " this run opens no paths and no web addresses (image_sources: embedded)");
+        }
+        if (WEB.matcher(text).matches()) { return Image.ofUrl(text); }
+        Path file = file(text);
+        if (!Files.exists(file)) {
+            throw new DataException("the image " + file + " does not exist: correct the path, or name the folder of"
+                    + " the images with image_folder");
+        }
+        return Image.of(file);
+    }
+
+    private Path file(String name) {
+        if (options.folder().isPresent()) { return options.folder().get().resolve(name); }
+        Path beside = row.origin().file().resolveSibling(name);
+        return !Files.exists(beside) && Files.exists(Path.of(name)) ? Path.of(name) : beside;
+    }
+
+    /** The bytes inside the messages of a Parquet file arrive as text, with {@code \x89} for the byte 137. */
+    private static byte[] unescaped(String text) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        int at = 0;
+        while (at < text.length()) {
+            boolean escape = text.startsWith("\\x", at) && at + 4 <= text.length();
+            bytes.write(escape ? HexFormat.fromHexDigits(text, at + 2, at + 4) : text.charAt(at));
+            at += escape ? 4 : 1;
+        }
+        return bytes.toByteArray();
+    }
+
+    private Sample withLeading(Sample sample) {
+        if (leading.isEmpty()) { return sample; }
+        List<Message> turns = new ArrayList<>(sample.prompt().messages());
+        OptionalInt user = IntStream.range(0, turns.size()).filter(i -> turns.get(i).role() == Role.USER).findFirst();
+        if (user.isPresent() && sample.prompt() instanceof Passage.Dialogue prompt) {
+            Message first = turns.get(user.getAsInt());
+            Map<String, Object> extras = new HashMap<>(first.extras());
+            extras.computeIfPresent("instruction", (key, text) -> leading + text);
+            turns.set(user.getAsInt(), new Message(Role.USER, leading + first.content(), extras));
+            return sample.withPrompt(prompt.with(turns));
+        }
+        if (sample.prompt() instanceof Passage.Dialogue prompt) {
+            turns.add(Message.user(leading));
+            return sample.withPrompt(prompt.with(turns));
+        }
+        return sample.prompt().isBlank()
+                ? sample.withAnswers(
+                        sample.answers().stream().<Passage>map(text -> new Passage.Plain(leading + text.text())).toList())
+                : sample.withPrompt(new Passage.Plain(leading + sample.prompt().text()));
+    }
+
+    /**
+     * A row for a file, which other programs and later runs can read: tags become {@code <image>}, and the column
+     * {@code images} has the path or the data URL of each. A row without images is returned as it is.
+     */
+    public static ObjectNode written(ObjectNode row) {
+        ObjectNode copy = JsonText.MAPPER.createObjectNode();
+        Set<List<Image>> columns = new LinkedHashSet<>(); // columns that repeat the prompt count once
+        row.forEachEntry((name, value) -> {
+            List<Image> images = new ArrayList<>();
+            copy.set(name, eachText(value, text -> Image.replace(text, image -> {
+                images.add(image);
+                return MARKER;
+            })));
+            if (!images.isEmpty()) { columns.add(images); }
+        });
+        if (columns.isEmpty()) { return row; }
+        ArrayNode sources = copy.putArray(COLUMNS.getFirst());
+        columns.stream().flatMap(List::stream)
+                .forEach(image -> sources.add(image.file().map(Path::toString).orElseGet(image::dataUrl)));
+        return copy;
+    }
+}
