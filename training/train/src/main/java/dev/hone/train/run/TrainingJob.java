@@ -6,6 +6,7 @@ import dev.hone.model.HubConfig;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.hub.GpuWeights;
+import dev.hone.model.vision.ProcessorConfig;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Engine;
@@ -13,6 +14,7 @@ import dev.hone.tensor.Machine;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.text.data.file.DataFolder;
+import dev.hone.text.image.ImageTokenizer;
 import dev.hone.train.checkpoint.CheckpointException;
 import dev.hone.train.checkpoint.CheckpointState;
 import dev.hone.train.checkpoint.CheckpointStore;
@@ -197,6 +199,8 @@ public final class TrainingJob<M extends Model> {
                     () -> recipe.open(settings.model().computed(), settings.model().place()))) {
                 RunStart.requireContext(policy.backbone(), settings.training(), context.ranks());
                 RunStart.requireSplit(policy.backbone(), settings);
+                // the memory plan must count the tower
+                if (ImageTokenizer.hasEncodedImages(recipe.reading().tokenizer())) { policy.backbone().vision().load(); }
                 return train(recipe, policy, models, store, resumption);
             }
         }
@@ -241,7 +245,7 @@ public final class TrainingJob<M extends Model> {
             List<String> before = ranks.isFirst() ? prepared.samples().completions().get() : List.of();
 
             Checkpointing checkpointing = resources.add(new Checkpointing(policy, optimizer, store,
-                    RunStart.companions(settings.model(), policy, run.identity().at(date)),
+                    companions(policy, run),
                     Map.of("pass", prepared, "source", prepared.batches()),
                     done -> draws.ifPresent(each -> each.after(done, optimizer))));
             Optional<CheckpointState> resumed = restore(recipe, policy, models, resumption, checkpointing, optimizer);
@@ -260,6 +264,12 @@ public final class TrainingJob<M extends Model> {
                     ? finish(recipe, policy, optimizer, steps, prepared, before, manifest)
                     : followed(steps);
         }
+    }
+
+    private Map<String, byte[]> companions(M policy, JobRun run) {
+        Map<String, byte[]> files = RunStart.companions(settings.model(), policy, run.identity().at(date));
+        files.putAll(ProcessorConfig.changedFiles(settings.model().text(), settings.data().imageProcessor()));
+        return files;
     }
 
     /** Changes the folder for the first time: the data and all models have been read, and the run fits the memory. */
