@@ -8,6 +8,7 @@ import dev.hone.rollout.sampling.TokenText;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Machine;
 import dev.hone.tensor.collective.Collective;
+import dev.hone.text.image.ImageTokens;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -314,6 +315,7 @@ public final class RolloutEngine {
     void requireKnown(int prompt, int[] ids) {
         for (int position = 0; position < ids.length; position++) {
             int id = ids[position];
+            if (ImageTokens.isImage(id) && model.vision().exists()) { continue; }
             if (id < 0 || id >= model.vocabulary()) {
                 throw new ModelException("token id " + id + " at position " + position + " of prompt " + prompt
                         + ": expected 0 to " + (model.vocabulary() - 1)
