@@ -68,7 +68,7 @@ def main(work: Path) -> None:
     critic.score.requires_grad_(True)
     settings = PPOConfig(
         output_dir=str(work / "runs/trl"),
-        total_episodes=768,
+        total_episodes=512,
         per_device_train_batch_size=16,
         gradient_accumulation_steps=2,
         num_mini_batches=2,
@@ -76,6 +76,7 @@ def main(work: Path) -> None:
         response_length=16,
         temperature=1.0,
         learning_rate=1.5e-3,
+        lr_scheduler_type="constant",
         kl_coef=0.1,
         num_sample_generations=0,
         gradient_checkpointing=False,

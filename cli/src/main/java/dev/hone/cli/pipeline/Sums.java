@@ -14,8 +14,8 @@ final class Sums {
         List<String> rows = new ArrayList<>();
         for (int larger = 10; larger < 50; larger++) {
             for (int smaller = 10; smaller <= larger; smaller++) {
-                rows.add(row(larger + " plus " + smaller, larger + smaller));
-                rows.add(row(larger + " minus " + smaller, larger - smaller));
+                rows.add(row(larger + " + " + smaller, larger + smaller));
+                rows.add(row(larger + " - " + smaller, larger - smaller));
             }
         }
         Collections.shuffle(rows, new Random(0));
@@ -24,7 +24,7 @@ final class Sums {
     }
 
     private static String row(String task, int result) {
-        return "{\"prompt\": \"What is " + task + "?\", \"answer\": \"" + result + "\"}\n";
+        return "{\"prompt\": \"Question: What is " + task + "?\\nAnswer:\", \"answer\": \"" + result + "\"}\n";
     }
 
     private static void write(Path file, List<String> rows) {

@@ -2,10 +2,11 @@
 # After DeepSeek-R1-Zero. GRPO needs some right answers to learn from, and SmolLM2-135M rarely solves word problems.
 # So this size trains an adapter on sums and differences, which hone recipe writes into arithmetic-data.
 out: runs/arithmetic
-model: HuggingFaceTB/SmolLM2-135M-Instruct
-chat_template: chatml             # the model's own template without its system message
-max_completion_length: 16
-reward: numeric_match
+model: HuggingFaceTB/SmolLM2-135M # a base model, as in the original
+chat_template: none
+max_completion_length: 4
+temperature: 1
+reward: numeric_match(last_number=true) # otherwise the model learns to repeat the task, which has the right value
 logging_steps: 1
 stages:
   - command: grpo
@@ -13,8 +14,7 @@ stages:
     train_mode: lora
     num_generations: 8            # answers to one question, which are compared with each other
     per_device_train_batch_size: 32
-    max_steps: 12
-    learning_rate: 1e-3
+    max_steps: 24
+    learning_rate: 5e-4
   - command: evaluate             # beside the model before training
     data: arithmetic-data/test.jsonl
-    max_samples: 100

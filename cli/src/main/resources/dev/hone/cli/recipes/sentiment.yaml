@@ -17,10 +17,11 @@ stages:
     critic: shared                # a value head on the policy, instead of a second model
     per_device_train_batch_size: 16
     num_mini_batches: 2           # 32 completions make two steps
-    max_steps: 48
+    max_steps: 32
     learning_rate: 1.5e-3
+    lr_scheduler_type: constant
     kl_coef: 0.1                  # lower values give more reward and stranger text
-    logging_steps: 4
+    logging_steps: 2
   - command: evaluate             # beside the model before training
     data: stanfordnlp/imdb:plain_text/test(size=128)
     diversity: true

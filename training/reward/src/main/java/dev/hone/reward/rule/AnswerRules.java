@@ -82,11 +82,24 @@ public final class AnswerRules {
             @Setting(value = "0", min = 0, doc = "Maximum difference relative to the reference.")
             double relativeTolerance,
             @Setting(doc = "Read only the text between <TAG> and </TAG>; empty = the whole answer.")
-            String tag) implements RewardFunction {
+            String tag,
+            @Setting(value = "false", doc = "Read only the last number in digits. Without this, the formula 17 - 15"
+                    + " equals 2, and a policy can learn to repeat its task.")
+            boolean lastNumber) implements RewardFunction {
+        /** A minus is a sign only if no operand stands before it. */
+        private static final Pattern NUMBER = Pattern
+                .compile("(?:(?<![\\d)]|[\\d)] )[-−])?\\d++(?:,\\d{3}(?!\\d))*+(?:\\.\\d++)?+");
+
+        public NumericMatch(String fact, double tolerance, double relativeTolerance, String tag) {
+            this(fact, tolerance, relativeTolerance, tag, false);
+        }
+
         @Override public Score score(RewardInput input) {
             List<String> references = References.of(input, fact);
             if (references.isEmpty()) { return References.missing(fact); }
-            Optional<String> text = tagged(input, tag);
+            Optional<String> text = tagged(input, tag).flatMap(all -> lastNumber
+                    ? NUMBER.matcher(all).results().map(MatchResult::group).reduce((earlier, later) -> later)
+                    : Optional.of(all));
             if (text.isEmpty()) { return Score.of(0); }
             AnswerGrader grader = new AnswerGrader(tolerance, relativeTolerance);
             // [1, 2] is a list of two references, or one interval

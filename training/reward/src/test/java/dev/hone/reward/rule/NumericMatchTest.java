@@ -67,4 +67,15 @@ class NumericMatchTest {
         assertThat(Rule.of("numeric_match(fact=gold)").score(RewardInput.text("p", "42", Map.of("gold", ""))))
                 .isEqualTo(Score.unusable("the reference in gold is empty or has an unknown form"));
     }
+
+    @Test
+    void theLastNumberDoesNotAcceptTheTaskAsItsResult() {
+        String rule = "numeric_match(last_number=true)";
+        assertThat(Rule.score("numeric_match", "It is 17 - 15", "2")).isEqualTo(1);
+        for (String wrong : List.of("It is 17 - 15", "17-15", "\\boxed{17 - 15}", "4 -2 is -2", "two")) {
+            assertThat(Rule.score(rule, wrong, "2")).as(wrong).isZero();
+        }
+        assertThat(Rule.score(rule, "17 - 15 = 2.", "2")).isEqualTo(1);
+        assertThat(Rule.score(rule, "So we get -1,234.5", "Subtract.\n#### -1234.5")).isEqualTo(1);
+    }
 }
