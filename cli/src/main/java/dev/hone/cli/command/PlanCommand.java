@@ -12,6 +12,7 @@ import dev.hone.tensor.Machine;
 import dev.hone.train.memory.Forecast;
 import dev.hone.train.memory.ForecastScaling;
 import dev.hone.train.memory.ForecastSpeed;
+import dev.hone.train.memory.SamplerDivision;
 import dev.hone.train.settings.ForecastSettings;
 import dev.hone.train.settings.ModelRole;
 
@@ -71,8 +72,23 @@ public final class PlanCommand extends Command {
                         forecast.seconds().values().stream().mapToDouble(Double::doubleValue).sum(),
                         String.join(",", ModelRole.text(size.placed())),
                         size.sharding().name().toLowerCase(Locale.ROOT))));
+        SamplerDivision division = new SamplerDivision(settings, speed, policy, room(settings),
+                each -> new Forecast(each, speed, policy, reward, critic));
+        if (division.applies()) { samplers(division, terminal); }
         terminal.result("times from " + speed.text());
         return 0;
+    }
+
+    private static void samplers(SamplerDivision division, Terminal terminal) {
+        List<Map<String, String>> table = division.table();
+        int devices = division.settings().devices();
+        if (table.isEmpty()) {
+            terminal.result("with --samplers, trainer and samplers do not fit " + devices + " devices");
+            return;
+        }
+        terminal.result("with --samplers, divide the " + devices + " devices like this:");
+        terminal.table(table);
+        terminal.result(SamplerDivision.assumptions());
     }
 
     private static void scaling(ForecastScaling scaling, Terminal terminal) {

@@ -24,6 +24,7 @@ import dev.hone.serve.jobs.FineTuningService;
 import dev.hone.serve.jobs.FineTuningSettings;
 import dev.hone.serve.jobs.JudgeSettings;
 import dev.hone.serve.openai.ScoringModel;
+import dev.hone.serve.openai.WeightRoutes;
 import dev.hone.train.report.Interrupts;
 import dev.hone.train.settings.ModelSettings;
 
@@ -49,7 +50,10 @@ public final class ServeCommand extends Command {
             Map<String, String> chatTemplateKwargs,
             @Setting(value = "256", min = 1, doc = "Maximum number of replies in the queue; further requests get"
                     + " status 429.")
-            int maxQueue) {}
+            int maxQueue,
+            @Setting(doc = "Makes the server a sampler for training runs: clients with the key can load adapters and"
+                    + " new weights from folders below this one. Default: clients cannot load weights.")
+            Optional<Path> samplerWeights) {}
 
     public ServeCommand() {
         super("serve", List.of(ModelSettings.class, WeightSettings.class, Settings.class, ServerSettings.class,
@@ -121,6 +125,7 @@ public final class ServeCommand extends Command {
         ModelSettings files = call.get(ModelSettings.class);
         ServerSettings web = call.get(ServerSettings.class);
         Optional<String> key = web.key(System.getenv());
+        settings.samplerWeights().ifPresent(folder -> WeightRoutes.require(folder, key, web.apiKeyEnv()));
         Metrics metrics = new Metrics();
         Function<Path, LocalModel> opener = folder -> LocalModel.open(folder,
                 () -> LoadedModel.open(files(call, folder),
@@ -139,6 +144,7 @@ public final class ServeCommand extends Command {
             }
             List<Route> routes = new ArrayList<>(OpenAiRoutes.of(models, metrics));
             routes.addAll(Pages.routes());
+            settings.samplerWeights().ifPresent(folder -> routes.addAll(WeightRoutes.of(models, folder)));
             jobs.open().ifPresent(service -> {
                 routes.addAll(service.routes());
                 Path runs = call.get(FineTuningSettings.class).jobs().resolve("runs");

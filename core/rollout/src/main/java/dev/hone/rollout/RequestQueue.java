@@ -63,6 +63,9 @@ final class RequestQueue {
         if (!arrivals) { awaitChange(); }
     }
 
+    /** Like {@link #awaitArrival}. A thread that ends the condition and then calls {@link #wake} is not missed. */
+    synchronized void awaitArrivalIf(BooleanSupplier idle) { if (idle.getAsBoolean()) { awaitArrival(); } }
+
     /** Sleeps until a request arrives or the driver leaves, but only for a short time. Keeps the interrupt flag. */
     synchronized void awaitChange() {
         try {

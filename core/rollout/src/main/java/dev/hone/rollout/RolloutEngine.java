@@ -33,6 +33,7 @@ public final class RolloutEngine {
     private final EngineLoad.Meter meter = new EngineLoad.Meter();
     private final AtomicInteger version = new AtomicInteger();
     private final ParkedSequences parked;
+    private Optional<RemoteSampler> remote = Optional.empty();
 
     /** An engine without text: completions contain only ids, and stop strings are refused. */
     public RolloutEngine(Decoder model) { this(model, EngineLimits.of(model.device()), Optional.empty()); }
@@ -73,6 +74,19 @@ public final class RolloutEngine {
                     + " transformer whose key-value heads can be divided among them, without virtual tokens");
         }
         return new RolloutEngine(whole, limits, text, !whole.device().isCpu(), Optional.of(ranks));
+    }
+
+    /**
+     * An engine whose tokens are sampled elsewhere. Requests with a constraint, an adapter or additional log-probs
+     * fail. {@link Rollout#logProbs} equal {@link Rollout#policyLogProbs}. An exception of the sampler is thrown on the
+     * driving thread.
+     *
+     * @param model gives the vocabulary and the context length; its weights are not read
+     */
+    public static RolloutEngine remote(Decoder model, TokenText text, RemoteSampler sampler) {
+        RolloutEngine engine = new RolloutEngine(model, new EngineLimits(1, 1, 0), Optional.of(text), false);
+        engine.remote = Optional.of(sampler);
+        return engine;
     }
 
     /** @param onDevice whether to choose tokens on the device if only the scores are needed */
@@ -237,7 +251,11 @@ public final class RolloutEngine {
     private boolean tryDrive(BooleanSupplier until) {
         if (!queue.enter()) { return false; }
         try {
-            if (joint.isPresent()) {
+            if (remote.isPresent()) {
+                try (RemoteRun run = new RemoteRun(remote.get(), queue)) {
+                    run.run(until);
+                }
+            } else if (joint.isPresent()) {
                 driveJointly(joint.get(), until);
             } else {
                 run(model, limits, until);

@@ -19,6 +19,8 @@ final class CompletionChoice {
     /** For each of these tokens, the number of characters before it in the whole text of the choice. */
     private final List<Integer> offsets = new ArrayList<>();
     private final List<Integer> ids = new ArrayList<>();
+    /** The label of the weights for each new token, if the request wants them. */
+    private final List<String> labels = new ArrayList<>();
     private List<Token> read = List.of();
     private StreamDecoder decoder;
     private int characters;
@@ -32,9 +34,10 @@ final class CompletionChoice {
      * @param promptTop the same for vLLM's {@code prompt_logprobs}
      * @param numbered whether tokens are named {@code token_id:N}
      * @param nothing whether it wants no new tokens. The engine generates at least one, which is then left out.
+     * @param versions whether it wants the labels of the weights that have sampled the tokens
      */
     record Form(LocalModel model, boolean echo, Optional<Integer> top, Optional<Integer> promptTop, boolean ids,
-            boolean numbered, boolean nothing) {
+            boolean numbered, boolean nothing, boolean versions) {
         boolean logProbs() { return top.isPresent(); }
 
         ReportedLogProbs reported() {
@@ -67,6 +70,7 @@ final class CompletionChoice {
                 if (form.nothing) { return false; }
                 generated++;
                 ids.add(written.token().id());
+                if (form.versions) { labels.add(form.model.label(written.token().version())); }
                 add(written.token());
                 text.append(written.text());
                 return !written.text().isEmpty();
@@ -93,6 +97,7 @@ final class CompletionChoice {
         Map<String, Object> choice = Json.object("index", index, "text", text.toString(), "logprobs",
                 form.logProbs() ? logProbs() : NullNode.instance, "finish_reason", Json.orNull(reason));
         if (form.ids) { choice.put("token_ids", List.copyOf(ids)); }
+        if (form.versions && reason.isPresent()) { choice.put("weight_versions", spans()); }
         if (!read.isEmpty()) {
             choice.put("prompt_logprobs", read.stream().map(token -> known(token, byId(token))).toList());
         }
@@ -102,6 +107,19 @@ final class CompletionChoice {
         tokens.clear();
         offsets.clear();
         return choice;
+    }
+
+    /** The ranges of new tokens with the same label, as vLLM returns them. */
+    private List<Map<String, Object>> spans() {
+        List<Map<String, Object>> spans = new ArrayList<>();
+        int start = 0;
+        for (int end = 1; end <= labels.size(); end++) {
+            if (end == labels.size() || !labels.get(end).equals(labels.get(start))) {
+                spans.add(Json.object("version", labels.get(start), "start", start, "end", end));
+                start = end;
+            }
+        }
+        return spans;
     }
 
     private Map<String, Object> logProbs() {

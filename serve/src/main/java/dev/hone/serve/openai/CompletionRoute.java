@@ -1,6 +1,7 @@
 package dev.hone.serve.openai;
 
 import module java.base;
+import dev.hone.rollout.DrawKey;
 import dev.hone.rollout.chat.LocalModel;
 import dev.hone.rollout.chat.Replies;
 import dev.hone.rollout.chat.ReplyOptions;
@@ -17,7 +18,8 @@ final class CompletionRoute {
     private static final int MOST_PROMPTS = 2048;
     private static final int USUAL_TOKENS = 16;
     private static final Set<String> FIELDS = Set.of("prompt", "max_tokens", "n", "best_of", "echo", "logprobs",
-            "add_special_tokens", "return_token_ids", "prompt_logprobs", "return_tokens_as_token_ids");
+            "add_special_tokens", "return_token_ids", "prompt_logprobs", "return_tokens_as_token_ids",
+            "return_weight_versions", "vllm_xargs");
 
     private final ServedModels models;
     private final Answering answering;
@@ -66,14 +68,18 @@ final class CompletionRoute {
                 body.whole("logprobs", 0, ChatBody.MOST_TOP).map(Long::intValue),
                 body.whole("prompt_logprobs", 0, ChatBody.MOST_TOP).map(Long::intValue),
                 body.flag("return_token_ids").orElse(false), body.flag("return_tokens_as_token_ids").orElse(false),
-                body.whole("max_tokens", 0, Integer.MAX_VALUE).equals(Optional.of(0L)));
+                body.whole("max_tokens", 0, Integer.MAX_VALUE).equals(Optional.of(0L)),
+                body.flag("return_weight_versions").orElse(false));
         ReplyOptions options = GenerationFields.options(body, "max_tokens", Optional.of(USUAL_TOKENS), form.reported(),
                 served.adapter());
+        Optional<Draw> draw = body.object("vllm_xargs").flatMap(Draw::of);
         List<Replies> replies = new ArrayList<>();
         List<CompletionChoice> choices = new ArrayList<>();
         try {
             for (int[] prompt : prompts(body, served.model())) {
-                replies.add(Answering.begun(() -> served.model().complete(prompt, options)));
+                replies.add(Answering.begun(() -> draw.isPresent()
+                        ? served.model().complete(prompt, options.withSeed(draw.get().seed), draw.get().key)
+                        : served.model().complete(prompt, options)));
                 for (int sample = 0; sample < samples; sample++) {
                     choices.add(Answering.begun(() -> new CompletionChoice(form, choices.size(), prompt)));
                 }
@@ -83,6 +89,20 @@ final class CompletionRoute {
             throw refused;
         }
         return new Answer("cmpl-" + UUID.randomUUID().toString().replace("-", ""), served.name(), replies, choices);
+    }
+
+    /** The random numbers of a training run, with which the server samples the same tokens as the run would. */
+    private record Draw(long seed, DrawKey key) {
+        static Optional<Draw> of(Fields extra) {
+            extra.requireOnly(Set.of("hone_draw"), Map.of());
+            if (!extra.has("hone_draw")) { return Optional.empty(); }
+            List<JsonNode> all = extra.items("hone_draw");
+            if (all.size() != 4 || !all.getFirst().canConvertToLong() || !all.stream().skip(1).allMatch(JsonNode::isInt)) {
+                throw extra.wrong("hone_draw", "four whole numbers: seed, prompt, sample and tokens drawn so far");
+            }
+            return Optional.of(new Draw(all.getFirst().longValue(),
+                    new DrawKey(all.get(1).intValue(), all.get(2).intValue(), all.get(3).intValue())));
+        }
     }
 
     /** Parses the prompts: one or several texts, or one or several token lists. */

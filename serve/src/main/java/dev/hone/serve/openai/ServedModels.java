@@ -66,6 +66,21 @@ public final class ServedModels implements AutoCloseable {
         reserve(name);
     }
 
+    /** Adds an adapter to the first model, whatever base its configuration names. */
+    synchronized Served addAdapter(String name, Path folder) {
+        LocalModel model = first().model();
+        model.addAdapterWeights(name, folder);
+        Served served = new Served(name, model, Optional.of(name), folder, Instant.now().getEpochSecond());
+        models.put(name, served);
+        own.add(name);
+        return served;
+    }
+
+    synchronized void removeAdapter(String name) {
+        own.remove(name);
+        Objects.requireNonNull(models.remove(name)).model().removeAdapter(name);
+    }
+
     private void reserve(String name) {
         new Checks().require(!own.contains(name), "served_model_name", name, "a name that no other model has").done();
         own.add(name);

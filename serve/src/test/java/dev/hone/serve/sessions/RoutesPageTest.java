@@ -15,6 +15,7 @@ import dev.hone.serve.jobs.FineTuningSettings;
 import dev.hone.serve.jobs.JudgeSettings;
 import dev.hone.serve.openai.OpenAiRoutes;
 import dev.hone.serve.openai.ServedModels;
+import dev.hone.serve.openai.WeightRoutes;
 import dev.hone.testkit.Clone;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,6 +61,9 @@ class RoutesPageTest {
             return INTRODUCTION
                     + section("Models", "[`hone serve`](serve.md) has these routes.",
                             OpenAiRoutes.of(models, new Metrics()))
+                    + section("New weights",
+                            "`hone serve --sampler_weights` has these routes as a [sampler](cluster.md#samplers).",
+                            WeightRoutes.of(models, folder))
                     + section("Files and fine-tuning jobs",
                             "`hone serve` has these routes if it offers [fine-tuning jobs](from-openai.md).",
                             jobs.routes())

@@ -15,6 +15,7 @@ final class EngineThread implements AutoCloseable {
     private final Set<CompletableFuture<Rollout>> running = ConcurrentHashMap.newKeySet();
     private final Set<CompletableFuture<?>> calls = ConcurrentHashMap.newKeySet();
     private final List<Adapter> adapters = new ArrayList<>();
+    private final Map<CompletableFuture<Rollout>, Adapter> adapted = new ConcurrentHashMap<>();
     private final Thread thread;
     private volatile boolean closing;
 
@@ -80,11 +81,25 @@ final class EngineThread implements AutoCloseable {
     /** Closes an adapter together with the model. Call it from a task. */
     void own(Adapter adapter) { adapters.add(adapter); }
 
+    /** Cancels the requests that use an adapter, and frees it. */
+    void close(Adapter adapter) {
+        call(model -> {
+            adapters.remove(adapter);
+            adapted.forEach((future, used) -> { if (used == adapter) { future.cancel(true); } });
+            adapter.close();
+            return true;
+        });
+    }
+
     CompletableFuture<Rollout> submit(Request request, TokenListener listener) {
         requireOpen();
         CompletableFuture<Rollout> future = engine().submit(request, listener);
         running.add(future);
-        future.whenComplete((rollout, failure) -> running.remove(future));
+        request.adapter().ifPresent(adapter -> adapted.put(future, adapter));
+        future.whenComplete((rollout, failure) -> {
+            running.remove(future);
+            adapted.remove(future);
+        });
         if (closing) { future.cancel(true); }
         return future;
     }
@@ -106,6 +121,7 @@ final class EngineThread implements AutoCloseable {
         calls.add(result);
         try {
             requireOpen(); // otherwise the thread sees the call when it ends
+            engine().wake();
             return await(result);
         } finally {
             calls.remove(result);

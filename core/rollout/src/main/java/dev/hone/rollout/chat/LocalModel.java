@@ -4,10 +4,14 @@ import module java.base;
 import dev.hone.model.ModelException;
 import dev.hone.model.adapter.Adapter;
 import dev.hone.model.backbone.Decoder;
+import dev.hone.rollout.DrawKey;
 import dev.hone.rollout.EngineLoad;
 import dev.hone.rollout.GenerationDefaults;
 import dev.hone.rollout.ModelText;
+import dev.hone.rollout.Request;
+import dev.hone.rollout.Rollout;
 import dev.hone.rollout.RolloutEngine;
+import dev.hone.rollout.TokenListener;
 import dev.hone.tensor.HelperThreads;
 import dev.hone.text.Message;
 import dev.hone.text.template.ChatTemplate;
@@ -31,6 +35,8 @@ public final class LocalModel implements AutoCloseable {
     private final ChatProtocol protocol;
     private final Function<Path, ModelText> texts;
     private final Map<String, Added> adapters = new ConcurrentHashMap<>();
+    /** The label of the weights from each version on. */
+    private final NavigableMap<Integer, String> labels = new ConcurrentSkipListMap<>(Map.of(0, "default"));
     private final EngineThread engine;
 
     /** An adapter with the chat template, end tokens and defaults of its training. */
@@ -102,7 +108,16 @@ public final class LocalModel implements AutoCloseable {
         engine.requireOpen();
         Adapter.requireMergeable(Adapter.spec(adapter));
         ModelText text = texts.apply(adapter);
-        ChatProtocol own = new ChatProtocol(text.tokenizer(), text.template(), text.defaults(), positions());
+        addAdapter(name, adapter, new ChatProtocol(text.tokenizer(), text.template(), text.defaults(), positions()));
+    }
+
+    /** Like {@link #addAdapter}, with the model's tokenizer and chat template. It reads no other folder. */
+    public void addAdapterWeights(String name, Path adapter) {
+        Adapter.requireMergeable(Adapter.spec(adapter));
+        addAdapter(name, adapter, protocol);
+    }
+
+    private void addAdapter(String name, Path adapter, ChatProtocol own) {
         adapters.put(name, engine.call(model -> {
             Optional<Adapter> before = Adapter.of(model);
             Adapter opened = Adapter.load(model, adapter);
@@ -112,6 +127,43 @@ public final class LocalModel implements AutoCloseable {
             return new Added(opened, own);
         }));
     }
+
+    /** Cancels the requests that use an adapter, and frees it. */
+    public void removeAdapter(String name) {
+        Adapter weights;
+        synchronized (adapters) {
+            weights = added(name).weights;
+            adapters.remove(name);
+        }
+        engine.close(weights);
+    }
+
+    /**
+     * Replaces the weights by those of another folder. Running requests continue with the new weights. Tokenizer, chat
+     * template and adapters stay.
+     *
+     * @throws ModelException if the folder has other tensors, or if one of the models is quantised. The weights are
+     *         then unchanged.
+     */
+    public void reloadWeights(Path other) {
+        engine.call(model -> {
+            ReloadedWeights.copy(other, model);
+            engine.engine().weightsChanged();
+            return true;
+        });
+    }
+
+    /** Gives the current weights a label, which later tokens have. The first label is {@code default}. */
+    public void labelWeights(String label) {
+        engine.call(model -> {
+            engine.engine().weightsChanged();
+            labels.put(load().version(), label);
+            return true;
+        });
+    }
+
+    /** The label of the weights with this {@linkplain dev.hone.rollout.Token#version version}. */
+    public String label(int version) { return Objects.requireNonNull(labels.floorEntry(version)).getValue(); }
 
     /** Answers a question and waits for the reply. */
     public String answer(String question) { return answer(ChatRequest.of(question)).text(); }
@@ -159,6 +211,19 @@ public final class LocalModel implements AutoCloseable {
         return ask(protocol(options.adapter()).plain(prompt, options), options);
     }
 
+    /**
+     * Like {@link #complete(int[], ReplyOptions)}, with the random numbers that a {@link RolloutEngine} draws for this
+     * key. Further replies use the next samples.
+     */
+    public Replies complete(int[] prompt, ReplyOptions options, DrawKey key) {
+        ChatProtocol own = protocol(options.adapter());
+        return own.ask(own.plain(prompt, options), options, (request, listener) -> submit(
+                new Request(request.ids(), request.generation(),
+                        new DrawKey(key.prompt(), key.sample() + request.key().sample(), key.drawn()))
+                        .reporting(request.reported()),
+                options.adapter(), listener));
+    }
+
     /** The prompt tokens of a conversation. */
     public int[] tokens(ChatRequest request) { return protocol(request.options().adapter()).tokens(request); }
 
@@ -172,9 +237,15 @@ public final class LocalModel implements AutoCloseable {
     }
 
     private Replies ask(ChatProtocol.Prompt prompt, ReplyOptions options) {
-        Optional<Adapter> adapter = options.adapter().map(name -> added(name).weights);
         return protocol(options.adapter()).ask(prompt, options,
-                (request, listener) -> engine.submit(adapter.map(request::with).orElse(request), listener));
+                (request, listener) -> submit(request, options.adapter(), listener));
+    }
+
+    private CompletableFuture<Rollout> submit(Request request, Optional<String> adapter, TokenListener listener) {
+        if (adapter.isEmpty()) { return engine.submit(request, listener); }
+        synchronized (adapters) { // removeAdapter must find every request
+            return engine.submit(request.with(added(adapter.get()).weights), listener);
+        }
     }
 
     /**

@@ -165,7 +165,7 @@ public final class HttpService implements AutoCloseable {
     private Attempt attempt(byte[] body) throws InterruptedException {
         try {
             URI at = address;
-            HttpResponse<byte[]> response = send(at, body);
+            HttpResponse<byte[]> response = send(at, Optional.of(body), limits.timeout());
             for (int redirects = 0; response.statusCode() / 100 == 3; redirects++) {
                 Optional<URI> next = redirect(at, response);
                 if (next.isEmpty() || redirects == REDIRECTS) {
@@ -173,7 +173,7 @@ public final class HttpService implements AutoCloseable {
                             + "): only 307 and 308 on the same host are followed", false);
                 }
                 at = next.get();
-                response = send(at, body);
+                response = send(at, Optional.of(body), limits.timeout());
             }
             return response.statusCode() / 100 == 2
                     ? new Attempt(new Reply(Optional.of(response.body()), ""), false, Duration.ZERO)
@@ -216,19 +216,21 @@ public final class HttpService implements AutoCloseable {
     }
 
     /**
-     * Uses one time limit for the whole exchange. The request's own timeout does not cover the body, and a second limit
-     * would make the error message depend on which one expires first.
+     * Sends one request to a route of the service, without retries and redirects.
+     *
+     * @param body JSON to post; empty for a GET request
+     * @param timeout seconds for the whole exchange. The request's own timeout would not cover the body.
      */
-    private HttpResponse<byte[]> send(URI at, byte[] body)
+    public HttpResponse<byte[]> send(URI at, Optional<byte[]> body, double timeout)
             throws IOException, InterruptedException, TimeoutException {
-        HttpRequest.Builder request = HttpRequest.newBuilder(at)
-                .header("Content-Type", "application/json").header("Accept", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofByteArray(body));
+        HttpRequest.Builder request = HttpRequest.newBuilder(at).header("Accept", "application/json");
+        body.ifPresent(json -> request.header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofByteArray(json)));
         token.ifPresent(value -> request.header("Authorization", "Bearer " + value));
         CompletableFuture<HttpResponse<byte[]>> sent = client.sendAsync(request.build(), HttpResponse.BodyHandlers
                 .limiting(HttpResponse.BodyHandlers.ofByteArray(), limits.maxResponseBytes()));
         try {
-            return sent.get((long) (limits.timeout() * 1e9), TimeUnit.NANOSECONDS);
+            return sent.get((long) (timeout * 1e9), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof IOException failure
                     ? failure

@@ -16,6 +16,9 @@ public interface BatchSource extends Stateful {
     /** Whether a batch can be loaded before the previous steps are done. */
     default boolean readsAhead() { return false; }
 
+    /** Called on all ranks before the first rank asks for the {@linkplain #stateDict state}. */
+    default void beforeCheckpoint() {}
+
     /** Steps in one pass over the data. */
     long stepsPerEpoch();
 }

@@ -186,6 +186,8 @@ public final class RunLoop {
         if (trainer.stepsDone() == 0) { return away; }
         if (savedAt != trainer.stepsDone()) { save(trainer.stepsDone(), OptionalDouble.empty(), true); }
         settle();
+        watch.checkpointing().meet();
+        if (unsaved.isPresent()) { return new UnavailableException(away.getMessage() + ". " + unsaved.get().getMessage()); }
         return new UnavailableException(away.getMessage() + ". The progress of " + trainer.stepsDone()
                 + " steps is saved: continue with --resume true");
     }
@@ -254,6 +256,7 @@ public final class RunLoop {
     }
 
     private void save(long step, OptionalDouble evaluated, boolean last) {
+        source.beforeCheckpoint();
         StateDict own = StateDict.ofValues(Map.of(PATIENCE_USED, withoutGain, SECONDS, time().toMillis() / 1e3))
                 .with(PHASES, phases.stateDict()).with(MetricWindow.KEY, window.stateDict()).and(updates.stateDict());
         CheckpointState state = new CheckpointState(step, trainer.tokensSeen(), epoch, evaluated, best, own.values());

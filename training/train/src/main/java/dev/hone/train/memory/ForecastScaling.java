@@ -128,7 +128,7 @@ public record ForecastScaling(ForecastSettings settings, ForecastSpeed speed, Li
 
     private boolean apart() { return sizes.stream().anyMatch(size -> !size.placed().isEmpty()); }
 
-    private static String number(double value) {
+    static String number(double value) {
         return String.format(Locale.ROOT, value < 1 ? "%.3f" : value < 10 ? "%.2f" : "%,.0f", value);
     }
 

@@ -86,8 +86,8 @@ public final class OnlinePreferenceRecipe extends OnlineRecipe<Decoder> {
                                 plan.microbatches()));
         TrainStep step = step(new CompletionReader(policy, plan.options(), Optional.empty(), rollouts.drawnAt())
                 .serving(objective));
-        return new Training(batches(order(), collector, List.of(), maker, plan, run), step, evaluation(collector),
-                samples(policy)).with(near ? Optional.of(new ChosenAlarm()) : Optional.empty());
+        return new Training(batches(policy, order(), collector, List.of(), maker, plan, run), step,
+                evaluation(collector), samples(policy)).with(near ? Optional.of(new ChosenAlarm()) : Optional.empty());
     }
 
     @SuppressWarnings("unchecked") // the input class is the type argument of the objective

@@ -35,11 +35,14 @@ import dev.hone.train.online.collect.OnlinePlan;
 import dev.hone.train.online.collect.RolloutCollector;
 import dev.hone.train.online.collect.RolloutCollectors;
 import dev.hone.train.online.experience.ExperienceMaker;
+import dev.hone.train.online.remote.Samplers;
 import dev.hone.train.settings.CostSettings;
+import dev.hone.train.settings.ForecastSettings.Sharding;
 import dev.hone.train.settings.FrozenReference;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.RewardSettings;
 import dev.hone.train.settings.RolloutSettings;
+import dev.hone.train.settings.SamplerSettings;
 
 /** Base class of recipes that learn from completions of the policy. It provides prompts, rewards and sampling. */
 public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
@@ -81,7 +84,8 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
         RewardSettings rewards = settings.own(RewardSettings.class);
         List<Runnable> rules = new ArrayList<>(List.of(
                 () -> rewards.require(given.withEnvironment(settings).rewards()), rewards::chosen,
-                () -> OnlinePlan.require(settings), () -> OnlinePlan.requireAsynchronous(settings)));
+                () -> OnlinePlan.require(settings), () -> OnlinePlan.requireAsynchronous(settings),
+                () -> OnlinePlan.requireSamplers(settings)));
         if (given.plays(settings)) { rules.add(() -> OnlinePlan.requireEpisodes(settings)); }
         settings.find(CostSettings.class).ifPresent(costs -> {
             rules.add(() -> costs.require(given.costs()));
@@ -182,9 +186,15 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
     PromptOrder order() { return text.order(settings.data().shuffleDataset(), settings.training().seed()); }
 
     /** @param copies of the policy for generations in the background */
-    RolloutBatches batches(PromptOrder prompts, RolloutCollector collector,
+    RolloutBatches batches(Decoder policy, PromptOrder prompts, RolloutCollector collector,
             List<RolloutBatches.BackgroundSampler> copies, ExperienceMaker maker, StepPlan plan, Run run) {
-        return run.own(new RolloutBatches(prompts, collector, copies, maker, OnlinePlan.of(settings), rollouts, plan,
+        Optional<Samplers> samplers = SamplerSettings.of(settings).isOn()
+                ? Optional.of(run.own(new Samplers(settings, policy, text, rollouts.sampling(0), run.ranks())))
+                : Optional.empty();
+        boolean spread = settings.training().sharding() == Sharding.ZERO3 || run.placement().isApart();
+        RolloutBatches.Elsewhere elsewhere = new RolloutBatches.Elsewhere(samplers,
+                OnlinePlan.asynchronous(settings).maxStaleness(), copies, !(spread && Judges.readModels(settings)));
+        return run.own(new RolloutBatches(prompts, collector, elsewhere, maker, OnlinePlan.of(settings), rollouts, plan,
                 run.listener()));
     }
 

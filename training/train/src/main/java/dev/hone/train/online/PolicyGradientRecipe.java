@@ -1,7 +1,6 @@
 package dev.hone.train.online;
 
 import module java.base;
-import dev.hone.config.Checks;
 import dev.hone.model.ModelException;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.head.ActorCritic;
@@ -50,6 +49,7 @@ import dev.hone.train.online.collect.Given;
 import dev.hone.train.online.collect.Judges;
 import dev.hone.train.online.collect.KeptAnswers;
 import dev.hone.train.online.collect.MaskPolicy;
+import dev.hone.train.online.collect.OnlinePlan;
 import dev.hone.train.online.collect.RolloutCollector;
 import dev.hone.train.online.collect.RolloutCollectors;
 import dev.hone.train.online.experience.AdvantageMaker;
@@ -58,6 +58,7 @@ import dev.hone.train.online.experience.ExperienceMaker;
 import dev.hone.train.online.experience.OptimalValues;
 import dev.hone.train.online.experience.ReplayBuffer;
 import dev.hone.train.online.experience.SolutionTeacher;
+import dev.hone.train.online.remote.Samplers;
 import dev.hone.train.online.step.HintedTeacher;
 import dev.hone.train.online.step.ImportanceWeights;
 import dev.hone.train.online.step.KlLimit;
@@ -76,6 +77,7 @@ import dev.hone.train.settings.PtxSettings;
 import dev.hone.train.settings.RewardSettings;
 import dev.hone.train.settings.RolloutSettings;
 import dev.hone.train.settings.RolloutSettings.Asynchronous;
+import dev.hone.train.settings.SamplerSettings;
 
 /** Trains a policy with rewards for its completions. */
 public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
@@ -86,6 +88,7 @@ public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
     private final Objective<RolloutInputs> objective;
     private final Optional<TrainingData> demonstrations;
     private final Asynchronous asynchronous;
+    private final SamplerSettings samplers;
 
     /** @param given rewards and costs defined by the program */
     public PolicyGradientRecipe(JobSettings settings, Objective<RolloutInputs> objective, Given given) {
@@ -94,7 +97,8 @@ public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
         super(settings, mixes ? chosen.usually(MIXTURE_TEMPERATURE) : chosen, given);
         this.objective = objective;
         this.demonstrations = demonstrations(settings);
-        this.asynchronous = settings.own(Asynchronous.class);
+        this.asynchronous = OnlinePlan.asynchronous(settings);
+        this.samplers = SamplerSettings.of(settings);
     }
 
     private static Optional<TrainingData> demonstrations(JobSettings settings) {
@@ -210,7 +214,7 @@ public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
             maker = new ReplayBuffer(maker, rollouts.replayBufferSize(), settings.training().seed());
         }
         RolloutCollector plain = collectors.of(policy); // evaluates without a mask, like the saved model
-        RolloutBatches batches = batches(order().only(values::has),
+        RolloutBatches batches = batches(policy, order().only(values::has),
                 mask.map(chosen -> collectors.masked(policy, chosen)).orElse(plain), copies, maker, plan, run);
 
         RolloutInputBuilder inputs = new RolloutInputBuilder(model, plan.options(), reading(teacher), run.placement());
@@ -219,19 +223,20 @@ public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
                 : new SequenceStep<>(inputs, objective);
         if (!demonstrationRows.isEmpty()) { step = mixed(step, policy, plan); }
         boolean same = settings.own(FrozenReference.class).refModel().isEmpty() && opening.startsAsReference();
+        LogProbCheck check = samplers.isOn()
+                ? LogProbCheck.ofSamplers(samplers.samplerTolerance().orElse(Samplers.TOLERANCE), same)
+                : new LogProbCheck(model.dtype(), same, model.backbone().device());
         return new Training(batches, step, evaluation(plain), samples(policy)).with(following).with(mask)
-                .with(new LogProbCheck(model.dtype(), same, model.backbone().device()))
-                .with(new KlLimit(model.parameters(), limits()));
+                .with(check).with(new KlLimit(model.parameters(), limits()));
     }
 
     /** Copies of the policy for the generations in the background. */
     private List<RolloutBatches.BackgroundSampler> copies(Run run, Decoder policy, RolloutCollectors collectors) {
-        int count = asynchronous.maxStaleness();
-        new Checks().require(count == 0 || run.ranks().size() == 1, "max_staleness", count, "0 with several devices",
-                "Background generation works only on a single device.").done();
+        int count = samplers.isOn() ? 0 : asynchronous.maxStaleness();
         return IntStream.range(0, count).mapToObj(place -> {
-            FollowingCopy copy = run.own(new FollowingCopy("sampler", opening.copy(policy, text.tokenizer()), policy, 1,
-                    0));
+            // the trainer gathers and frees sharded matrices at any time, so a copy cannot share them
+            Decoder weights = policy.sharded().isEmpty() ? opening.copy(policy, text.tokenizer()) : copy(policy);
+            FollowingCopy copy = run.own(new FollowingCopy("sampler", weights, policy, 1, 0));
             return new RolloutBatches.BackgroundSampler(copy, collectors.background(copy.decoder(), count));
         }).toList();
     }
@@ -298,7 +303,7 @@ public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
                 settings.own(Advantage.class), bins(), objective.needs().contains(Need.REFERENCE),
                 settings.own(RewardSettings.class).scaleRewardsRunning(),
                 settings.find(CostSettings.class).flatMap(CostSettings::costPenalty).orElse(0.0), bounded(),
-                values, asynchronous);
+                values, asynchronous, samplers.isOn());
     }
 
     /** Adds demonstrations to each step (PPO-ptx). */

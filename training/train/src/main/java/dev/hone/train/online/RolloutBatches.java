@@ -19,6 +19,7 @@ import dev.hone.train.online.collect.OnlinePlan;
 import dev.hone.train.online.collect.RolloutCollector;
 import dev.hone.train.online.collect.RolloutGroup;
 import dev.hone.train.online.experience.ExperienceMaker;
+import dev.hone.train.online.remote.Samplers;
 import dev.hone.train.report.RolloutPicks;
 import dev.hone.train.report.RunListener;
 import dev.hone.train.settings.RolloutSettings;
@@ -31,9 +32,11 @@ import dev.hone.train.settings.RolloutSettings;
 final class RolloutBatches implements BatchSource, AutoCloseable {
     private static final String AHEAD = "ahead";
     private static final String BACKGROUND = "background/";
+    private static final String STALENESS = "sampling/staleness";
 
     private final PromptOrder prompts;
     private final RolloutCollector collector;
+    private final Optional<Samplers> samplers;
     private final GroupCollector groups;
     private final Optional<GenerationsAhead<Collected>> ahead;
     private final ExperienceMaker maker;
@@ -47,21 +50,37 @@ final class RolloutBatches implements BatchSource, AutoCloseable {
     private Map<String, Double> generationMetrics = Map.of();
 
     /** A copy of the policy that completes generations in the background. */
-    record BackgroundSampler(FollowingCopy copy, RolloutCollector collector) {}
+    record BackgroundSampler(FollowingCopy copy, RolloutCollector collector) {
+        /** The collector, after the copy has got the current weights. */
+        RolloutCollector updated() {
+            copy.follow(1);
+            return collector;
+        }
+    }
+
+    /**
+     * Where completions are generated, other than by the policy itself.
+     *
+     * @param staleness number of generations in the background; 0 if generation and training take turns
+     * @param copies one for each generation in the background; empty with samplers
+     * @param scores whether each rank can score completions in the background, without the other ranks
+     */
+    record Elsewhere(Optional<Samplers> samplers, int staleness, List<BackgroundSampler> copies, boolean scores) {}
 
     /**
      * @param collector of the policy
-     * @param copies one for each generation in the background; empty if generation and training take turns
      * @param steps micro-batches and end of the run
      */
-    RolloutBatches(PromptOrder prompts, RolloutCollector collector, List<BackgroundSampler> copies,
-            ExperienceMaker maker, OnlinePlan plan, RolloutSettings rollouts, StepPlan steps, RunListener listener) {
+    RolloutBatches(PromptOrder prompts, RolloutCollector collector, Elsewhere elsewhere, ExperienceMaker maker,
+            OnlinePlan plan, RolloutSettings rollouts, StepPlan steps, RunListener listener) {
         this.prompts = prompts;
         this.collector = collector;
+        this.samplers = elsewhere.samplers();
         this.groups = new GroupCollector(prompts, plan, rollouts.dynamicSampling(), maker.cycle());
-        this.ahead = copies.isEmpty()
+        this.ahead = elsewhere.staleness() == 0
                 ? Optional.empty()
-                : Optional.of(new GenerationsAhead<>(copies.stream().map(this::place).toList(),
+                : Optional.of(new GenerationsAhead<>(
+                        IntStream.range(0, elsewhere.staleness()).mapToObj(i -> place(elsewhere, i)).toList(),
                         Math.ceilDiv(steps.to(), rollouts.steps())));
         this.maker = maker;
         this.plan = plan;
@@ -70,14 +89,15 @@ final class RolloutBatches implements BatchSource, AutoCloseable {
         this.listener = listener;
     }
 
-    private GenerationsAhead.Place<Collected> place(BackgroundSampler sampler) {
-        return new GenerationsAhead.Place<>() {
-            @Override public void update() { sampler.copy().follow(1); }
+    private GenerationsAhead.Place<Collected> place(Elsewhere elsewhere, int index) {
+        return (generation, version) -> groups.start(
+                samplers.isPresent() ? collector(version) : elsewhere.copies().get(index).updated(), generation,
+                elsewhere.scores());
+    }
 
-            @Override public Collected compute(long generation) {
-                return groups.collect(sampler.collector(), generation, Collected.NONE);
-            }
-        };
+    /** The collector for the current weights, which have learned from this number of generations. */
+    private RolloutCollector collector(long version) {
+        return samplers.map(each -> collector.onSamplers(each.engine(version))).orElse(collector);
     }
 
     @Override public long stepsPerEpoch() {
@@ -125,12 +145,13 @@ final class RolloutBatches implements BatchSource, AutoCloseable {
     }
 
     private void generate(long generation, long step) {
+        samplers.ifPresent(each -> each.write(generation)); // while the samplers work on earlier generations
         Collected collected = ahead.isPresent()
                 ? taken(ahead.get(), generation)
-                : groups.collect(collector, generation, Collected.NONE);
+                : groups.collect(collector(generation), generation, Collected.NONE);
         ExperienceMaker.Result made = make(collected, generation);
         while (made.rows().isEmpty() && !collected.isLast()) { // no training signal: try other prompts
-            collected = groups.collect(collector, generation, collected);
+            collected = groups.collect(collector(generation), generation, collected);
             made = make(collected, generation);
         }
         if (made.rows().isEmpty()) {
@@ -142,6 +163,12 @@ final class RolloutBatches implements BatchSource, AutoCloseable {
         rows = made.rows();
         generationMetrics = new LinkedHashMap<>(collected.metrics());
         generationMetrics.putAll(made.metrics());
+        if (samplers.isPresent()) {
+            generationMetrics.putAll(samplers.get().metrics());
+            generationMetrics.put(STALENESS, (double) generation - collected.groups().stream()
+                    .flatMap(group -> group.rollouts().stream()).flatMapToInt(rollout -> IntStream.of(rollout.versions()))
+                    .min().orElseThrow());
+        }
         listener.answers(step + 1, answers(step + 1, collected.groups(), made));
     }
 
@@ -168,19 +195,23 @@ final class RolloutBatches implements BatchSource, AutoCloseable {
         GenerationsAhead.Result<Collected> result = ahead.take(generation);
         Map<String, Double> metrics = new LinkedHashMap<>();
         result.value().metrics().forEach((name, value) -> metrics.put(name.replaceFirst("^time/", BACKGROUND), value));
-        metrics.put("sampling/staleness", (double) result.staleness());
+        metrics.put(STALENESS, (double) result.staleness());
         metrics.put("time/rollout", (System.nanoTime() - begun) / 1e9);
         return result.value().with(metrics);
     }
 
     /** The completions of the policy. If there is a rival, its completions follow each group. */
-    private static List<Map<String, Object>> answers(long step, List<RolloutGroup> groups,
-            ExperienceMaker.Result made) {
+    private List<Map<String, Object>> answers(long step, List<RolloutGroup> groups, ExperienceMaker.Result made) {
         List<Map<String, Object>> rows = new ArrayList<>();
         for (int g = 0; g < groups.size(); g++) {
             for (int i = 0; i < groups.get(g).rollouts().size(); i++) {
                 boolean logged = g < made.log().size() && i < made.log().get(g).size();
-                rows.add(groups.get(g).row(step, i, logged ? made.log().get(g).get(i) : Map.of()));
+                Map<String, Object> row = groups.get(g).row(step, i, logged ? made.log().get(g).get(i) : Map.of());
+                if (samplers.isPresent()) { // the oldest version, if an episode has several
+                    IntStream.of(groups.get(g).rollouts().get(i).versions()).min()
+                            .ifPresent(version -> row.put("version", version));
+                }
+                rows.add(row);
             }
             if (!made.rivals().isEmpty()) {
                 RolloutGroup rivals = made.rivals().get(g);
@@ -192,6 +223,10 @@ final class RolloutBatches implements BatchSource, AutoCloseable {
             }
         }
         return rows;
+    }
+
+    @Override public void beforeCheckpoint() {
+        if (collector.ranks().size() > 1) { ahead.ifPresent(GenerationsAhead::complete); }
     }
 
     /** Waits for the completions in the background, so that a resumed run continues with them. */

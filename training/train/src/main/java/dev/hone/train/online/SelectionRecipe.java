@@ -37,7 +37,7 @@ public final class SelectionRecipe extends OnlineRecipe<Decoder> {
         Selection selection = settings.own(Selection.class);
         RolloutCollector collector = collectors(run, policy).of(policy);
         StepPlan plan = run.plan(size(false, 1, samples() * selection.cycle(), List.of()));
-        return new Training(batches(order(), collector, List.of(),
+        return new Training(batches(policy, order(), collector, List.of(),
                 new SelectionMaker(selection, rollouts.maskTruncatedCompletions()), plan, run),
                 new TokenStep(policy, objective, plan.options()), evaluation(collector), samples(policy));
     }

@@ -21,7 +21,7 @@ public record KeyMetrics(List<Figure> watched, List<String> secondary) {
                     new Figure("completions/mean_length", "length", MetricChange::longer),
                     new Figure("objective/kl", "kl",
                             change -> String.format(Locale.ROOT, "%.1f nats from the start", change.last()))),
-            List.of()),
+            List.of("samplers/logp_difference")),
             new KeyMetrics(List.of(
                     new Figure("rewards/accuracies", "accuracy",
                             change -> "the model favours the better answer in " + change.shareOfPairs()),

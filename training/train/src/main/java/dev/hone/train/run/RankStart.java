@@ -11,6 +11,7 @@ import dev.hone.train.checkpoint.CheckpointJson;
 import dev.hone.train.checkpoint.CheckpointState;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.RolloutSettings;
+import dev.hone.train.settings.SamplerSettings;
 
 /**
  * The initial state of a rank. It must be equal on all ranks; otherwise their weights would diverge, or they would wait
@@ -50,6 +51,7 @@ record RankStart(RunIdentity identity, Map<String, Object> more) {
         more.putAll(ConfigWriter.toMap(settings.training(), settings.learning(), settings.run()));
         settings.find(RolloutSettings.class)
                 .ifPresent(rollouts -> more.put("tensor_parallel_size", rollouts.tensorParallelSize()));
+        settings.find(SamplerSettings.class).ifPresent(own -> more.put("samplers", own.samplers()));
         more.put("steps of the run", identity.totalSteps());
         more.put("checkpoint to resume from", from == 0 ? "none" : "step " + from);
         more.put("length of the weights", length);

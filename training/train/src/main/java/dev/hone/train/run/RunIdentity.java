@@ -39,7 +39,9 @@ record RunIdentity(Map<String, Object> settings, Map<String, Object> data, Map<S
     private static final Set<String> FREE_WHILE_TRAINING = Set.of("per_device_train_batch_size",
             "gradient_accumulation_steps", "num_train_epochs", "max_steps", "microbatch_tokens",
             "gradient_checkpointing", "gradient_checkpointing_layers", "activation_offloading", "max_skipped_steps",
-            "optim_offload", "sharding", "context_parallel_size", "model_placement", "tensor_parallel_size");
+            "optim_offload", "sharding", "context_parallel_size", "model_placement", "tensor_parallel_size",
+            "samplers", "sampler_weights", "sampler_format", "sampler_token_env", "sampler_timeout",
+            "sampler_request_timeout", "sampler_concurrency", "sampler_tolerance");
     private static final String ROWS_PER_STEP = "per_device_train_batch_size x gradient_accumulation_steps";
     private static final String ORDER = "shuffle_dataset";
 

@@ -65,6 +65,7 @@ public final class Methods {
         List<Class<? extends Record>> own = new ArrayList<>(List.of(entry.type(), RolloutSettings.class,
                 RewardSettings.class, RolloutSettings.Environment.class));
         own.addAll(entry.extraSettings());
+        own.add(SamplerSettings.class);
         if (entry.kind() != MethodKind.SELECTION) { own.add(FrozenReference.class); }
         if (entry.kind() == MethodKind.POLICY_GRADIENT) {
             own.addAll(List.of(PtxSettings.class, RolloutSettings.Asynchronous.class));

@@ -99,8 +99,8 @@ public record RolloutSettings(
             int maxStaleness,
             @Setting(doc = "Weight each token's gradient by the ratio of its probabilities under the policy before the"
                     + " step and under the sampler. Sequence modes use the product over all tokens. Weights above"
-                    + " importance_sampling_cap are truncated or masked. Default: token_truncate with max_staleness,"
-                    + " otherwise none.")
+                    + " importance_sampling_cap are truncated or masked. Default: token_truncate with max_staleness"
+                    + " or samplers, otherwise none.")
             Optional<Correction> importanceSamplingMode,
             @Setting(value = "3", above = 0, aliases = "importance_sampling_clip_max", doc = "Maximum importance weight.")
             double importanceSamplingCap) {

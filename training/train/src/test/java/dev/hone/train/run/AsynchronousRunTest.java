@@ -8,6 +8,7 @@ import module java.base;
 import dev.hone.config.ConfigException;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.RewardFunction;
+import dev.hone.reward.Score;
 import dev.hone.tensor.collective.RankThreads;
 import dev.hone.text.DataException;
 import dev.hone.train.loop.RecipeRuns;
@@ -140,10 +141,40 @@ class AsynchronousRunTest {
             assertThatThrownBy(() -> run(line + " --max_staleness 1", "run", () -> false, OnlineRuns.EVEN))
                     .isInstanceOf(ConfigException.class).hasMessageContaining("max_staleness: found 1, expected 0");
         }
-        List<String> words = runs.words("run", runs.prompts(), "--max_staleness", "1");
-        assertThatThrownBy(() -> RankThreads.run(2, ranks -> Recipes.job(RecipeRuns.settings("grpo", words),
-                new TrainingJob.RunContext(words, new PrintStream(runs.told(), true), () -> false, ranks),
-                List.of(NamedReward.of("own", OnlineRuns.EVEN))).run())).rootCause()
-                .isInstanceOf(ConfigException.class).hasMessageContaining("several devices");
+        assertThatThrownBy(() -> run("grpo --max_staleness 1 --tensor_parallel_size 2", "run", () -> false,
+                OnlineRuns.EVEN)).isInstanceOf(ConfigException.class).hasMessageContaining("1 with max_staleness");
+    }
+
+    /** Half of the groups have equal rewards, so that dynamic sampling needs further attempts. */
+    private static final RewardFunction SOMETIMES = input -> input.fact("answer").orElseThrow().matches(".*[02468]")
+            ? OnlineRuns.EVEN.score(input)
+            : Score.of(0);
+
+    private void onTwoRanks(String line, String out, int stop, String... more) throws Exception {
+        List<String> settings = new ArrayList<>(List.of((line + " --learning_rate 3e-3").split(" ")));
+        settings.addAll(List.of(more));
+        List<String> words = runs.words(out, runs.prompts(), settings.stream().skip(1).toArray(String[]::new));
+        RankThreads.run(2, ranks -> {
+            AtomicInteger steps = new AtomicInteger();
+            return Recipes.job(RecipeRuns.settings(settings.getFirst(), words), new TrainingJob.RunContext(words,
+                    new PrintStream(runs.told(), true), () -> steps.incrementAndGet() == stop, ranks),
+                    List.of(NamedReward.of("own", SOMETIMES))).run();
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"grpo --num_generations 2 --max_staleness 2 --dynamic_sampling",
+            "grpo --num_generations 4 --max_staleness 1 --train_mode lora --sharding zero3",
+            "ppo --max_staleness 1 --sharding zero3 --model_placement policy+reference,critic"})
+    void twoRanksThatStopAndResumeLearnLikeOne(String settings) throws Exception {
+        String line = settings + " --max_steps 4";
+        run(line, "alone", () -> false, SOMETIMES);
+        onTwoRanks(line, "ranks", 2);
+        onTwoRanks(line, "ranks", 0, "--resume", "true");
+        assertThat(curve("ranks", "reward")).isEqualTo(curve("alone", "reward"));
+        assertThat(curve("ranks", "sampling/staleness")).isEqualTo(curve("alone", "sampling/staleness"));
+        for (String metric : List.of("loss", "sampling/importance_sampling_ratio/mean")) {
+            assertThat(curve("ranks", metric)).as(metric).containsExactly(curve("alone", metric), within(1e-3));
+        }
     }
 }

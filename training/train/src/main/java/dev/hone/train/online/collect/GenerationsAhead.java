@@ -2,6 +2,7 @@ package dev.hone.train.online.collect;
 
 import module java.base;
 import dev.hone.text.DataException;
+import dev.hone.train.data.UnavailableException;
 
 /**
  * Computes generations in the background while the policy learns from earlier ones. With N places, generation g starts
@@ -17,13 +18,17 @@ public final class GenerationsAhead<T> implements AutoCloseable {
     private ExecutorService threads;
     private boolean failed;
 
-    /** A copy of the policy that computes one generation at a time. */
+    /** A copy of the policy, or the run's samplers. A place computes one generation at a time. */
+    @FunctionalInterface
     public interface Place<T> {
-        /** Copies the current weights of the policy. Called on the training thread while the place is idle. */
-        void update();
-
-        /** Called on a background thread, which is interrupted at the end of the run. */
-        T compute(long generation);
+        /**
+         * Takes over the current weights of the policy. Called on the training thread while the place is idle.
+         *
+         * @param version index of the first generation that the weights have not learned from
+         * @return the work of a background thread, which is interrupted at the end of the run. It returns the remaining
+         *         work for the training thread, the only one that can communicate with other ranks.
+         */
+        Callable<Supplier<T>> start(long generation, long version);
     }
 
     /**
@@ -36,7 +41,7 @@ public final class GenerationsAhead<T> implements AutoCloseable {
         public long staleness() { return generation - version; }
     }
 
-    private record Running<T>(long version, Future<T> value) {}
+    private record Running<T>(long version, Future<Supplier<T>> value) {}
 
     /**
      * @param places at least one
@@ -62,7 +67,9 @@ public final class GenerationsAhead<T> implements AutoCloseable {
     public Result<T> take(long generation) {
         for (long next = generation; next < generation + places.size(); next++) { start(next, generation); }
         Running<T> wanted = Objects.requireNonNull(running.remove(generation));
-        Result<T> result = new Result<>(generation, wanted.version(), get(wanted.value()));
+        failed = true; // until the generation is complete
+        Result<T> result = new Result<>(generation, wanted.version(), get(wanted.value()).get());
+        failed = false;
         start(generation + places.size(), generation);
         return result;
     }
@@ -70,24 +77,41 @@ public final class GenerationsAhead<T> implements AutoCloseable {
     private void start(long generation, long version) {
         if (generation >= end && generation > version || running.containsKey(generation)) { return; }
         Place<T> place = places.get((int) (generation % places.size()));
-        place.update();
-        running.put(generation, new Running<>(version, threads.submit(() -> place.compute(generation))));
+        running.put(generation, new Running<>(version, threads.submit(place.start(generation, version))));
     }
 
-    private T get(Future<T> value) {
+    private Supplier<T> get(Future<Supplier<T>> value) {
         try {
             return value.get();
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
             throw new CancellationException("interrupted while waiting for completions");
         } catch (ExecutionException failure) {
-            failed = true;
             switch (failure.getCause()) {
                 case RuntimeException own -> throw own;
                 case Error fatal -> throw fatal;
                 case null, default -> throw new DataException("completions failed: " + failure.getCause(), failure);
             }
         }
+    }
+
+    /**
+     * Completes the generations that have started. Several ranks call this together before {@link #finished}, so that
+     * one of them can call that method alone. After {@link #take} has thrown an exception, it drops the generations.
+     */
+    public void complete() {
+        if (failed) { running.clear(); }
+        running.replaceAll((generation, each) -> {
+            try {
+                return done(each.version(), get(each.value()).get());
+            } catch (UnavailableException onAllRanks) {
+                return new Running<>(each.version(), CompletableFuture.failedFuture(onAllRanks));
+            }
+        });
+    }
+
+    private static <T> Running<T> done(long version, T value) {
+        return new Running<>(version, CompletableFuture.completedFuture(() -> value));
     }
 
     /**
@@ -99,7 +123,7 @@ public final class GenerationsAhead<T> implements AutoCloseable {
         running.forEach((generation, each) -> {
             if (failed && !each.value().isDone()) { return; }
             try {
-                results.add(new Result<>(generation, each.version(), each.value().get()));
+                results.add(new Result<>(generation, each.version(), each.value().get().get()));
             } catch (InterruptedException stopped) {
                 Thread.currentThread().interrupt();
                 throw new CancellationException("interrupted while waiting for completions");
@@ -115,9 +139,8 @@ public final class GenerationsAhead<T> implements AutoCloseable {
         close();
         threads = threads(places.size());
         running.clear();
-        finished.stream().filter(each -> each.staleness() <= places.size()).forEach(each -> running
-                .put(each.generation(),
-                        new Running<>(each.version(), CompletableFuture.completedFuture(each.value()))));
+        finished.stream().filter(each -> each.staleness() <= places.size())
+                .forEach(each -> running.put(each.generation(), done(each.version(), each.value())));
     }
 
     /** Interrupts the background threads and waits for their end. */

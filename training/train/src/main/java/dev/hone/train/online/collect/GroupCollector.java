@@ -31,15 +31,48 @@ public record GroupCollector(PromptOrder prompts, OnlinePlan plan, boolean dynam
 
     /** @param before earlier attempts at this generation, whose groups gave no training signal */
     public Collected collect(RolloutCollector collector, long generation, Collected before) {
+        return collect(collector, generation, before, Optional.empty());
+    }
+
+    /**
+     * Starts a generation whose work is done in the background. With several ranks, each does its part of the first
+     * attempt there. The training thread joins the parts and makes further attempts.
+     *
+     * @param scores whether each rank can score completions without the others
+     * @see GenerationsAhead.Place#start
+     */
+    public Callable<Supplier<Collected>> start(RolloutCollector collector, long generation, boolean scores) {
+        if (collector.ranks().size() == 1) {
+            return () -> {
+                Collected all = collect(collector, generation, Collected.NONE);
+                return () -> all;
+            };
+        }
+        RolloutCollector.Round first = collector.round(chosen(generation, 0, plan.prompts()), plan.samples(),
+                generation, 0);
+        return () -> {
+            first.generate();
+            if (scores) { first.score(); }
+            return () -> collect(collector, generation, Collected.NONE, Optional.of(first.finish()));
+        };
+    }
+
+    private List<PromptRow> chosen(long generation, int attempt, int count) {
+        return prompts.at(generation / cycle * plan.prompts() + (long) attempt * (prompts.size() / 2 + 1), count);
+    }
+
+    /** @param first the result of the first attempt, if it is known */
+    private Collected collect(RolloutCollector collector, long generation, Collected before,
+            Optional<RolloutCollector.Result> first) {
         List<RolloutGroup> groups = new ArrayList<>();
         Map<String, Double> metrics = new LinkedHashMap<>(before.metrics());
         Map<String, String> unusable = new LinkedHashMap<>(before.unusable());
         int missing = plan.prompts();
         int attempt = before.attempts();
         while (attempt < MOST_TRIES && missing > 0) {
-            List<PromptRow> chosen = prompts.at(generation / cycle * plan.prompts()
-                    + (long) attempt * (prompts.size() / 2 + 1), missing);
-            RolloutCollector.Result collected = collector.collect(chosen, plan.samples(), generation, attempt);
+            RolloutCollector.Result collected = attempt == 0 && first.isPresent()
+                    ? first.get()
+                    : collector.collect(chosen(generation, attempt, missing), plan.samples(), generation, attempt);
             collected.metrics().forEach((name, value) -> metrics.merge(name, value,
                     (old, fresh) -> name.startsWith("time/") ? old + fresh : old));
             collected.unusable().forEach((name, reasons) -> unusable.put(name, reasons.toString()));

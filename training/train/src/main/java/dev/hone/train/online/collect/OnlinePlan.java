@@ -20,6 +20,8 @@ import dev.hone.train.settings.PtxSettings;
 import dev.hone.train.settings.RewardSettings;
 import dev.hone.train.settings.RolloutSettings;
 import dev.hone.train.settings.RolloutSettings.Asynchronous;
+import dev.hone.train.settings.SamplerSettings;
+import dev.hone.train.settings.TrainMode;
 
 /**
  * The size of a generation.
@@ -73,26 +75,60 @@ public record OnlinePlan(int prompts, int samples) {
                 .done();
     }
 
+    /** Why the method cannot learn from completions of other weights; empty if it can. */
+    private static Optional<String> needsCurrentPolicy(JobSettings settings) {
+        if (settings.objective() instanceof TrustRegionObjective) {
+            return Optional.of("The line search needs completions of the current policy.");
+        }
+        return settings.find(MixturePolicy.class)
+                .map(any -> "The method compares completions of the current policy with those of a mixture policy.")
+                .or(() -> settings.find(SolutionHint.class)
+                        .map(any -> "The method's teacher needs completions of the current policy."))
+                .or(() -> settings.find(TopMask.class)
+                        .map(any -> "The token mask is updated from the current policy before each generation."));
+    }
+
+    /** The settings for completions of other weights. With samplers, importance weights are on by default. */
+    public static Asynchronous asynchronous(JobSettings settings) {
+        Asynchronous chosen = settings.find(Asynchronous.class).orElse(Asynchronous.OFF);
+        return SamplerSettings.of(settings).isOn() && needsCurrentPolicy(settings).isEmpty()
+                ? new Asynchronous(chosen.maxStaleness(),
+                        chosen.importanceSamplingMode().or(() -> Optional.of(Asynchronous.Correction.TOKEN_TRUNCATE)),
+                        chosen.importanceSamplingCap())
+                : chosen;
+    }
+
     /** @throws dev.hone.config.ConfigException if the method cannot learn from completions of earlier weights */
     public static void requireAsynchronous(JobSettings settings) {
-        Asynchronous asynchronous = settings.find(Asynchronous.class).orElse(Asynchronous.OFF);
+        Asynchronous asynchronous = asynchronous(settings);
         boolean corrects = asynchronous.correction() != Asynchronous.Correction.NONE;
-        boolean searches = settings.objective() instanceof TrustRegionObjective;
-        boolean compares = settings.find(MixturePolicy.class).isPresent();
-        boolean taught = settings.find(SolutionHint.class).isPresent();
-        String reason = searches
-                ? "The line search needs completions of the current policy."
-                : compares
-                        ? "The method compares completions of the current policy with those of a mixture policy."
-                        : taught
-                                ? "The method's teacher needs completions of the current policy."
-                                : "The token mask is updated from the current policy before each generation.";
-        boolean refused = searches || compares || taught || settings.find(TopMask.class).isPresent();
+        Optional<String> reason = needsCurrentPolicy(settings);
+        int writers = settings.own(RolloutSettings.class).tensorParallelSize();
         new Checks()
-                .require(!refused || !asynchronous.isOn(), "max_staleness", asynchronous.maxStaleness(),
-                        "0 with this method", reason)
-                .require(!refused || asynchronous.isOn() || !corrects, "importance_sampling_mode",
-                        asynchronous.correction(), "none with this method", reason)
+                .require(reason.isEmpty() || !asynchronous.isOn(), "max_staleness", asynchronous.maxStaleness(),
+                        "0 with this method", reason.orElse(""))
+                .require(reason.isEmpty() || asynchronous.isOn() || !corrects, "importance_sampling_mode",
+                        asynchronous.correction(), "none with this method", reason.orElse(""))
+                .require(writers == 1 || !asynchronous.isOn() || SamplerSettings.of(settings).isOn(),
+                        "tensor_parallel_size", writers, "1 with max_staleness",
+                        "Each device generates in the background with a whole copy of the policy. For a larger policy,"
+                                + " use samplers.")
+                .done();
+    }
+
+    /** @throws dev.hone.config.ConfigException if inference servers cannot generate the run's completions */
+    public static void requireSamplers(JobSettings settings) {
+        SamplerSettings samplers = SamplerSettings.of(settings);
+        if (!samplers.isOn()) { return; }
+        TrainMode mode = settings.adapter().trainMode();
+        double mask = settings.find(TopMask.class).map(TopMask::topMask).orElse(1.0);
+        new Checks()
+                .require(!mode.virtual(), "train_mode", mode, "full, lora or qlora with samplers",
+                        "Inference servers do not load virtual tokens.")
+                .require(mode.adapts() || samplers.format(mode) == SamplerSettings.Format.MODEL, "sampler_format",
+                        samplers.format(mode), "model with train_mode full")
+                .require(mask == 1, "top_mask", mask, "1 with samplers",
+                        "The mask needs a second model for each token, which inference servers do not run.")
                 .done();
     }
 

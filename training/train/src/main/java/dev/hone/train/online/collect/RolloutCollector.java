@@ -11,6 +11,7 @@ import dev.hone.reward.Score;
 import dev.hone.rollout.GenerationConfig;
 import dev.hone.rollout.PromptTokens;
 import dev.hone.rollout.Rollout;
+import dev.hone.rollout.RolloutEngine;
 import dev.hone.rollout.StoppingCriteria;
 import dev.hone.rollout.sampling.AllowedTokens;
 import dev.hone.tensor.collective.Collective;
@@ -18,6 +19,7 @@ import dev.hone.text.data.Passage;
 import dev.hone.train.data.Microbatches;
 import dev.hone.train.data.ModelPlacement;
 import dev.hone.train.data.PromptRow;
+import dev.hone.train.data.UnavailableException;
 import dev.hone.train.settings.ModelRole;
 import dev.hone.train.settings.RolloutSettings;
 
@@ -28,10 +30,13 @@ import dev.hone.train.settings.RolloutSettings;
  * @param costs empty for methods without costs
  * @param ranks that generate together
  * @param judges the ranks that have the reward models
+ * @param remote whether samplers generate. The first rank then sends all requests and plays all episodes.
  */
 public record RolloutCollector(Writer writer, Optional<Player> player, Drawing drawing, Rewards rewards,
-        Optional<Rewards> costs, Collective ranks, ModelPlacement judges) {
+        Optional<Rewards> costs, Collective ranks, ModelPlacement judges, boolean remote) {
     private static final String COST = "cost/";
+    private static final String ROLLOUT = "time/rollout";
+    private static final String REWARD = "time/reward";
     private static final int REPEATED = 1_000_003;
 
     /** Generates completions, ordered by prompt, then by sample. */
@@ -46,6 +51,10 @@ public record RolloutCollector(Writer writer, Optional<Player> player, Drawing d
      * @param store for episodes that cannot be played again
      */
     record Player(EpisodeSource source, Policy policy, Optional<EpisodeStore> store) {
+        Player with(RolloutEngine engine) {
+            return new Player(source, new Policy(engine, policy.tokenizer(), policy.template()), store);
+        }
+
         List<Attempt> play(List<Task> tasks, GenerationConfig generation) {
             policy.engine().weightsChanged();
             return source.play(tasks, policy, generation).stream()
@@ -116,7 +125,13 @@ public record RolloutCollector(Writer writer, Optional<Player> player, Drawing d
 
     /** A copy with another source of completions. */
     public RolloutCollector with(Writer other) {
-        return new RolloutCollector(other, player, drawing, rewards, costs, ranks, judges);
+        return new RolloutCollector(other, player, drawing, rewards, costs, ranks, judges, remote);
+    }
+
+    /** A copy whose completions and episodes come from the engine of the run's samplers. */
+    public RolloutCollector onSamplers(RolloutEngine engine) {
+        return new RolloutCollector(engine::generate, player.map(each -> each.with(engine)), drawing, rewards, costs,
+                ranks, judges, true);
     }
 
     /**
@@ -128,14 +143,91 @@ public record RolloutCollector(Writer writer, Optional<Player> player, Drawing d
      * @param attempt number of earlier attempts at this generation
      */
     public Result collect(List<PromptRow> prompts, int samples, long generation, int attempt) {
-        Map<String, Double> times = new LinkedHashMap<>();
-        GenerationConfig config = drawing.generation(samples, generation, attempt); // updates masks on every rank
-        long begun = System.nanoTime();
-        List<Attempt> attempts = attempts(tasks(prompts), config, generation, attempt);
-        long ended = System.nanoTime();
-        Judged all = judged(prompts, attempts);
-        times.put("time/rollout", (ended - begun) / 1e9);
-        times.put("time/reward", (System.nanoTime() - ended) / 1e9);
+        Round round = round(prompts, samples, generation, attempt);
+        round.generate();
+        return round.finish();
+    }
+
+    /** Starts {@link #collect}, so that a background thread can do this rank's part. All ranks call it together. */
+    Round round(List<PromptRow> prompts, int samples, long generation, int attempt) {
+        return new Round(prompts, samples, generation, attempt);
+    }
+
+    /** One attempt at a generation. Only its constructor and {@link #finish} communicate with other ranks. */
+    final class Round {
+        private final List<PromptRow> prompts;
+        private final List<Task> tasks;
+        private final GenerationConfig config;
+        private final long generation;
+        private final int attempt;
+        /** Empty for evaluations, which have a negative generation. */
+        private final Optional<EpisodeStore> store;
+        private final List<Attempt> stored;
+        private final Map<String, Double> times = new LinkedHashMap<>();
+        private List<Attempt> own = List.of();
+        private Optional<List<Judged>> ownScores = Optional.empty();
+        private Optional<String> unavailable = Optional.empty();
+
+        private Round(List<PromptRow> prompts, int samples, long generation, int attempt) {
+            this.prompts = prompts;
+            this.tasks = tasks(prompts);
+            this.config = drawing.generation(samples, generation, attempt); // updates masks on every rank
+            this.generation = generation;
+            this.attempt = attempt;
+            this.store = player.filter(each -> generation >= 0).flatMap(Player::store);
+            this.stored = store.map(each -> gathered(ranks.isFirst() ? each.read(generation, attempt, tasks) : List.of()))
+                    .orElse(List.of());
+        }
+
+        private <T> List<T> share(List<T> all) { return !remote ? ranks.share(all) : ranks.isFirst() ? all : List.of(); }
+
+        /** Generates this rank's part. Even an empty part is needed: other ranks may generate together with this one. */
+        void generate() {
+            if (!stored.isEmpty()) { return; }
+            List<Task> part = share(tasks);
+            try {
+                own = timed(ROLLOUT, () -> player.isPresent() ? player.get().play(part, config) : written(part, config));
+            } catch (UnavailableException away) {
+                if (ranks.size() == 1) { throw away; }
+                unavailable = Optional.of(String.valueOf(away.getMessage()));
+            }
+        }
+
+        /** Scores this rank's part. Otherwise {@link #finish} shares the scoring among the ranks. */
+        void score() {
+            if (!stored.isEmpty() || unavailable.isPresent()) { return; }
+            ownScores = Optional.of(timed(REWARD, () -> judged(share(prompts), own)));
+        }
+
+        /** @throws UnavailableException on all ranks if the samplers have failed, so that all write the checkpoint */
+        Result finish() {
+            List<Attempt> attempts = timed(ROLLOUT, () -> stored.isEmpty() ? joined() : stored);
+            Judged all = timed(REWARD, () -> ownScores.map(part -> Microbatches.joined(ranks, part, Judged.class))
+                    .orElseGet(() -> judgedTogether(prompts, attempts)).stream().reduce(Judged.NONE, Judged::plus)
+                    .among(attempts));
+            return result(prompts, config.samplesPerPrompt(), attempts, all, times);
+        }
+
+        private List<Attempt> joined() {
+            if (remote) {
+                Microbatches.joined(ranks, unavailable.stream().toList(), String.class).stream().findFirst()
+                        .ifPresent(reason -> { throw new UnavailableException(reason); });
+            }
+            List<Attempt> all = gathered(own);
+            if (ranks.isFirst()) { store.ifPresent(each -> each.write(generation, attempt, tasks, all)); }
+            return all;
+        }
+
+        private <T> T timed(String name, Supplier<T> work) {
+            long begun = System.nanoTime();
+            T result = work.get();
+            times.merge(name, (System.nanoTime() - begun) / 1e9, Double::sum);
+            return result;
+        }
+    }
+
+    private static Result result(List<PromptRow> prompts, int samples, List<Attempt> attempts, Judged all,
+            Map<String, Double> times) {
         RewardScores scores = all.scores();
         Optional<RewardScores> caused = all.costs().stream().findFirst();
         Map<String, Double> metrics = new LinkedHashMap<>(scores.metrics());
@@ -162,21 +254,6 @@ public record RolloutCollector(Writer writer, Optional<Player> player, Drawing d
         return sums;
     }
 
-    /** The completions or episodes of all ranks. Evaluations, which have a negative generation, are not stored. */
-    private List<Attempt> attempts(List<Task> tasks, GenerationConfig config, long generation, int attempt) {
-        Optional<EpisodeStore> store = player.filter(each -> generation >= 0).flatMap(Player::store);
-        if (store.isPresent()) {
-            List<Attempt> known = gathered(
-                    ranks.isFirst() ? store.get().read(generation, attempt, tasks) : List.of());
-            if (!known.isEmpty()) { return known; }
-        }
-        // needed even without prompts: other ranks may generate together with this one
-        List<Task> own = ranks.share(tasks);
-        List<Attempt> all = gathered(player.isPresent() ? player.get().play(own, config) : written(own, config));
-        if (ranks.isFirst()) { store.ifPresent(each -> each.write(generation, attempt, tasks, all)); }
-        return all;
-    }
-
     private List<Attempt> written(List<Task> tasks, GenerationConfig config) {
         List<PromptTokens> prompts = tasks.stream().map(task -> new PromptTokens(task.index(), task.promptIds()))
                 .toList();
@@ -185,20 +262,25 @@ public record RolloutCollector(Writer writer, Optional<Player> player, Drawing d
 
     private List<Attempt> gathered(List<Attempt> own) { return Microbatches.joined(ranks, own, Attempt.class); }
 
-    private Judged judged(List<PromptRow> prompts, List<Attempt> attempts) {
+    /** The scores of all attempts, in one part for each rank that has the reward models. */
+    private List<Judged> judgedTogether(List<PromptRow> prompts, List<Attempt> attempts) {
         int samples = attempts.size() / prompts.size();
         return judges.reads(ModelRole.REWARD, Judged.class, () -> {
-            List<RewardInput> own = new ArrayList<>();
-            for (int place : judges.peers().share(IntStream.range(0, prompts.size()).boxed().toList())) {
-                for (Attempt attempt : attempts.subList(place * samples, (place + 1) * samples)) {
-                    if (attempt.failure().isEmpty()) {
-                        own.add(attempt.input(prompts.get(place), drawing.stop().replies()));
-                    }
-                }
-            }
-            List<Judged> judged = own.isEmpty() ? List.of() : List.of(judged(own));
-            return Microbatches.joined(judges.peers(), judged, Judged.class);
-        }).get().stream().reduce(Judged.NONE, Judged::plus).among(attempts);
+            List<Attempt> own = judges.peers().share(IntStream.range(0, prompts.size()).boxed().toList()).stream()
+                    .flatMap(place -> attempts.subList(place * samples, (place + 1) * samples).stream()).toList();
+            return Microbatches.joined(judges.peers(), judged(judges.peers().share(prompts), own), Judged.class);
+        }).get();
+    }
+
+    /** The scores of the attempts that have not failed; an empty list if there are none. */
+    private List<Judged> judged(List<PromptRow> prompts, List<Attempt> attempts) {
+        List<RewardInput> inputs = new ArrayList<>();
+        for (int i = 0; i < attempts.size(); i++) {
+            if (attempts.get(i).failure().isPresent()) { continue; }
+            inputs.add(attempts.get(i).input(prompts.get(i / (attempts.size() / prompts.size())),
+                    drawing.stop().replies()));
+        }
+        return inputs.isEmpty() ? List.of() : List.of(judged(inputs));
     }
 
     /** Generations in the background take turns, because rewards are called by one thread at a time. */

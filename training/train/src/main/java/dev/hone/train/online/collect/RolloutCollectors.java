@@ -104,7 +104,8 @@ public record RolloutCollectors(RolloutSettings rollouts, TokenText text, Stoppi
         RolloutEngine engine = new RolloutEngine(copy, limits, Optional.of(text));
         return new RolloutCollector((prompts, generation) -> engine.generate(prompts, generation, INTERRUPTIBLE),
                 episodes.map(each -> each.player(copy, text, limits)),
-                new RolloutCollector.Drawing(rollouts, stop, seed), judges.rewards(), judges.costs(), ranks, placement);
+                new RolloutCollector.Drawing(rollouts, stop, seed), judges.rewards(), judges.costs(), ranks, placement,
+                false);
     }
 
     /** Collects completions of the policy, sampled from the tokens that a mask allows. */
@@ -132,6 +133,6 @@ public record RolloutCollectors(RolloutSettings rollouts, TokenText text, Stoppi
                 .orElseGet(() -> new RolloutEngine(model, text)::generate);
         return new RolloutCollector(writer,
                 plays.map(each -> each.player(model, text, EngineLimits.of(model.device()))), drawing, judges.rewards(),
-                judges.costs(), ranks, placement);
+                judges.costs(), ranks, placement, false);
     }
 }

@@ -62,16 +62,17 @@ public final class AdvantageMaker implements ExperienceMaker {
      * @param costBound limits costs with a multiplier that is updated before each generation
      * @param expected values of the prompts, for methods without critics and groups
      * @param asynchronous whether earlier weights sample the completions
+     * @param remote whether inference servers sample them
      */
     public record Method(RewardShaping shaping, KlController kl, Advantage advantage, ValueBins bins,
             boolean referenceInLoss, boolean scales, double costPrice, Optional<Lagrangian> costBound,
-            OptimalValues expected, Asynchronous asynchronous) {
+            OptimalValues expected, Asynchronous asynchronous, boolean remote) {
         /** For completions of the current policy. */
         public Method(RewardShaping shaping, KlController kl, Advantage advantage, ValueBins bins,
                 boolean referenceInLoss,
                 boolean scales, double costPrice, Optional<Lagrangian> costBound, OptimalValues expected) {
             this(shaping, kl, advantage, bins, referenceInLoss, scales, costPrice, costBound, expected,
-                    Asynchronous.OFF);
+                    Asynchronous.OFF, false);
         }
     }
 
@@ -166,12 +167,12 @@ public final class AdvantageMaker implements ExperienceMaker {
 
     /**
      * Whether the policy recomputes the log-probs of its completions. It does if several steps compare with them, or if
-     * critics need the forward pass anyway. If earlier weights have sampled the completions, the KL divergence in the
-     * rewards needs it, too. Otherwise the log-probs of the sampler are used.
+     * critics need the forward pass anyway. If earlier weights or servers have sampled the completions, the KL
+     * divergence in the rewards needs it, too. Otherwise the log-probs of the sampler are used.
      */
     private boolean readsAgain() {
         return rollouts.steps() > 1 || !model.critics().isEmpty()
-                || method.asynchronous().isOn() && method.kl().beta() != 0;
+                || (method.asynchronous().isOn() || method.remote()) && method.kl().beta() != 0;
     }
 
     /** The column with the log-probs before the first step. */

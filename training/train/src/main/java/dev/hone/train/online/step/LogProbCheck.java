@@ -23,6 +23,7 @@ public final class LogProbCheck implements StepCallback {
     private final double bound;
     private final boolean sameReference;
     private final boolean compares;
+    private final String remedy;
 
     /**
      * @param dtype determines the largest allowed mean |Δ log π|, in nats
@@ -32,9 +33,23 @@ public final class LogProbCheck implements StepCallback {
 
     /** @param device of the policy; the check is off if Hone does not {@linkplain Gpu#compares compare} its numbers */
     public LogProbCheck(DType dtype, boolean sameReference, Device device) {
-        this.compares = Gpu.compares(device);
-        this.bound = dtype == DType.FLOAT32 || dtype == DType.FLOAT64 ? WIDE : NARROW;
+        this(dtype == DType.FLOAT32 || dtype == DType.FLOAT64 ? WIDE : NARROW, sameReference, Gpu.compares(device),
+                "Try dtype fp32 without top_k, top_p and min_p. If the error remains, it is a bug in Hone: please"
+                        + " report it");
+    }
+
+    private LogProbCheck(double bound, boolean sameReference, boolean compares, String remedy) {
+        this.bound = bound;
         this.sameReference = sameReference;
+        this.compares = compares;
+        this.remedy = remedy;
+    }
+
+    /** For inference servers, whose kernels and number types differ from the trainer's. */
+    public static LogProbCheck ofSamplers(double tolerance, boolean sameReference) {
+        return new LogProbCheck(tolerance, sameReference, true,
+                "Start the samplers with the model of the run. If they are quantised on purpose, raise"
+                        + " sampler_tolerance");
     }
 
     @Override public TrainStep.Result after(Batch batch, long step, TrainStep.Result result) {
@@ -57,8 +72,7 @@ public final class LogProbCheck implements StepCallback {
         if (!(Math.abs(gap) <= bound)) {
             throw new ModelException(String.format(Locale.ROOT, messageFormat
                     + " before the first step, expected at most %.3g: sampler, trainer and reference model do not"
-                    + " compute the same distribution. Try dtype fp32 without top_k, top_p and min_p. If the error"
-                    + " remains, it is a bug in Hone: please report it", gap, bound));
+                    + " compute the same distribution. %s", gap, bound, remedy));
         }
     }
 }

@@ -151,7 +151,7 @@ public record RolloutInputBuilder(ActorCritic model, ForwardOptions options, Rea
         Device device = outputs.device();
         Tensor behaviour = behaviour(completions, rows);
         return new RolloutInputs(
-                reading.importance().isOn()
+                reading.importance().isOn() && all(rows, Column.SAMPLED) // missing if a run resumes with samplers
                         ? reading.importance().apply(sampled(completions, rows, behaviour))
                         : completions,
                 behaviour, ReadTokens.column(rows, Column.ADVANTAGE, device),

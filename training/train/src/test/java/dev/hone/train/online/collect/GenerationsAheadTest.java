@@ -11,15 +11,14 @@ import org.junit.jupiter.api.Timeout;
 class GenerationsAheadTest {
     private final AtomicInteger weights = new AtomicInteger();
 
-    /** Returns the weights that it has when it computes. */
+    /** Returns the weights from the start of a generation. */
     private final class Sampler implements GenerationsAhead.Place<String> {
-        private int own = -1;
-
-        @Override public void update() { own = weights.get(); }
-
-        @Override public String compute(long generation) {
-            if (generation == 6) { throw new IllegalArgumentException("six"); }
-            return generation + " by " + own;
+        @Override public Callable<Supplier<String>> start(long generation, long version) {
+            int own = weights.get();
+            return () -> {
+                if (generation == 6) { throw new IllegalArgumentException("six"); }
+                return () -> generation + " by " + own;
+            };
         }
     }
 
@@ -79,19 +78,14 @@ class GenerationsAheadTest {
     void closingInterruptsTheThreads() {
         CountDownLatch ended = new CountDownLatch(1);
         CountDownLatch begun = new CountDownLatch(2);
-        GenerationsAhead.Place<String> endless = new GenerationsAhead.Place<>() {
-            @Override public void update() {}
-
-            @Override public String compute(long generation) {
-                begun.countDown();
-                if (generation == 0) { return ""; }
-                try {
-                    Thread.sleep(Duration.ofMinutes(1));
-                } catch (InterruptedException stopped) {
-                    ended.countDown();
-                }
-                return "";
+        GenerationsAhead.Place<String> endless = (generation, version) -> () -> {
+            begun.countDown();
+            try {
+                if (generation > 0) { Thread.sleep(Duration.ofMinutes(1)); }
+            } catch (InterruptedException stopped) {
+                ended.countDown();
             }
+            return () -> "";
         };
         GenerationsAhead<String> ahead = new GenerationsAhead<>(List.of(endless), 3);
         ahead.take(0);

@@ -1,0 +1,16 @@
+package dev.hone.train.online.remote;
+
+import module java.base;
+
+/**
+ * Weights of the policy in the shared folder.
+ *
+ * @param number of generations that the weights have learned from
+ * @param folder an absolute path
+ * @param adapter whether the folder contains an adapter instead of a model
+ * @param probe the trainer's log-probs of the {@link Probe}
+ */
+record Version(int number, Path folder, boolean adapter, float[] probe) {
+    /** The name of the adapter or the label of the model on the samplers. No other process uses it. */
+    String name() { return String.valueOf(folder.getFileName()); }
+}
