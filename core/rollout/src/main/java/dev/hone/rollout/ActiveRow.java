@@ -131,6 +131,15 @@ final class ActiveRow {
         return all;
     }
 
+    /** The request for the tokens that are still missing. */
+    Request rest() {
+        GenerationConfig all = rules.generation();
+        int room = limit - count;
+        int least = Math.clamp(all.support().minNewTokens() - count, 0, room);
+        return new Request(sequence(), new GenerationConfig(room, 1, all.sampling(), all.stop(),
+                all.support().withMinNewTokens(least), room), key.after(count));
+    }
+
     /** Completes the future, unless the request was cancelled or has failed. */
     void finish() {
         if (result.isDone()) { return; }

@@ -90,18 +90,18 @@ public final class Forecast {
         this.heads = rows.judges() ? Optional.of(new ForecastHeads(policy)) : Optional.empty();
         this.bytes = settings.computed().bytes();
         new Checks().require(settings.tensorParallelSize() <= writers(), "tensor_parallel_size",
-                settings.tensorParallelSize(), "at most " + writers() + " for this model and method",
+                settings.tensorParallelSize(), "at most " + writers() + " for this model, method and max_staleness",
                 "Tensor parallelism splits the key heads of a policy that generates completions.").done();
-        new Checks().require(settings.maxStaleness() == 0 || rows.online() && settings.devices() == 1, "max_staleness",
-                settings.maxStaleness(), "0 for this method or several devices",
-                "Background generation works only for RL methods on one device.").done();
+        new Checks().require(settings.maxStaleness() == 0 || rows.online(), "max_staleness",
+                settings.maxStaleness(), "0 for this method",
+                "Background generation works only for RL methods.").done();
         this.part = part();
         this.cut = ForecastCut.of(settings, rows, layers(), settings.gradientCheckpointing() || spread(),
                 tried -> Math.max(ahead(tried).total(), behind(tried).total()) - StepMemory.PROCESS);
     }
 
     /** Maximum number of devices that can generate the same completions together. */
-    int writers() { return rows.online() ? speaking.parts() : 1; }
+    int writers() { return rows.online() && settings.maxStaleness() == 0 ? speaking.parts() : 1; }
 
     /** A part of the memory, such as the optimizer state of the policy. */
     public record Part(String name, double bytes) {}
