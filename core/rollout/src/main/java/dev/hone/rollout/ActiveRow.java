@@ -5,6 +5,7 @@ import dev.hone.rollout.sampling.LogitsProcessor;
 import dev.hone.rollout.sampling.LogitsProcessor.Written;
 import dev.hone.rollout.sampling.Sampler;
 import dev.hone.rollout.sampling.Uniform;
+import dev.hone.text.image.ImageTokens;
 import dev.hone.text.tokenizer.TokenSet;
 
 /** A completion that waits for a slot or is being generated. Only the thread that drives the engine changes it. */
@@ -92,7 +93,9 @@ final class ActiveRow {
     /** The sampler's input for the next token, given the tokens that a constraint allows. */
     Sampler.Question question(TokenSet allowed) {
         boolean early = count < rules.generation().support().minNewTokens();
-        int[] seen = rules.sampler().penalises() ? sequence() : new int[0];
+        int[] seen = rules.sampler().penalises()
+                ? IntStream.of(sequence()).filter(id -> !ImageTokens.isImage(id)).toArray()
+                : new int[0];
         return new Sampler.Question(allowed, early ? rules.ends() : TokenSet.of(), seen,
                 Uniform.of(rules.generation().sampling().seed(), key.prompt(), key.sample(), key.drawn() + count));
     }

@@ -5,6 +5,7 @@ import dev.hone.rollout.DecodingRules.BatchKey;
 import dev.hone.rollout.RolloutEngine.EngineLimits;
 import dev.hone.rollout.SlotModels.Scores;
 import dev.hone.tensor.Scope;
+import dev.hone.text.image.ImageTokens;
 
 /** Requests that are decoded together. Row i is in slot i of the caches; other requests wait for a slot. */
 final class RunningBatch implements AutoCloseable {
@@ -237,13 +238,15 @@ final class RunningBatch implements AutoCloseable {
     /** Reads a part of a long prompt, so that running rows do not wait for the whole prompt. Returns whether it did. */
     private boolean readsPiece(ActiveRow row) {
         int known = rows.isEmpty() || row.result().isDone() ? 0 : parkedTokens(row);
-        int end = known + limits.readTokens();
+        int limit = known + limits.readTokens();
         if (rows.isEmpty() || !limits.joinsAtOnce() || !models.extendsSequences() || row.readsWhole()
-                || end >= row.prompt().length + row.count()) {
+                || limit >= row.prompt().length + row.count()) {
             return false;
         }
         int slot = rows.size();
         int[] sequence = row.sequence();
+        int end = ImageTokens.boundary(sequence, limit);
+        if (end <= known) { return false; } // a tile is read as a whole
         try {
             if (known > 0 && parked.resume(key(row), row.owner(), sequence, known, models)) {
                 models.extend(Arrays.copyOfRange(sequence, known, end));

@@ -5,6 +5,7 @@ import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubFolder;
 import dev.hone.model.ModelException;
 import dev.hone.model.backbone.Model;
+import dev.hone.model.backbone.Vision;
 import dev.hone.model.layer.CheckpointSource;
 import dev.hone.model.layer.Embedding;
 import dev.hone.model.layer.Linear;
@@ -78,6 +79,10 @@ public final class Adapter implements ModuleTree.ActiveAdapter {
         AdapterConfig config = AdapterConfig.read(folder);
         AdapterSpec spec = config.spec();
         ModuleTree modules = model.modules();
+        Vision vision = model.backbone().vision();
+        if (vision.exists()) {
+            PeftLayout.of(model, spec).visionParts(folder).forEach(part -> vision.include(model, part, false));
+        }
         // a checkpoint also contains the parameters that compute the prefix
         List<String> unread = spec instanceof PrefixSpec ? List.of(PrefixKeys.STORED, PrefixKeys.PARTS) : List.of();
         try (CheckpointSource tensors = CheckpointSource.adapter(folder,

@@ -179,9 +179,9 @@ final class AdapterBuilder {
         return rank;
     }
 
-    /** In a saved adapter, {@code target_modules} does not apply to stacked experts; its tensors tell. */
+    /** In a saved adapter, {@code target_modules} does not apply to stacked experts and towers. */
     private boolean hasFactors(String module) {
-        return stored.isPresent() && matcher.layout().isStacked(module)
+        return stored.isPresent() && matcher.layout().isKnownByTensors(module)
                 ? isStored(prefix + module + ".lora_A.weight")
                 : matcher.targets(module);
     }

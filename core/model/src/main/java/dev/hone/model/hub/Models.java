@@ -102,6 +102,7 @@ public final class Models {
         HeadOptions head = new HeadOptions(labels, ScoreConfig.pooling(own), ScoreConfig.padToken(own),
                 Optional.of(ScoreConfig.meaning(own)), 0, ScoreConfig.roleEmbeddings(own));
         RewardModel model = with(start.apply(head), adapter);
+        if (own.flag(RewardModel.SEES, false)) { model.backbone().vision().load(); }
         ScoreConfig.normaliser(own, labels).ifPresent(model::normaliser);
         return model;
     }
@@ -128,7 +129,8 @@ public final class Models {
         OptionalInt tokens = OptionalInt.empty();
         if (!scores) {
             TensorNames names = Families.decoder(HubConfig.read(base)).names();
-            tokens = Adapter.tokens(adapter, List.of(names.words(), names.stored().inWrapper(names.words()),
+            tokens = Adapter.tokens(adapter, List.of(names.words(), names.stored().inWrapper(names.words(), HubConfig.read(base)),
+                   
                     names.head().orElse(names.words())));
         }
         if (tokens.isPresent() && tokens.getAsInt() > HubConfig.read(base).count("vocab_size")) {

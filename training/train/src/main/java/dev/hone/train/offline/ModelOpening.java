@@ -12,6 +12,7 @@ import dev.hone.model.adapter.PrefixSpec;
 import dev.hone.model.adapter.PromptSpec;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.Model;
+import dev.hone.model.backbone.Vision;
 import dev.hone.model.head.HeadOptions;
 import dev.hone.model.head.Pooling;
 import dev.hone.model.head.RewardModel;
@@ -237,15 +238,34 @@ public record ModelOpening(ModelSettings model, AdapterSettings adapter, long se
     private <M extends Model> M withAdapter(M base, Path weights, Optional<Path> saved,
             UnaryOperator<AdapterSpec> fitted) {
         try {
+            unfrozen().keySet().forEach(part -> base.backbone().vision().include(base, part, true));
             if (adapter.trainMode().adapts()) {
                 saved.ifPresentOrElse(folder -> Adapter.load(base, folder), () -> Adapter.fresh(base,
                         fitted.apply(adapter.spec(base, model.text().toAbsolutePath().normalize())),
                         weights.toAbsolutePath().normalize().toString(), seed));
+                unfrozen().forEach((part, key) -> requireAdapted(base, part, key));
             }
             return base;
         } catch (RuntimeException e) {
             base.close();
             throw e;
+        }
+    }
+
+    /** The parts of a model that sees which train, each with its setting. */
+    private Map<Vision.Part, String> unfrozen() {
+        Map<Vision.Part, String> parts = new EnumMap<>(Vision.Part.class);
+        if (!adapter.freezeVisionTower()) { parts.put(Vision.Part.TOWER, "freeze_vision_tower"); }
+        if (!adapter.freezeMultiModalProjector()) { parts.put(Vision.Part.PROJECTOR, "freeze_multi_modal_projector"); }
+        return parts;
+    }
+
+    private static void requireAdapted(Model model, Vision.Part part, String key) {
+        List<String> modules = model.backbone().vision().parameters(part).stream().flatMap(own -> own.slices().stream())
+                .map(slice -> slice.name().replaceFirst("(weight|bias)$", "")).toList();
+        if (model.trainableParameters().stream().noneMatch(each -> modules.stream().anyMatch(each.name()::contains))) {
+            throw new ModelException(key + " is false, but the adapter changes no module of this part: name its modules"
+                    + " in lora_target_modules or lora_modules_to_save, or choose train_mode full");
         }
     }
 

@@ -9,6 +9,7 @@ import dev.hone.model.backbone.Model;
 import dev.hone.model.head.RewardModel;
 import dev.hone.model.hub.Models;
 import dev.hone.model.hub.ModelFolder;
+import dev.hone.model.vision.ProcessorConfig;
 import dev.hone.rollout.EndTokens;
 import dev.hone.rollout.GenerationDefaults;
 import dev.hone.rollout.sampling.Sampling;
@@ -40,6 +41,8 @@ record SavedModel(JobSettings settings, Function<Parameter, Tensor> weights) {
         for (Model.Part part : policy.parts()) {
             write(part, folder, place -> {
                 HubFolder.copyCompanions(settings.model().text(), place);
+                ProcessorConfig.changedFiles(settings.model().text(), settings.data().imageProcessor())
+                        .forEach((name, content) -> RunFiles.replace(place.resolve(name), content));
                 template.ifPresent(used -> RunFiles.replace(place.resolve("chat_template.jinja"),
                         used.source().getBytes(StandardCharsets.UTF_8)));
                 if (part.equals(first)) { policy.saveExtraFiles(place, weights); }

@@ -26,6 +26,7 @@ final class AdapterChecks {
         this.given = ConfigWriter.toMap(adapter);
         Map<String, Object> usual = ConfigWriter.toMap(AdapterSettings.full());
         given.entrySet().removeIf(entry -> entry.getValue().equals(usual.get(entry.getKey())));
+        AdapterSettings.OF_VISION.forEach(given::remove);
         if (adapter.trainMode() != TrainMode.QLORA) { given.remove("double_quant", false); } // only nf4 has scales
     }
 

@@ -78,7 +78,14 @@ public record AdapterSettings(
         @Setting(value = "64", min = 32, max = 4096, doc = "Weights per nf4 scale; a power of two.")
         int quantBlockSize,
         @Setting(value = "false", aliases = "save_merged", doc = "Merge the adapter and save a complete model.")
-        boolean mergeAdapter) {
+        boolean mergeAdapter,
+        @Setting(value = "true", doc = "Do not train the vision tower of a model that sees. With false, it trains like"
+                + " the text layers: completely, or with an adapter.")
+        boolean freezeVisionTower,
+        @Setting(value = "true", doc = "The same for the projector between the tower and the text layers.")
+        boolean freezeMultiModalProjector) {
+    /** These settings apply with and without an adapter. */
+    static final List<String> OF_VISION = List.of("freeze_vision_tower", "freeze_multi_modal_projector");
     /** Formats of frozen matrices. */
     public enum Codes {
         NF4, INT8, STORED
@@ -182,8 +189,12 @@ public record AdapterSettings(
 
     /** The settings that determine the result of a run, by key; empty if all weights train. */
     public Map<String, Object> identity() {
-        if (!trainMode.adapts()) { return Map.of(); }
         Map<String, Object> identity = new LinkedHashMap<>(ConfigWriter.toMap(this));
+        OF_VISION.forEach(key -> identity.remove(key, true));
+        if (!trainMode.adapts()) {
+            identity.keySet().retainAll(OF_VISION);
+            return identity;
+        }
         identity.keySet().removeAll(List.of("adapter", "merge_adapter")); // the adapter's files are compared by content
         identity.keySet().removeIf(key -> !key.equals("train_mode") && trainMode.virtual() != OF_VIRTUAL.contains(key));
         return identity;
