@@ -3,6 +3,7 @@ package dev.hone.cli;
 import module java.base;
 import dev.hone.rollout.Conversation;
 import dev.hone.rollout.DrawKey;
+import dev.hone.rollout.GenerationConfig;
 import dev.hone.rollout.Rollout;
 import dev.hone.rollout.RolloutEngine;
 import dev.hone.text.Message;
@@ -21,6 +22,7 @@ public final class Chat extends Turns implements AutoCloseable {
     /** The last prompt with its answer. It stays open, so that the next prompt can reuse its cached keys and values. */
     private Optional<Conversation> last = Optional.empty();
     private int asked;
+    private GenerationConfig config;
 
     public Chat(TextGenerator generator, Optional<String> system, Terminal terminal) {
         super(system);
@@ -28,6 +30,20 @@ public final class Chat extends Turns implements AutoCloseable {
         this.terminal = terminal;
         this.encoder = generator.prompts();
         this.engine = generator.engine();
+        this.config = generator.config();
+    }
+
+    @Override public void temperature(double value) {
+        config = config.withSampling(config.sampling().withTemperature(value));
+    }
+
+    @Override public void topP(double value) { config = config.withSampling(config.sampling().withTopP(value)); }
+
+    @Override public Optional<Integer> retry() {
+        if (config.sampling().greedy()) {
+            terminal.note("(at temperature 0 the reply stays the same: try /temperature 0.8 first)");
+        }
+        return super.retry();
     }
 
     @Override Message reply(BooleanSupplier stopped) {
@@ -39,7 +55,7 @@ public final class Chat extends Turns implements AutoCloseable {
         // each prompt has its own number, so that a repeated question can have another answer
         Conversation next = engine.converse(ids, DrawKey.of(asked++));
         try {
-            CompletableFuture<Rollout> reply = next.reply(generator.config(), stream);
+            CompletableFuture<Rollout> reply = next.reply(config, stream);
             String printed = stream.print(engine, reply);
             if (reply.isCancelled() || !encoder.isChat()) { return Message.assistant(printed); }
             // the template decides whether later prompts contain the reasoning

@@ -22,4 +22,13 @@ public interface Dialogue {
      * @return the exit code if a signal requested the end of the process
      */
     Optional<Integer> answer(String question);
+
+    /** Replaces the last answer by a new one, and returns like {@link #answer}. The chat must not be empty. */
+    Optional<Integer> retry();
+
+    /** Sets the temperature of all later answers. */
+    void temperature(double value);
+
+    /** Sets {@code top_p} for all later answers. */
+    void topP(double value);
 }

@@ -39,9 +39,7 @@ public record LoadedModel<M extends Model>(M model, ModelText text) implements A
     /** @param variables of the template, as the setting {@code chat_template_kwargs} has them */
     public static LoadedModel<Decoder> open(ModelSettings settings, WeightSettings weights, String chatTemplate,
             Map<String, String> variables, Consumer<String> notes) {
-        return open(settings, chatTemplate, variables, notes,
-                () -> Models.decoder(settings.model(), settings.computed(),
-                        settings.place(), weights.quantisation().form));
+        return open(settings, chatTemplate, variables, notes, () -> weights.open(settings));
     }
 
     public static LoadedModel<RewardModel> reward(ModelSettings settings, String chatTemplate,

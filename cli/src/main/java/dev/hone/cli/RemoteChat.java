@@ -33,12 +33,21 @@ public final class RemoteChat extends Turns implements AutoCloseable {
         super(system);
         this.url = url.replaceAll("/+$", "");
         this.key = key;
-        this.options = options;
+        this.options = new LinkedHashMap<>(options);
         this.terminal = terminal;
         this.model = model.orElseGet(this::first);
     }
 
     public String model() { return model; }
+
+    @Override public void temperature(double value) { options.put("temperature", value); }
+
+    @Override public void topP(double value) { options.put("top_p", value); }
+
+    @Override public Optional<Integer> retry() {
+        if (options.get("seed") instanceof Number seed) { options.put("seed", seed.longValue() + 1); } // or the reply would be the same
+        return super.retry();
+    }
 
     private String first() {
         HttpResponse<Stream<String>> response = send(request("/models").GET().build());

@@ -13,6 +13,7 @@ import dev.hone.rollout.ModelText;
 import dev.hone.rollout.RolloutEngine;
 import dev.hone.rollout.sampling.AllowedTokens;
 import dev.hone.rollout.sampling.Choices;
+import dev.hone.rollout.sampling.DraftModel;
 import dev.hone.rollout.sampling.Perturbed;
 import dev.hone.rollout.sampling.Sampling;
 import dev.hone.text.encode.PromptEncoder;
@@ -47,8 +48,8 @@ public record TextGenerator(LoadedModel<Decoder> model, PromptEncoder prompts, G
             @Setting(above = 0, doc = "Makes tokens less likely that are already in the text. Otherwise 1 = off.")
             Optional<Double> repetitionPenalty,
             @Setting(min = 0, doc = "For models from hone ilql: weight of the Q heads' advantage in the token"
-                    + " scores; 0 = off. Otherwise 1.")
-            Optional<Double> ilqlBeta,
+                    + " scores; 0 = off. Otherwise 1. hone generate takes several values.")
+            List<Double> ilqlBeta,
             @Setting(doc = "Texts that end a completion, in addition to the model's end tokens. They are"
                     + " removed from it, and do not count inside reasoning.")
             List<String> stop,
@@ -58,6 +59,12 @@ public record TextGenerator(LoadedModel<Decoder> model, PromptEncoder prompts, G
             @Setting(value = "42", doc = "Seed of the sampling; the same seed gives the same text.")
             long seed) {
         private static final int MAX_NEW_TOKENS = 256;
+
+        /** Keeps only the largest value of {@code ilql_beta}. {@link TextGenerator#config(double)} sets the others. */
+        public Settings withLargestBeta() {
+            return new Settings(maxNewTokens, minNewTokens, temperature, topK, topP, minP, repetitionPenalty,
+                    ilqlBeta.stream().max(Double::compare).stream().toList(), stop, properties, seed);
+        }
 
         private GenerationConfig generation(ModelText text, int samples) {
             GenerationDefaults defaults = text.defaults();
@@ -88,9 +95,12 @@ public record TextGenerator(LoadedModel<Decoder> model, PromptEncoder prompts, G
             Consumer<String> notes) {
         LoadedModel.requireFolder(files.model());
         boolean able = QValueHeads.areIn(files.model());
-        double beta = sampling.ilqlBeta().orElse(able ? USUAL_BETA : 0);
+        double beta = sampling.ilqlBeta().stream().findFirst().orElse(able ? USUAL_BETA : 0);
         new Checks().require(beta == 0 || able, "ilql_beta", beta, "no value, or 0, for " + files.model(),
-                "The model's folder has no " + QValueHeads.FILE + "; hone ilql trains models with Q heads.").done();
+                "The model's folder has no " + QValueHeads.FILE + "; hone ilql trains models with Q heads.")
+                .require(sampling.ilqlBeta().size() < 2, "ilql_beta", sampling.ilqlBeta(), "one value",
+                        "Only hone generate compares several values.")
+                .done();
         LoadedModel<Decoder> model = LoadedModel.open(files, weights, chatTemplate, variables, notes);
         try {
             PromptEncoder prompts = model.prompts().asking(sampling.properties(), model.template());
@@ -128,12 +138,32 @@ public record TextGenerator(LoadedModel<Decoder> model, PromptEncoder prompts, G
         return PrepackedWeights.of(policy, 1, RolloutEngine.EngineLimits.of(policy.device()).layoutBytes());
     }
 
+    /** The configuration with another weight of the Q heads. */
+    public GenerationConfig config(double ilqlBeta) {
+        return config.support().constraint() instanceof Perturbed old
+                ? config.with(config.support()
+                        .withConstraint(ilqlBeta == 0 ? old.inner() : new Perturbed(old.heads(), ilqlBeta, old.inner())))
+                : config;
+    }
+
+    /** Adds speculative decoding. The result owns the draft model and replaces this generator. */
+    TextGenerator withDraft(Decoder draft, int tokens) {
+        AllowedTokens allowed = config.support();
+        return new TextGenerator(model, prompts, config.with(
+                allowed.withConstraint(new DraftModel(model.model(), draft, tokens, allowed.constraint()))), heads);
+    }
+
+    public Optional<DraftModel> draft() {
+        return config.support().constraint() instanceof DraftModel draft ? Optional.of(draft) : Optional.empty();
+    }
+
     public RolloutEngine engine() {
         return new RolloutEngine(model.model(), model.tokenizer()::decodeWithoutSpecialTokens);
     }
 
     @Override public void close() {
         heads.ifPresent(QValueHeads::close);
+        draft().flatMap(DraftModel::guide).ifPresent(Decoder::close);
         model.close();
     }
 }

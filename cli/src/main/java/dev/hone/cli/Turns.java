@@ -36,11 +36,21 @@ abstract class Turns implements Dialogue {
      */
     @Override public final Optional<Integer> answer(String question) {
         turns.add(Message.user(question));
+        return respond(turns::removeLast);
+    }
+
+    @Override public Optional<Integer> retry() {
+        Message former = turns.removeLast();
+        return respond(() -> turns.add(former));
+    }
+
+    /** @param undo restores the turns if there is no answer */
+    private Optional<Integer> respond(Runnable undo) {
         try (Interrupts interrupts = Interrupts.listen(signal -> {})) {
             turns.add(reply(interrupts::requested));
             return interrupts.exitCode().filter(code -> code != INTERRUPT);
         } catch (RuntimeException refused) {
-            turns.removeLast();
+            undo.run();
             throw refused;
         }
     }

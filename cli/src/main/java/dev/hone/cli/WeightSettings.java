@@ -1,15 +1,41 @@
 package dev.hone.cli;
 
+import module java.base;
+import dev.hone.config.Checks;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
+import dev.hone.model.backbone.Decoder;
+import dev.hone.model.hub.Models;
 import dev.hone.model.layer.Quantisation;
+import dev.hone.train.settings.ModelSettings;
 
 /** The format of the weights of a model for inference. */
 @SettingGroup("Weights")
 public record WeightSettings(
         @Setting(value = "none", doc = "Format of the layers' weights: none = not quantised, nf4 (4 bits, an"
                 + " eighth of fp32's memory), int8, or stored (the blocks of a GGUF file; CPU only).")
-        Codes quantisation) {
+        Codes quantisation,
+        @Setting(min = 0, doc = "Layers that stay on the GPU. The others stay in main memory and are copied to the GPU"
+                + " in each pass, which is slow. Default: all.")
+        Optional<Integer> gpuLayers) {
+
+    public WeightSettings {
+        new Checks().require(gpuLayers.isEmpty() || quantisation == Codes.NONE, "gpu_layers", gpuLayers.orElse(0),
+                "no value together with quantisation", "Only dense layers are streamed.").done();
+    }
+
+    /** Keeps all layers on the device. */
+    public WeightSettings(Codes quantisation) { this(quantisation, Optional.empty()); }
+
+    /** Reads the weights of a language model. */
+    Decoder open(ModelSettings files) {
+        if (gpuLayers.isEmpty()) {
+            return Models.decoder(files.model(), files.computed(), files.place(), quantisation.form);
+        }
+        new Checks().require(!files.place().isCpu(), "gpu_layers", gpuLayers.get(), "no value on the CPU",
+                "Remove it, or set device cuda.").done();
+        return Models.streamed(files.model(), files.computed(), files.place(), gpuLayers.get());
+    }
     /** Formats of matrices. */
     public enum Codes {
         NONE(Quantisation.NONE),

@@ -318,9 +318,10 @@ generate:
     With --out FILE or --json, each completion is a JSON object: prompt; row and sample, numbered from 0;
     completion; stop (end_token, stop_string, complete or length); token_count; token_ids; logprobs, in nats, of
     the distribution that was sampled from; policy_logprobs, in nats, of the model at the given temperature.
-    With --choices, each completion is one of the given texts.
-    Models from hone ilql also use their Q heads; --ilql_beta is the weight. Models trained with --properties accept
-    requests such as --properties quality=0.9,length=3.
+    With --choices, each completion is one of the given texts. With --reward, only the best completion of a prompt is
+    written; with --pairs, the best and the worst, for hone dpo. --draft_model turns on speculative decoding.
+    Models from hone ilql also use their Q heads; --ilql_beta is the weight, or a list of weights to compare. Models
+    trained with --properties accept requests such as --properties quality=0.9,length=3.
   examples:
     - hone generate --model runs/chat/model --prompt 'What is the capital of France?'
     - hone generate --model models/base --prompt 'Once upon a time' --chat_template none --temperature 0.8
@@ -345,8 +346,8 @@ chat:
   purpose: |
     Reads your messages line by line and prints the replies while they are generated. The model sees the whole chat
     through its chat template; without a template, each line is continued separately. /help lists the commands
-    (/reset, /system, /save, /quit). Ctrl-C stops a reply, Ctrl-D ends the chat. If standard input is not a terminal,
-    each line is a message and only the replies are printed.
+    (/retry, /temperature, /top_p, /reset, /system, /save, /quit). Ctrl-C stops a reply, Ctrl-D ends the chat. If
+    standard input is not a terminal, each line is a message and only the replies are printed.
   examples:
     - hone chat --model runs/chat/model
     - hone chat --model runs/chat/model --system 'Answer briefly.' --temperature 0.7
@@ -374,6 +375,7 @@ annotate:
     Everything works with the keyboard. Annotations are on disk before the next record appears; the same command
     continues. The folder has the rows that training reads: pairs.jsonl, rankings.jsonl, demonstrations.jsonl,
     labels.jsonl or scores.jsonl, and Open-Assistant's message trees in trees.jsonl.
+    With --task tree people write prompts and continue each other's conversations.
     With --train dpo the model trains after every 200 annotations and writes the next answers.
   examples:
     - hone annotate --data prompts.txt --model runs/chat/model --out annotations/first
@@ -433,6 +435,7 @@ new:
     sizes, or from another model (like). The tokenizer is trained on tokenizer_data or copied from a folder.
     With keep_weights the result is a copy of the model in like with additional tokens; their embeddings are the
     mean of the existing ones. The end and padding tokens are written to all files that contain them.
+    merge_tokenizer adds the vocabulary of another model, and per_digit_tokens makes each digit a token.
   examples:
     - hone new --out models/small --tokenizer_data corpus.txt --hidden_size 256 --num_hidden_layers 6 --num_attention_heads 4
     - "hone new --out models/tools --like models/base --keep_weights --add_tokens '<tool>,</tool>' --pad_token '<pad>'"

@@ -47,6 +47,12 @@ class RemoteChatTest {
                     asked.getLast().get("messages").valueStream().map(message -> message.get("content").stringValue()))
                     .containsExactly("Be kind.", "What?", "It is ä.", "Why?");
             assertThat(asked.getLast().get("seed").intValue()).isEqualTo(3);
+            chat.temperature(0.5);
+            chat.retry();
+            assertThat(asked.getLast().get("messages")).isEqualTo(asked.get(1).get("messages"));
+            assertThat(asked.getLast().get("temperature").doubleValue()).isEqualTo(0.5);
+            assertThat(asked.getLast().get("seed").intValue()).isEqualTo(4);
+            assertThat(chat.messages()).hasSize(5);
             assertThatThrownBy(() -> new RemoteChat(server.url() + "/v1", Optional.empty(), Optional.empty(),
                     Optional.empty(), Map.of(), terminal))
                     .isInstanceOf(ModelException.class).hasMessageContaining("401")

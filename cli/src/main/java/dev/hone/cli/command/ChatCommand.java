@@ -5,6 +5,7 @@ import dev.hone.cli.Chat;
 import dev.hone.cli.Command;
 import dev.hone.cli.Commands;
 import dev.hone.cli.Dialogue;
+import dev.hone.cli.DraftSettings;
 import dev.hone.cli.Terminal;
 import dev.hone.cli.TextGenerator;
 import dev.hone.cli.WeightSettings;
@@ -37,7 +38,7 @@ public final class ChatCommand extends Command {
 
     public ChatCommand() {
         super("chat", List.of(ModelSettings.class, WeightSettings.class, Settings.class,
-                TextGenerator.Settings.class));
+                TextGenerator.Settings.class, DraftSettings.class));
     }
 
     /** With a URL, the chat uses a server and has other settings. */
@@ -54,9 +55,10 @@ public final class ChatCommand extends Command {
                         "A chat with a server has different settings.")
                 .done();
         ModelSettings files = call.get(ModelSettings.class);
-        try (TextGenerator generator = TextGenerator.open(files, call.get(WeightSettings.class),
-                settings.chatTemplate(), settings.chatTemplateKwargs(),
-                call.get(TextGenerator.Settings.class), 1, List.of(), terminal::note);
+        TextGenerator.Settings sampling = call.get(TextGenerator.Settings.class);
+        try (TextGenerator generator = call.get(DraftSettings.class).open(files, sampling,
+                () -> TextGenerator.open(files, call.get(WeightSettings.class), settings.chatTemplate(),
+                        settings.chatTemplateKwargs(), sampling, 1, List.of(), terminal::note));
                 PrepackedWeights _ = generator.prepacked();
                 Chat chat = new Chat(generator, settings.system(), terminal)) {
             if (terminal.interactive()) {
@@ -73,25 +75,28 @@ public final class ChatCommand extends Command {
     /** A chat: lines in, replies out, and a few commands that begin with a slash. */
     record Session(Dialogue chat, Terminal terminal) {
         private static final String HELP = """
-                /reset        start a new chat
-                /system TEXT  start a new chat with this system message, or with none
-                /save FILE    append the chat to a file, as a row of JSON Lines to train on
-                /help         this list
-                /exit, /quit  leave, as Ctrl-D does; Ctrl-C stops a reply
+                /retry          replace the last reply by another one
+                /temperature T  set the temperature of the next replies
+                /top_p P        set top_p for the next replies
+                /reset          start a new chat
+                /system TEXT    start a new chat with this system message, or with none
+                /save FILE      append the chat to a file, as a row of JSON Lines to train on
+                /help           this list
+                /exit, /quit    leave, as Ctrl-D does; Ctrl-C stops a reply
                 A line that ends with \\ continues on the next line.""";
-        private static final List<String> COMMANDS = List.of("/reset", "/system", "/save", "/help", "/exit", "/quit");
+        private static final List<String> COMMANDS = List.of("/reset", "/retry", "/temperature", "/top_p", "/system",
+                "/save", "/help", "/exit", "/quit");
         private static final Set<String> LEAVING = Set.of("/exit", "/quit");
 
         int run() {
             while (true) {
                 Optional<String> line = read();
                 if (line.isEmpty() || LEAVING.contains(line.get().strip())) { return 0; }
+                Optional<Integer> end = Optional.empty();
                 if (line.get().startsWith("/")) {
-                    command(line.get().strip());
-                } else if (!line.get().isBlank()) {
-                    Optional<Integer> end = answer(line.get());
-                    if (end.isPresent()) { return end.get(); }
-                }
+                    end = command(line.get().strip());
+                } else if (!line.get().isBlank()) { end = answer(() -> chat.answer(line.get())); }
+                if (end.isPresent()) { return end.get(); }
             }
         }
 
@@ -107,20 +112,27 @@ public final class ChatCommand extends Command {
             }
         }
 
-        private Optional<Integer> answer(String question) {
+        private Optional<Integer> answer(Supplier<Optional<Integer>> reply) {
             try {
-                return chat.answer(question);
+                return reply.get();
             } catch (DataException | ModelException refused) {
                 terminal.note("(not answered: " + refused.getMessage() + ")");
                 return Optional.empty();
             }
         }
 
-        private void command(String line) {
+        /** @return the exit code if a signal requested the end of the process */
+        private Optional<Integer> command(String line) {
             int space = line.indexOf(' ');
             String name = space < 0 ? line : line.substring(0, space);
             String rest = space < 0 ? "" : line.substring(space + 1).strip();
             switch (name) {
+                case "/retry" -> {
+                    if (!chat.isEmpty()) { return answer(chat::retry); }
+                    terminal.note("(there is no reply to replace yet)");
+                }
+                case "/temperature" -> set("temperature", rest, value -> value >= 0, "0 or more", chat::temperature);
+                case "/top_p" -> set("top_p", rest, value -> value > 0 && value <= 1, "above 0, at most 1", chat::topP);
                 case "/reset" -> {
                     chat.reset();
                     terminal.note("(begun anew)");
@@ -136,6 +148,17 @@ public final class ChatCommand extends Command {
                 default -> terminal.note("(there is no command " + name
                         + Nearest.of(name, COMMANDS).map(near -> "; did you mean " + near + "?").orElse(".")
                         + " There are " + String.join(", ", COMMANDS) + ")");
+            }
+            return Optional.empty();
+        }
+
+        private void set(String name, String text, DoublePredicate valid, String range, DoubleConsumer setting) {
+            if (text.matches("\\d{1,9}(\\.\\d*)?|\\.\\d+") && valid.test(Double.parseDouble(text))) {
+                setting.accept(Double.parseDouble(text));
+                terminal.note("(" + name + " is " + text + " now)");
+            } else {
+                terminal.note("(" + name + " is unchanged: found '" + text + "', expected a number, " + range
+                        + ", as in /" + name + " 0.8)");
             }
         }
 

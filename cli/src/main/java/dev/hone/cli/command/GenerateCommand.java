@@ -2,8 +2,10 @@ package dev.hone.cli.command;
 
 import module java.base;
 import dev.hone.cli.Command;
+import dev.hone.cli.DraftSettings;
 import dev.hone.cli.ReplyStream;
 import dev.hone.cli.Results;
+import dev.hone.cli.ScoredCompletions;
 import dev.hone.cli.Terminal;
 import dev.hone.cli.TextGenerator;
 import dev.hone.cli.WeightSettings;
@@ -11,17 +13,12 @@ import dev.hone.config.Checks;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.reward.NamedReward;
-import dev.hone.reward.RewardInput;
-import dev.hone.reward.RewardScores;
-import dev.hone.reward.Rewards;
 import dev.hone.reward.Score;
-import dev.hone.reward.judge.chat.JudgeException;
-import dev.hone.reward.judge.chat.JudgeReward;
 import dev.hone.reward.registry.RewardRules;
 import dev.hone.rollout.DrawKey;
+import dev.hone.rollout.GenerationConfig;
 import dev.hone.rollout.GenerationListener;
 import dev.hone.rollout.PromptTokens;
-import dev.hone.rollout.ReplyDecoder;
 import dev.hone.rollout.Request;
 import dev.hone.rollout.Rollout;
 import dev.hone.rollout.RolloutEngine;
@@ -66,6 +63,9 @@ public final class GenerateCommand extends Command {
             @Setting(names = Setting.Names.MODEL, doc = "Folder of a reward model that selects the best"
                     + " completion, in addition to reward.")
             Optional<Path> rewardModel,
+            @Setting(value = "false", doc = "With rewards: write the best and the worst completion of each prompt as"
+                    + " chosen and rejected, for hone dpo.")
+            boolean pairs,
             @Setting(doc = "Possible completions. Each one is sampled by its probability under the model; the"
                     + " longest choice sets the length limit.")
             List<String> choices,
@@ -80,6 +80,8 @@ public final class GenerateCommand extends Command {
                     .require(reward.isEmpty() && rewardModel.isEmpty() || numReturnSequences > 1,
                             "num_return_sequences", numReturnSequences,
                             "at least 2 with rewards", "The rewards select the best of several completions.")
+                    .require(!pairs || !reward.isEmpty() || rewardModel.isPresent(), "pairs", true,
+                            "false without rewards", "Give --reward or --reward_model to order the completions.")
                     .done();
         }
 
@@ -107,7 +109,7 @@ public final class GenerateCommand extends Command {
 
     public GenerateCommand() {
         super("generate", List.of(ModelSettings.class, WeightSettings.class, Settings.class,
-                TextGenerator.Settings.class));
+                TextGenerator.Settings.class, DraftSettings.class));
     }
 
     /** With {@code --prompt} there are no prompt files, so a word without a flag is the model. */
@@ -131,69 +133,99 @@ public final class GenerateCommand extends Command {
 
     private static void generate(Call call, List<Sample> prompts, List<NamedReward> rewards, Terminal terminal) {
         Settings settings = call.get(Settings.class);
-        try (TextGenerator generator = TextGenerator.open(call.get(ModelSettings.class), call.get(WeightSettings.class),
-                settings.chatTemplate(), settings.chatTemplateKwargs(),
-                call.get(TextGenerator.Settings.class), settings.numReturnSequences(), settings.choices(),
-                terminal::note)) {
-            List<PromptTokens> tokens = PromptTokens.of(prompts.stream()
-                    .map(sample -> generator.prompts().encode((Passage.Dialogue) sample.prompt())).toList());
-            int samples = generator.config().samplesPerPrompt();
-            boolean json = settings.json() || settings.out().isPresent();
-            if (settings.prompt().isPresent() && samples == 1 && !json) {
-                ReplyStream stream = new ReplyStream(generator.model().tokenizer(), generator.config().stop(), terminal,
-                        () -> false);
-                RolloutEngine engine = generator.engine();
-                stream.print(engine, engine.submit(
-                        new Request(tokens.getFirst().ids(), generator.config(), DrawKey.of(0)), stream));
-                return;
+        ModelSettings files = call.get(ModelSettings.class);
+        TextGenerator.Settings sampling = call.get(TextGenerator.Settings.class);
+        try (TextGenerator generator = call.get(DraftSettings.class).open(files, sampling,
+                () -> TextGenerator.open(files, call.get(WeightSettings.class), settings.chatTemplate(),
+                        settings.chatTemplateKwargs(), sampling.withLargestBeta(), settings.numReturnSequences(),
+                        settings.choices(), terminal::note))) {
+            Generation generation = new Generation(generator, settings, prompts, rewards, terminal);
+            boolean single = settings.prompt().isPresent() && settings.numReturnSequences() == 1;
+            if (single && !generation.writesRows() && sampling.ilqlBeta().size() < 2) {
+                generation.stream();
+            } else {
+                generation.write(sampling.ilqlBeta());
             }
+            generator.draft().ifPresent(draft -> draft.acceptance().ifPresent(share -> terminal.note(
+                    String.format(Locale.ROOT, "%.0f %% of the draft model's tokens were accepted", 100 * share))));
+        }
+    }
+
+    /** The completions of one call. */
+    private record Generation(TextGenerator generator, Settings settings, List<Sample> prompts,
+            List<NamedReward> rewards, Terminal terminal) {
+        boolean writesRows() { return settings.json() || settings.out().isPresent() || settings.pairs(); }
+
+        private List<PromptTokens> tokens() {
+            return PromptTokens.of(prompts.stream()
+                    .map(sample -> generator.prompts().encode((Passage.Dialogue) sample.prompt())).toList());
+        }
+
+        /** Prints the only completion while it is generated. */
+        void stream() {
+            ReplyStream stream = new ReplyStream(generator.model().tokenizer(), generator.config().stop(), terminal,
+                    () -> false);
+            RolloutEngine engine = generator.engine();
+            stream.print(engine,
+                    engine.submit(new Request(tokens().getFirst().ids(), generator.config(), DrawKey.of(0)), stream));
+        }
+
+        /** @param betas values of {@code ilql_beta}; with several, all prompts are completed for each */
+        void write(List<Double> betas) {
+            List<PromptTokens> tokens = tokens();
             try (Results results = new Results(settings.out(), terminal::result)) {
-                Optional<Results> rows = json ? Optional.of(results) : Optional.empty();
-                if (rewards.isEmpty()) {
-                    generator.engine().generate(tokens, generator.config(),
-                            new CompletionWriter(prompts, samples, rows, terminal));
+                if (betas.size() < 2) {
+                    write(tokens, generator.config(), results::write, "");
                 } else {
-                    best(rewards, generator.engine().generate(tokens, generator.config()), prompts,
-                            generator.model().text().replies(),
-                            new CompletionWriter(prompts, 1, rows, terminal));
+                    for (double beta : betas) {
+                        String label = "ilql_beta " + BigDecimal.valueOf(beta).stripTrailingZeros().toPlainString();
+                        if (!writesRows()) { terminal.result("[" + label + "]"); }
+                        write(tokens, generator.config(beta), row -> {
+                            row.put("ilql_beta", beta);
+                            results.write(row);
+                        }, label);
+                    }
                 }
                 results.complete();
             }
         }
-    }
 
-    /** Writes the completion with the highest reward for each prompt (best of n). */
-    private static void best(List<NamedReward> rewards, List<Rollout> all, List<Sample> prompts,
-            ReplyDecoder replies, CompletionWriter writer) {
-        RewardScores scores = Rewards.of(rewards.toArray(NamedReward[]::new)).score(all.stream().map(rollout -> {
-            Sample prompt = prompts.get(rollout.prompt());
-            return RewardInput.of(prompt.prompt(), rollout, prompt.facts(), replies);
-        }).toList());
-        rewards.stream().filter(reward -> reward.function() instanceof JudgeReward)
-                .forEach(judge -> JudgeException.requireScore(scores.byName().getOrDefault(judge.name(), List.of())));
-        if (!scores.unusable().isEmpty()) { writer.terminal.note("unusable rewards: " + scores.unusable()); }
-        List<Score> totals = scores.totals();
-        Map<Integer, Integer> best = new TreeMap<>();
-        for (int i = 0; i < all.size(); i++) {
-            best.merge(all.get(i).prompt(), i,
-                    (first, next) -> totalReward(totals.get(next)) > totalReward(totals.get(first)) ? next : first);
+        /** @param label names the configuration if the call compares several */
+        private void write(List<PromptTokens> tokens, GenerationConfig config, Consumer<Map<String, Object>> sink,
+                String label) {
+            Optional<Consumer<Map<String, Object>>> rows = Optional.of(sink).filter(_ -> writesRows());
+            if (rewards.isEmpty()) {
+                generator.engine().generate(tokens, config,
+                        new CompletionWriter(prompts, config.samplesPerPrompt(), rows, terminal));
+                return;
+            }
+            ScoredCompletions scored = ScoredCompletions.of(rewards, generator.engine().generate(tokens, config),
+                    prompts, generator.model().text(), terminal::note);
+            if (!label.isEmpty()) {
+                scored.meanReward().ifPresent(
+                        mean -> terminal.note(String.format(Locale.ROOT, "%s: mean reward %.4f", label, mean)));
+            }
+            if (settings.pairs()) {
+                scored.pairs(terminal::note).forEach(sink);
+            } else {
+                CompletionWriter writer = new CompletionWriter(prompts, 1, rows, terminal);
+                scored.best().forEach(best -> writer.write(best.rollout(), Optional.of(best.score()).filter(Score::usable)));
+            }
         }
-        best.values().forEach(i -> writer.write(all.get(i), Optional.of(totals.get(i)).filter(Score::usable)));
     }
-
-    private static double totalReward(Score score) { return score.usable() ? score.total() : Double.NEGATIVE_INFINITY; }
 
     /** Prints completions as soon as they are finished, in the order of prompts and samples. */
     private static final class CompletionWriter implements GenerationListener {
         private final List<Sample> prompts;
         private final int samples;
-        private final Optional<Results> rows;
+        private final Optional<Consumer<Map<String, Object>>> rows;
         private final Terminal terminal;
         private final Map<Integer, Rollout> waiting = new TreeMap<>();
         private int next;
 
         /** @param rows receives completions as JSON; empty for text */
-        CompletionWriter(List<Sample> prompts, int samples, Optional<Results> rows, Terminal terminal) {
+        CompletionWriter(List<Sample> prompts, int samples, Optional<Consumer<Map<String, Object>>> rows,
+                Terminal terminal) {
             this.prompts = prompts;
             this.samples = samples;
             this.rows = rows;
@@ -221,7 +253,7 @@ public final class GenerateCommand extends Command {
             rows.ifPresentOrElse(results -> {
                 Map<String, Object> row = new LinkedHashMap<>(row(rollout));
                 reward.ifPresent(score -> row.put("reward", score.total()));
-                results.write(row);
+                results.accept(row);
             }, () -> terminal.result(text(rollout)));
         }
 

@@ -55,9 +55,12 @@ public final class ScoreCommand extends Command {
         LabelledSettings labelled = call.get(LabelledSettings.class);
         if (call.get(Settings.class).reward().isPresent()) {
             settings.requireForReward();
-            new Checks().require(call.get(WeightSettings.class).quantisation() == WeightSettings.Codes.NONE,
-                    "quantisation", call.get(WeightSettings.class).quantisation(), "none with reward",
-                    "Reward models are not quantised.").done();
+            WeightSettings weights = call.get(WeightSettings.class);
+            new Checks().require(weights.quantisation() == WeightSettings.Codes.NONE, "quantisation",
+                    weights.quantisation(), "none with reward", "Reward models are not quantised.")
+                    .require(weights.gpuLayers().isEmpty(), "gpu_layers", weights.gpuLayers().orElse(0),
+                            "no value with reward", "The layers of reward models are not streamed.")
+                    .done();
             RewardData data = RewardData.read(settings, labelled);
             try (Results results = new Results(settings.out(), terminal::result)) {
                 RewardRun.run(data, files, settings, labelled, results, terminal::note);

@@ -86,4 +86,35 @@ class ChatCommandTest {
         String out = cli.out();
         assertThat(out.substring(0, out.length() / 2)).isEqualTo(out.substring(out.length() / 2));
     }
+
+    /** The n-th reply of a chat has the n-th random numbers, so a retry equals the same question after a reset. */
+    @Test
+    void aReplyIsReplacedAtANewTemperature() {
+        Path file = folder.resolve("chat.jsonl");
+        Cli cli = chat("/retry\nHello\n/temperature 1.5\n/retry\n/save " + file + "\n");
+        String greedy = chat("Hello\n").out();
+        String second = cli.out().substring(greedy.length());
+        assertThat(cli.out()).startsWith(greedy);
+        assertThat(second).isNotBlank().isNotEqualTo(greedy);
+        assertThat(chat("Hello\n/reset\nHello\n", "--temperature", "1.5").out()).endsWith(second);
+        assertThat(saved(file, 0)).extracting(Message::content).containsExactly("Hello",
+                second.substring(0, second.length() - System.lineSeparator().length()));
+        assertThat(cli.err()).contains("no reply to replace", "temperature is 1.5 now");
+    }
+
+    @Test
+    void aTinyTopPIsGreedyAndWrongValuesChangeNothing() {
+        String greedy = chat("Hello\n").out();
+        assertThat(chat("/top_p 0.0001\nHello\n", "--temperature", "2").out()).isEqualTo(greedy);
+        Cli cli = chat("/temperature hot\n/temperature -1\n/top_p 2\nHello\n/retry\n");
+        assertThat(cli.out()).isEqualTo(greedy + greedy);
+        assertThat(cli.err()).contains("found 'hot'", "found '-1'", "top_p is unchanged", "the reply stays the same");
+    }
+
+    @Test
+    void aDraftModelChangesNoGreedyChat() {
+        String input = "Hello\nAnd now?\n/retry\nMore\n";
+        assertThat(chat(input, "--draft_model", Cli.MODEL.toString(), "--num_assistant_tokens", "2").out())
+                .isEqualTo(chat(input).out());
+    }
 }

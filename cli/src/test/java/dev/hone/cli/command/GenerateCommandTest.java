@@ -5,9 +5,17 @@ import static org.assertj.core.api.Assertions.within;
 
 import module java.base;
 import dev.hone.cli.main.Cli;
+import dev.hone.testkit.Golden;
+import dev.hone.text.data.DataKind;
+import dev.hone.text.data.Dataset;
+import dev.hone.text.data.Passage;
+import dev.hone.text.data.ReadOptions;
+import dev.hone.text.data.Sample;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -109,6 +117,17 @@ class GenerateCommandTest {
         String[] drawn = with(words, "--temperature", "1", "--top_k", "0", "--choices", "Q,Z");
         double perturbed = first(Cli.run(drawn));
         assertThat(first(Cli.run(with(drawn, "--ilql_beta", "0")))).isNotCloseTo(perturbed, within(1e-3));
+        // β multiplies an advantage that is added to the scores, so the log-odds of two tokens are linear in it
+        List<JsonNode> sweep = json(Cli.run(with(drawn, "--ilql_beta", "0,1,3")));
+        assertThat(sweep).extracting(row -> row.get("ilql_beta").doubleValue()).containsExactly(0.0, 1.0, 3.0);
+        double[] odds = sweep.stream().mapToDouble(row -> row.get("logprobs").get(0).doubleValue())
+                .map(logProb -> logProb - Math.log(-Math.expm1(logProb))).toArray();
+        Arrays.setAll(odds, i -> sweep.get(i).get("completion").stringValue().equals("Q") ? odds[i] : -odds[i]);
+        assertThat(odds[1]).isCloseTo(perturbed - Math.log(-Math.expm1(perturbed)), within(1e-3));
+        assertThat(odds[2] - odds[0]).isCloseTo(3 * (odds[1] - odds[0]), within(0.02));
+        assertThat(Cli.run("chat", run.resolve("model").toString(), "--ilql_beta", "0,1").err())
+                .contains("Only hone generate compares");
+
         Cli talk = Cli.withInput("Spell\n", "chat", "--model", run.resolve("model").toString(), "--dtype", "fp32",
                 "--chat_template", "none", "--max_new_tokens", "4");
         assertThat(talk.out()).contains(usual.get("completion").stringValue());
@@ -176,5 +195,54 @@ class GenerateCommandTest {
         Cli longer = Cli.model("generate", "--prompt", "many words ".repeat(500));
         assertThat(longer.code()).isEqualTo(2);
         assertThat(longer.err()).contains("shorten the prompt");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"chatml", "none"})
+    void theBestAndTheWorstCompletionArePairsForDpo(String template) throws IOException {
+        Path data = Files.writeString(folder.resolve("prompts.jsonl"),
+                "{\"prompt\": \"One\", \"answer\": \"1\"}\n{\"prompt\": \"Two\", \"answer\": \"2\"}\n");
+        Path pairs = folder.resolve("pairs.jsonl");
+        String[] args = {"--data", data.toString(), "--num_return_sequences", "5", "--temperature", "1", "--choices",
+                "a,abc,abcdefgh,the the the the", "--chat_template", template};
+        List<JsonNode> all = json(Cli.model("generate", with(args, "--json")));
+        Cli made = Cli.model("generate", with(args, "--reward", "length(target=20,unit=characters)", "--pairs", "--out",
+                pairs.toString()));
+        assertThat(made.code()).as(made.err()).isZero();
+        List<Sample> read = Dataset.read(List.of(pairs.toString()), ReadOptions.defaults().withKind(DataKind.PREFERENCES))
+                .samples();
+        assertThat(read).isNotEmpty().allSatisfy(pair -> {
+            List<String> own = all.stream().filter(row -> row.get("prompt").stringValue().equals(pair.prompt().text()))
+                    .map(row -> row.get("completion").stringValue()).sorted(Comparator.comparingInt(String::length)).toList();
+            assertThat(pair.answers()).extracting(Passage::text).containsExactly(own.getLast(), own.getFirst());
+        });
+        Cli trained = Cli.model("dpo", "--data", pairs.toString(), "--out", folder.resolve("run").toString(),
+                "--chat_template", template, "--max_steps", "1", "--samples", "0");
+        assertThat(trained.code()).as(trained.err()).isZero();
+    }
+
+    @Test
+    void equalRewardsMakeNoPairAndNoSuccess() {
+        Path pairs = folder.resolve("pairs.jsonl");
+        Cli greedy = Cli.model("generate", "--prompt", "x", "--num_return_sequences", "2", "--max_new_tokens", "3",
+                "--reward", "length(target=20)", "--pairs", "--out", pairs.toString());
+        assertThat(greedy.code()).isEqualTo(2);
+        assertThat(greedy.err()).contains("no pair was written", "temperature");
+        assertThat(pairs).doesNotExist();
+        assertThat(Cli.model("generate", "--prompt", "x", "--pairs").err()).contains("pairs", "--reward");
+    }
+
+    @Test
+    void aDraftModelReportsItsShareAndNeedsTheSameTokenizer() {
+        String[] args = {"--prompt", "One and one", "--max_new_tokens", "12"};
+        Cli drafted = Cli.model("generate", with(args, "--draft_model", Cli.MODEL.toString()));
+        assertThat(drafted.out()).isEqualTo(Cli.model("generate", args).out());
+        assertThat(drafted.err()).contains("100 % of the draft model's tokens were accepted");
+        // this folder has no weights, so the message comes before any are read
+        Cli other = Cli.model("generate", with(args, "--draft_model", Golden.path("tokenizers", "t5_unigram").toString()));
+        assertThat(other.code()).isEqualTo(2);
+        assertThat(other.err()).contains("draft_model", "a model with the tokenizer of", "Token 0 is");
+        assertThat(Cli.model("generate", with(args, "--gpu_layers", "1", "--device", "cpu")).err())
+                .contains("gpu_layers", "no value on the CPU");
     }
 }

@@ -91,13 +91,18 @@ final class ActiveRow {
     int lastToken() { return ids[count - 1]; }
 
     /** The sampler's input for the next token, given the tokens that a constraint allows. */
-    Sampler.Question question(TokenSet allowed) {
-        boolean early = count < rules.generation().support().minNewTokens();
+    Sampler.Question question(TokenSet allowed) { return question(allowed, new int[0]); }
+
+    /** As {@link #question(TokenSet)}, for the token after some proposed ones. */
+    Sampler.Question question(TokenSet allowed, int[] proposed) {
+        int position = count + proposed.length;
+        boolean early = position < rules.generation().support().minNewTokens();
         int[] seen = rules.sampler().penalises()
-                ? IntStream.of(sequence()).filter(id -> !ImageTokens.isImage(id)).toArray()
+                ? IntStream.concat(Arrays.stream(sequence()), Arrays.stream(proposed))
+                        .filter(id -> !ImageTokens.isImage(id)).toArray()
                 : new int[0];
         return new Sampler.Question(allowed, early ? rules.ends() : TokenSet.of(), seen,
-                Uniform.of(rules.generation().sampling().seed(), key.prompt(), key.sample(), key.drawn() + count));
+                Uniform.of(rules.generation().sampling().seed(), key.prompt(), key.sample(), key.drawn() + position));
     }
 
     void add(Sampler.Choice choice, int version) {

@@ -33,6 +33,10 @@ public record GenerationConfig(int maxNewTokens, int samplesPerPrompt, Sampling 
         return new GenerationConfig(maxNewTokens, samplesPerPrompt, sampling, stop, other, shortestLimit);
     }
 
+    public GenerationConfig withSampling(Sampling other) {
+        return new GenerationConfig(maxNewTokens, samplesPerPrompt, other, stop, support, shortestLimit);
+    }
+
     public GenerationConfig withShortestLimit(int other) {
         return new GenerationConfig(maxNewTokens, samplesPerPrompt, sampling, stop, support, other);
     }

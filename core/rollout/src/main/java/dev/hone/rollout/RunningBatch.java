@@ -81,6 +81,8 @@ final class RunningBatch implements AutoCloseable {
     private int decode() {
         try {
             lengthen();
+            Optional<Speculation> speculation = Speculation.of(rows, models);
+            if (speculation.isPresent()) { return speculation.get().step(chooser); }
             chooser.choose(rows, models.decode(rows.stream().mapToInt(ActiveRow::lastToken).toArray()),
                     models.choosers());
         } catch (RuntimeException | Error failure) {

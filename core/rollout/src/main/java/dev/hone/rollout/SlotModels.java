@@ -6,6 +6,7 @@ import dev.hone.model.backbone.Decoder;
 import dev.hone.tensor.kernel.DecodeCache;
 import dev.hone.tensor.kernel.DecodeCache.Parked;
 import dev.hone.model.backbone.PrepackedWeights;
+import dev.hone.rollout.sampling.DraftModel;
 import dev.hone.rollout.sampling.LogitsProcessor;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
@@ -23,6 +24,9 @@ final class SlotModels implements AutoCloseable {
 
     /** @param split whether the model is only a part for this rank, which is closed with the caches */
     private record Part(Decoder model, DecodeCache cache, Optional<PrepackedWeights> layout, boolean split) {
+        /** Replaces the tokens that the model lacks. A draft model can have fewer unused rows than the policy. */
+        int[] known(int[] tokens) { return Arrays.stream(tokens).map(id -> id < model.vocabulary() ? id : 0).toArray(); }
+
         void close() {
             layout.ifPresent(PrepackedWeights::close);
             cache.close();
@@ -68,7 +72,7 @@ final class SlotModels implements AutoCloseable {
         others.ifPresent(ranks -> ranks.open(slots, capacity));
         parts.add(new Part(policy, policy.cache(slots, capacity), Optional.empty(), false));
         constraint.guide().ifPresent(model -> {
-            if (model.vocabulary() != policy.vocabulary()) {
+            if (model.vocabulary() != policy.vocabulary() && !(constraint instanceof DraftModel)) {
                 close();
                 throw new ModelException("the guide has " + model.vocabulary() + " tokens, expected "
                         + policy.vocabulary() + ", the policy's vocabulary: take a model with the same tokenizer");
@@ -114,12 +118,12 @@ final class SlotModels implements AutoCloseable {
      */
     Scores read(List<int[]> sequences, int[] prompts) {
         others.ifPresent(ranks -> ranks.read(sequences, prompts));
-        return scores(part -> part.model.prefill(sequences, prompts, part.cache));
+        return scores(part -> part.model.prefill(sequences.stream().map(part::known).toList(), prompts, part.cache));
     }
 
     /** Reads more tokens into the last slot and returns the scores of the next token. */
     Scores extend(int[] tokens) {
-        return scores(part -> part.model.extend(part.cache.live() - 1, tokens, part.cache)
+        return scores(part -> part.model.extend(part.cache.live() - 1, part.known(tokens), part.cache)
                 .narrow(0, tokens.length - 1L, 1));
     }
 
@@ -147,8 +151,25 @@ final class SlotModels implements AutoCloseable {
     Scores decode(int[] tokens) {
         others.ifPresent(ranks -> ranks.decode(tokens));
         if (reader.isPresent()) { return scores(part -> part.model.decode(tokens, part.cache)); }
-        return both(part -> part.model.decodeLogits(tokens, part.cache));
+        return both(part -> part.model.decodeLogits(part.known(tokens), part.cache));
     }
+
+    /** Reads a token into the only slot of the guide and returns its next scores, [1, V]. */
+    Tensor decodeGuide(int token) {
+        Part guide = parts.getLast();
+        return guide.model.decodeLogits(guide.known(new int[]{token}), guide.cache);
+    }
+
+    /** Reads tokens into the only slot of the policy and returns its scores after each of them, [tokens, V]. */
+    Tensor extendPolicy(int[] tokens) {
+        Part policy = parts.getFirst();
+        return policy.model.head().logits(policy.model.extend(0, tokens, policy.cache));
+    }
+
+    /** Keeps only the first tokens of a slot. */
+    void shorten(int slot, int tokens) { parts.forEach(part -> part.cache.truncate(slot, tokens)); }
+
+    int vocabulary() { return parts.getFirst().model.vocabulary(); }
 
     private Scores scores(Function<Part, Tensor> hidden) {
         if (reader.isEmpty()) { return both(part -> part.model.head().logits(hidden.apply(part))); }

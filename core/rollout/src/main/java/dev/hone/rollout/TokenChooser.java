@@ -2,6 +2,7 @@ package dev.hone.rollout;
 
 import module java.base;
 import dev.hone.rollout.SlotModels.Scores;
+import dev.hone.rollout.sampling.DraftModel;
 import dev.hone.rollout.sampling.LogitsProcessor;
 import dev.hone.rollout.sampling.Sampler;
 import dev.hone.rollout.sampling.Sampler.Choice;
@@ -106,8 +107,12 @@ record TokenChooser(int version) {
             guarded(row, () -> {
                 LogitsProcessor.Written written = row.written(guide.map(all -> all.row(i)));
                 float[] own = constraint.scores(policy.row(i), written);
-                choices[i] = row.rules().sampler().choose(own, constraint.biased(own, written),
-                        row.question(constraint.allowed(written)));
+                float[] biased = constraint.biased(own, written);
+                Sampler.Question question = row.question(constraint.allowed(written));
+                Sampler sampler = row.rules().sampler();
+                choices[i] = constraint instanceof DraftModel draft
+                        ? draft.choose(sampler, own, biased, written.guideScores().orElseThrow(), question)
+                        : sampler.choose(own, biased, question);
             });
         }
     }

@@ -10,13 +10,16 @@ import dev.hone.model.family.Families;
 import dev.hone.model.hub.Models;
 import dev.hone.rollout.sampling.Sampling;
 import dev.hone.tensor.DType;
+import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
+import dev.hone.tensor.Tensor;
 import dev.hone.tensor.TestDevice;
 import dev.hone.tensor.safetensors.Fixture;
 import dev.hone.testkit.Golden;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Greedy completions of every causal checkpoint of the golden folder, token by token. */
 @Tag("golden")
@@ -116,5 +119,23 @@ class GreedyGoldenTest {
             assumeTrue(false, "no " + needed);
         }
         return golden;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"llama", "gpt2", "mixtral", "rwkv7"})
+    void streamedLayersWriteTheSameAndAreNotKept(String family) {
+        Path folder = Golden.path("models", family);
+        try (Fixture golden = causal(folder, "greedy.single.new_tokens");
+                Decoder model = Models.streamed(folder, DType.FLOAT32, Device.CPU, 1)) {
+            int[] expected = golden.ints("greedy.single.new_tokens");
+            List<Tensor> streamed = model.sharded();
+            assertThat(streamed).isNotEmpty().allMatch(Tensor::isOffloaded)
+                    .doesNotContainAnyElementsOf(model.matrices().getFirst());
+            List<Rollout> rollouts = new RolloutEngine(model).generate(
+                    PromptTokens.of(List.of(golden.ints("single.input_ids"))),
+                    new GenerationConfig(expected.length, 1, Sampling.GREEDY, StoppingCriteria.NEVER),
+                    (_, _, _) -> assertThat(streamed).noneMatch(Tensor::isLoaded));
+            assertThat(rollouts.getFirst().completionIds()).containsExactly(expected);
+        }
     }
 }

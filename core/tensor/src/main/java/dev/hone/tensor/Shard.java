@@ -1,11 +1,14 @@
 package dev.hone.tensor;
 
 import module java.base;
+import org.jspecify.annotations.Nullable;
 
 /** Loads the data of a sharded tensor while it is in use and frees it afterwards. */
 final class Shard {
     private final Tensor tensor;
     private final Tensor.Source source;
+    /** The values in main memory, if this shard owns them. */
+    private @Nullable Tensor host;
     private int users;
 
     Shard(Tensor tensor, Tensor.Source source) {
@@ -13,6 +16,23 @@ final class Shard {
         this.source = source;
         empty();
     }
+
+    /** Copies the values of a tensor to main memory, and makes this copy their source. */
+    static Shard offloaded(Tensor tensor) {
+        try (Scope scope = Scope.open()) {
+            Tensor host = tensor.device().isCpu()
+                    ? Tensors.empty(tensor.dtype(), Device.CPU, tensor.shape())
+                    : Tensors.pinned(tensor.dtype(), tensor.shape());
+            host.copyFrom(tensor.here());
+            Shard shard = new Shard(tensor, (place, axis, start, length) -> place.copyFrom(host.narrow(axis, start, length)));
+            shard.host = Scope.release(host);
+            return shard;
+        }
+    }
+
+    boolean isOffloaded() { return host != null; }
+
+    void close() { if (host != null) { host.close(); } }
 
     /** Loads the data, unless another thread already uses it. */
     synchronized void unshard() {

@@ -54,6 +54,7 @@ public final class Tensor implements AutoCloseable {
         if (!closed) {
             closed = true;
             raw.close();
+            if (shard != null) { shard.close(); }
             Scope.died();
         }
     }
@@ -67,6 +68,14 @@ public final class Tensor implements AutoCloseable {
      * @param source loads the data again; must be thread-safe
      */
     public void shard(Source source) { shard = new Shard(this, source); }
+
+    /**
+     * Moves the values to main memory, page-locked for a GPU. The tensor is then {@linkplain #shard sharded}: each
+     * {@link #unshard} copies the values to its device.
+     */
+    public void offload() { shard = Shard.offloaded(this); }
+
+    public boolean isOffloaded() { return shard != null && shard.isOffloaded(); }
 
     /** Loads the data of a sharded tensor. */
     @FunctionalInterface
@@ -100,6 +109,7 @@ public final class Tensor implements AutoCloseable {
     /** Loads the data permanently. No effect if the tensor is not sharded. */
     public void keep() {
         unshard();
+        if (shard != null) { shard.close(); }
         shard = null;
     }
 
@@ -206,6 +216,9 @@ public final class Tensor implements AutoCloseable {
     public Tensor minimum(Tensor other) { return Calls.binary(this, "minimum", other, raw()::minimum); }
 
     public Tensor maximum(Tensor other) { return Calls.binary(this, "maximum", other, raw()::maximum); }
+
+    /** The angle of the point (other, this) in radians, from −π to π. */
+    public Tensor atan2(Tensor other) { return Calls.binary(this, "atan2", other, raw()::atan2); }
 
     /** Elementwise {@code condition ? this : other}. */
     public Tensor where(Tensor condition, Tensor other) {

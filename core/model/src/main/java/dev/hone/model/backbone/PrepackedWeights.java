@@ -27,7 +27,8 @@ public record PrepackedWeights(List<Linear> copied, List<Tensor> here) implement
     /** @param room the bytes available for sharded weights. If they need more, each step fetches them layer by layer */
     static PrepackedWeights of(Decoder model, int rows, long most, long room) {
         List<Tensor> here = model.sharded();
-        if (here.stream().mapToLong(each -> each.count() * each.dtype().bytes()).sum() > room) {
+        if (here.stream().anyMatch(Tensor::isOffloaded)
+                || here.stream().mapToLong(each -> each.count() * each.dtype().bytes()).sum() > room) {
             return new PrepackedWeights(List.of(), List.of());
         }
         here.forEach(Tensor::unshard);

@@ -16,9 +16,12 @@ import dev.hone.model.head.HeadOptions;
 import dev.hone.model.head.QValueHeads;
 import dev.hone.model.head.RewardModel;
 import dev.hone.model.head.ScoreConfig;
+import dev.hone.model.layer.CheckpointSource;
 import dev.hone.model.layer.Quantisation;
+import dev.hone.model.layer.QuantisedFormat;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
+import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.text.tokenizer.EndTokenFiles;
 import dev.hone.text.tokenizer.Tokenizer;
@@ -58,6 +61,31 @@ public final class Models {
                 ? with(restored(Decoder.load(AdapterFolder.baseFolder(folder), dtype, device, quantisation), folder),
                         folder)
                 : Decoder.load(folder, dtype, device, quantisation);
+    }
+
+    /**
+     * Opens a language model for inference that is larger than the memory of its device. The matrices of the upper
+     * layers stay in main memory, and each pass copies them to the device, one layer at a time.
+     *
+     * @param resident number of lower layers that stay on the device
+     * @throws ModelException also for quantised weights
+     */
+    public static Decoder streamed(Path folder, DType dtype, Device device, int resident) {
+        if (QuantisedFormat.of(AdapterFolder.weights(folder)).isPresent()) {
+            throw new ModelException("the weights in " + folder + " are quantised, expected dense ones with gpu_layers:"
+                    + " remove gpu_layers, or take the model that was quantised");
+        }
+        Decoder model = CheckpointSource.leaving(new ArrayList<>(), () -> decoder(folder, dtype, device));
+        try {
+            for (int layer = 0; layer < model.matrices().size(); layer++) {
+                model.matrices().get(layer).stream().filter(Tensor::isSharded)
+                        .forEach(layer < resident ? Tensor::keep : Tensor::offload);
+            }
+            return model;
+        } catch (RuntimeException e) {
+            model.close();
+            throw e;
+        }
     }
 
     /**

@@ -99,10 +99,26 @@ public record Sampler(Sampling sampling, boolean keepsSupport) {
     public Choice choose(float[] scores, float[] biased, Question question) {
         Choice choice = choose(biased, question);
         if (biased == scores) { return choice; }
+        return new Choice(choice.token, choice.logProb, policyLogProb(scores, choice.token), choice.support);
+    }
+
+    /** The log-prob of a token at the temperature, without penalty and filters. */
+    float policyLogProb(float[] scores, int token) {
         double temperature = sampling.greedy() ? 1 : sampling.temperature();
         Weights own = LogitRows.weigh(scores, temperature);
-        double policy = ((double) scores[choice.token] - own.max()) / temperature - Math.log(own.total());
-        return new Choice(choice.token, choice.logProb, (float) policy, choice.support);
+        return (float) (((double) scores[token] - own.max()) / temperature - Math.log(own.total()));
+    }
+
+    /** The distribution [V] from which {@link #choose} draws. The temperature must be above 0. */
+    float[] probabilities(float[] scores, Question question) {
+        Candidates candidates = among(shaped(scores, question), question);
+        filter(candidates);
+        double total = Arrays.stream(sums(candidates.probabilities(), candidates.count())).sum();
+        float[] all = new float[scores.length];
+        for (int i = 0; i < candidates.count(); i++) {
+            all[candidates.id(i)] = (float) (candidates.probabilities()[i] / total);
+        }
+        return all;
     }
 
     /** Samples from all tokens except banned ones, using weights that are already computed. */
@@ -155,10 +171,14 @@ public record Sampler(Sampling sampling, boolean keepsSupport) {
         return new Candidates(ids, weights.weights());
     }
 
-    private Drawn drawAmong(Candidates candidates, Question question) {
+    private void filter(Candidates candidates) {
         candidates.topK(sampling.topK());
         candidates.topP(sampling.topP());
         candidates.minP(sampling.minP());
+    }
+
+    private Drawn drawAmong(Candidates candidates, Question question) {
+        filter(candidates);
         double[] sums = sums(candidates.probabilities(), candidates.count());
         int at = draw(candidates.probabilities(), candidates.count(), sums, question.uniform);
         float logProb = (float) Math.log(candidates.probabilities()[at] / Arrays.stream(sums).sum());

@@ -36,6 +36,10 @@ public record Sampling(double temperature, int topK, double topP, double minP, d
     /** Whether no filter removes improbable tokens. */
     boolean unfiltered() { return topK == 0 && topP == 1 && minP == 0; }
 
+    public Sampling withTemperature(double other) {
+        return new Sampling(other, topK, topP, minP, repetitionPenalty, seed);
+    }
+
     public Sampling withTopK(int k) { return new Sampling(temperature, k, topP, minP, repetitionPenalty, seed); }
 
     public Sampling withTopP(double p) { return new Sampling(temperature, topK, p, minP, repetitionPenalty, seed); }

@@ -1,0 +1,109 @@
+package dev.hone.cli;
+
+import module java.base;
+import dev.hone.reward.NamedReward;
+import dev.hone.reward.RewardInput;
+import dev.hone.reward.RewardScores;
+import dev.hone.reward.Rewards;
+import dev.hone.reward.Score;
+import dev.hone.reward.judge.chat.JudgeException;
+import dev.hone.reward.judge.chat.JudgeReward;
+import dev.hone.rollout.ModelText;
+import dev.hone.rollout.ReplyDecoder;
+import dev.hone.rollout.Rollout;
+import dev.hone.rollout.StopReason;
+import dev.hone.text.DataException;
+import dev.hone.text.Message;
+import dev.hone.text.data.Passage;
+import dev.hone.text.data.Sample;
+import dev.hone.text.template.ReplyParts;
+import dev.hone.text.template.TemplateVariables;
+
+/**
+ * Selects among the completions of each prompt by their rewards (rejection sampling).
+ *
+ * @param groups the completions of each prompt, from the best to the worst; those without a usable reward come last
+ */
+public record ScoredCompletions(List<Sample> prompts, List<List<Scored>> groups, ModelText text) {
+    public record Scored(Rollout rollout, Score score) {
+        private double reward() { return score.usable() ? score.total() : Double.NEGATIVE_INFINITY; }
+    }
+
+    /** Scores the completions, of which each prompt has at least one. */
+    public static ScoredCompletions of(List<NamedReward> rewards, List<Rollout> all, List<Sample> prompts,
+            ModelText text, Consumer<String> notes) {
+        ReplyDecoder replies = text.replies();
+        RewardScores scores = Rewards.of(rewards.toArray(NamedReward[]::new)).score(all.stream().map(rollout -> {
+            Sample prompt = prompts.get(rollout.prompt());
+            return RewardInput.of(prompt.prompt(), rollout, prompt.facts(), replies);
+        }).toList());
+        rewards.stream().filter(reward -> reward.function() instanceof JudgeReward)
+                .forEach(judge -> JudgeException.requireScore(scores.byName().getOrDefault(judge.name(), List.of())));
+        if (!scores.unusable().isEmpty()) { notes.accept("unusable rewards: " + scores.unusable()); }
+        List<List<Scored>> groups = prompts.stream().<List<Scored>>map(_ -> new ArrayList<>()).toList();
+        List<Score> totals = scores.totals();
+        for (int i = 0; i < all.size(); i++) { groups.get(all.get(i).prompt()).add(new Scored(all.get(i), totals.get(i))); }
+        groups.forEach(group -> group.sort(Comparator.comparingDouble(Scored::reward).reversed()));
+        return new ScoredCompletions(prompts, groups, text);
+    }
+
+    /** The completion with the highest reward for each prompt (best of n). */
+    public List<Scored> best() { return groups.stream().map(List::getFirst).toList(); }
+
+    /** The mean of all usable rewards. */
+    public OptionalDouble meanReward() {
+        return groups.stream().flatMap(List::stream).map(Scored::score).filter(Score::usable).mapToDouble(Score::total)
+                .average();
+    }
+
+    /**
+     * The best and the worst completion of each prompt as a row of preference data. A prompt without two different
+     * usable rewards has no row.
+     *
+     * @throws DataException if no prompt has a row
+     */
+    public List<Map<String, Object>> pairs(Consumer<String> notes) {
+        ReplyDecoder replies = text.replies();
+        List<Map<String, Object>> rows = new ArrayList<>();
+        int truncated = 0;
+        for (List<Scored> group : groups) {
+            Scored best = group.getFirst();
+            Scored worst = group.reversed().stream().filter(each -> each.score.usable()).findFirst().orElse(best);
+            if (best.reward() > worst.reward() && !best.rollout.text().equals(worst.rollout.text())) {
+                rows.add(pair(best, worst, replies));
+                truncated += best.rollout.stop() == StopReason.LENGTH ? 1 : 0;
+            }
+        }
+        if (rows.isEmpty()) {
+            throw new DataException("no pair was written: no prompt has two completions with different rewards."
+                    + " Raise temperature or num_return_sequences, or choose a reward that tells them apart");
+        }
+        notes.accept(rows.size() + " pairs"
+                + Results.remark(groups.size() - rows.size(), "prompts without different rewards were left out"));
+        if (truncated > 0) {
+            notes.accept("warning: " + truncated + " chosen completions reach the length limit, and a model that is"
+                    + " trained on them learns to stop early: raise max_new_tokens");
+        }
+        return rows;
+    }
+
+    private Map<String, Object> pair(Scored chosen, Scored rejected, ReplyDecoder decoder) {
+        Passage.Dialogue prompt = (Passage.Dialogue) prompts.get(chosen.rollout.prompt()).prompt();
+        boolean chat = text.template().isPresent();
+        ReplyDecoder replies = decoder.withTools(prompt.tools());
+        Map<String, Object> row = Results.row("prompt",
+                chat ? prompt.messages().stream().map(Message::toMap).toList() : prompt.text(), "chosen",
+                answer(chosen.rollout, replies), "rejected", answer(rejected.rollout, replies), "score_chosen",
+                chosen.reward(), "score_rejected", rejected.reward());
+        if (!prompt.tools().isEmpty()) { row.put("tools", prompt.tools()); }
+        if (!prompt.variables().isEmpty()) { row.put(TemplateVariables.NAME, prompt.variables()); }
+        return row;
+    }
+
+    /** A message with its reasoning and tool calls, or plain text for a model without a chat template. */
+    private Object answer(Rollout rollout, ReplyDecoder replies) {
+        if (text.template().isEmpty()) { return rollout.text().orElse(""); }
+        ReplyParts parts = replies.read(rollout);
+        return List.of((parts.isMalformed() ? Message.assistant(rollout.text().orElse("")) : parts.toMessage(0)).toMap());
+    }
+}
