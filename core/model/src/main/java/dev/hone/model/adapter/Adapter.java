@@ -212,8 +212,12 @@ public final class Adapter implements ModuleTree.ActiveAdapter {
         }
     }
 
-    /** @throws ModelException for virtual tokens, because they cannot be merged into weights */
+    /** @throws ModelException for virtual tokens and states, because they cannot be merged into weights */
     public static void requireMergeable(AdapterSpec spec) {
+        if (spec instanceof StateSpec) {
+            throw new ModelException("an adapter of state tuning cannot be merged: it sets the states before every"
+                    + " sequence and changes no model weights. Use the adapter's folder in place of a model folder");
+        }
         if (spec.virtualTokens() > 0) {
             throw new ModelException("an adapter of virtual tokens (" + AdapterConfig.type(spec) + ") cannot be merged:"
                     + " its tokens are prepended to every sequence and change no model weights. Use the adapter's"

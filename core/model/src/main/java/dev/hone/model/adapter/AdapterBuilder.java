@@ -64,6 +64,7 @@ final class AdapterBuilder {
                 }
                 case PromptSpec prompt -> parts.add(PromptRows.make(decoder(model, spec), prompt, this));
                 case PrefixSpec keys -> parts.add(PrefixKeys.make(decoder(model, spec), keys, this));
+                case StateSpec _ -> parts.add(InitialStates.make(model.backbone(), this));
             }
             List<ModuleWeight> shared = spec instanceof LoraSpec lora && lora.tokens().tied() ? addShared() : List.of();
             model.modules().helds().stream().filter(held -> !shared.contains(held)).forEach(this::addCopy);

@@ -63,13 +63,16 @@ public record AdapterConfig(AdapterSpec spec, ObjectNode json) {
             case LoraSpec lora -> "LORA";
             case PromptSpec prompt -> "PROMPT_TUNING";
             case PrefixSpec prefix -> "PREFIX_TUNING";
+            case StateSpec _ -> "STATE_TUNING";
         };
     }
 
     static AdapterConfig of(Model model, AdapterSpec spec, TargetMatcher matcher, String base) {
-        ObjectNode json = spec instanceof LoraSpec lora
-                ? lora(model, lora, matcher)
-                : virtual(AdapterBuilder.decoder(model, spec).spec(), spec);
+        ObjectNode json = switch (spec) {
+            case LoraSpec lora -> lora(model, lora, matcher);
+            case StateSpec _ -> JSON.createObjectNode().put("peft_type", type(spec));
+            case PromptSpec _, PrefixSpec _ -> virtual(AdapterBuilder.decoder(model, spec).spec(), spec);
+        };
         Optional<HubName> name = Hub.nameOf(Path.of(base));
         json.put("base_model_name_or_path", name.map(HubName::repository)
                 .or(() -> GgufFolder.weights(Path.of(base)).map(Path::toString)).orElse(base));
@@ -178,6 +181,7 @@ public record AdapterConfig(AdapterSpec spec, ObjectNode json) {
             case "PREFIX_TUNING" -> new PrefixSpec(virtualTokens(config), config.flag(PROJECTION, false)
                     ? OptionalInt.of(required(config, PROJECTION_WIDTH, "the hidden size of the projection"))
                     : OptionalInt.empty(), saved);
+            case "STATE_TUNING" -> new StateSpec(saved);
             default -> throw config.wrong("peft_type", type, "LORA, PROMPT_TUNING or PREFIX_TUNING");
         }, config.json());
     }

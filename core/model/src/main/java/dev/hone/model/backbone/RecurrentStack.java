@@ -38,6 +38,8 @@ final class RecurrentStack implements LayerStack {
     private final DType dtype;
     private final Device device;
     private final long[] state;
+    /** The states before every sequence, if an adapter has learned them. */
+    private List<Parameter> initial = List.of();
 
     RecurrentStack(ModelSpec spec, Recurrent recurrent, TensorNames names, ParameterSource source, DType dtype,
             Device device) {
@@ -127,7 +129,8 @@ final class RecurrentStack implements LayerStack {
     @Override public Pass packed(Tape tape, TokenBatch rows, Optional<Filled> filled) {
         return pass(Past.Packed.of(rows.packed(), dtype, device,
                 filled.map(all -> new Past.Slots(LayerStack.cast(StateCache.class, all.cache()), all.first(),
-                        all.count()))));
+                        all.count())),
+                initial));
     }
 
     @Override public Pass extend(Tape tape, TokenBatch rows, DecodeCache cache, int slot, int past) {
@@ -155,7 +158,12 @@ final class RecurrentStack implements LayerStack {
         if (tokens.filter(TokenPrefix.PerLayer.class::isInstance).isPresent()) {
             throw new ModelException(
                     "prefix tuning learns attention keys and values, which a recurrent model does not"
-                            + " have: expected prompt_tuning or lora");
+                            + " have: expected state_tuning, prompt_tuning or lora");
         }
+        initial = tokens.orElse(null) instanceof TokenPrefix.States learned ? learned.states() : List.of();
+    }
+
+    @Override public Stream<Parameter> current(int index) {
+        return Stream.concat(layers.get(index).current(), initial.stream().skip(index).limit(1));
     }
 }

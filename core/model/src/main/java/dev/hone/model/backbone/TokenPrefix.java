@@ -33,6 +33,14 @@ public interface TokenPrefix {
         Stream<Parameter> layer(int index);
     }
 
+    /** The states that a recurrent model would have after reading a prefix. They occupy no positions. */
+    interface States extends TokenPrefix {
+        @Override default int count() { return 0; }
+
+        /** The state of each layer, from the lowest to the highest. */
+        List<Parameter> states();
+    }
+
     /** One forward pass and its backward. */
     interface Pass {
         /** The keys and values of a layer, in the decoder's compute type. */

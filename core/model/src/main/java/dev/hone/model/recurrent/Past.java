@@ -6,6 +6,7 @@ import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
+import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.kernel.Kernels;
 import dev.hone.tensor.recurrent.Recurrence;
@@ -35,10 +36,12 @@ public interface Past {
      * @param previous [T] the index of each row's predecessor, arbitrary for a first row. Empty if each row directly
      *     follows its predecessor
      * @param inner [T, 1], 0 for the first row of a sequence and 1 for all others
+     * @param initial the learned state of each layer before every sequence; empty for the recurrence's own
      */
     record Packed(int[] starts, Optional<Tensor> previous, Tensor inner, Optional<Branches> branches,
-            Optional<Slots> slots) implements Past {
-        public static Packed of(dev.hone.text.encode.Packed rows, DType dtype, Device device, Optional<Slots> slots) {
+            Optional<Slots> slots, List<Parameter> initial) implements Past {
+        public static Packed of(dev.hone.text.encode.Packed rows, DType dtype, Device device, Optional<Slots> slots,
+                List<Parameter> initial) {
             int[] before = rows.predecessors();
             float[] inner = new float[before.length];
             for (int row = 0; row < before.length; row++) { inner[row] = before[row] < 0 ? 0 : 1; }
@@ -46,7 +49,7 @@ public interface Past {
             return new Packed(rows.starts(),
                     rows.isBranched() ? Optional.of(Tensors.indices(previous, device)) : Optional.empty(),
                     Scope.tidy(() -> Tensors.of(inner, inner.length, 1).to(dtype).to(device)),
-                    rows.isBranched() ? Optional.of(Branches.of(rows, device)) : Optional.empty(), slots);
+                    rows.isBranched() ? Optional.of(Branches.of(rows, device)) : Optional.empty(), slots, initial);
         }
 
         @Override public Tensor before(Tensor x, int layer, int half) {
@@ -75,11 +78,22 @@ public interface Past {
 
         @Override public Tensor recur(Tape tape, Recurrence recurrence, Tensor rows, int layer) {
             Optional<Tensor> after = slots.map(any -> recurrence.fresh(rows, starts.length - 1));
-            Kernels.Result result = branches.map(all -> all.apply(recurrence, rows))
-                    .orElseGet(() -> recurrence.apply(rows, starts, Optional.empty(), after));
+            Optional<Parameter> learned = initial.isEmpty() ? Optional.empty() : Optional.of(initial.get(layer));
+            Optional<Tensor> before = learned.map(state -> {
+                Tensor each = recurrence.fresh(rows, starts.length - 1);
+                each.copyFrom(state.value());
+                return each;
+            });
+            Kernels.Result result = branches.map(all -> all.apply(recurrence, rows, before))
+                    .orElseGet(() -> recurrence.apply(rows, starts, before, after));
             slots.ifPresent(to -> to.cache.fillStates(layer, to.first, after.orElseThrow().narrow(0, 0, to.count)));
-            return tape.record(result.value(), rows,
-                    gradient -> tape.addGradient(rows, result.gradient().apply(gradient).getFirst()));
+            Optional<Parameter> trained = learned.filter(Parameter::trainable);
+            if (trained.isEmpty() && !tape.requiresGrad(rows)) { return result.value(); }
+            return tape.record(result.value(), gradient -> {
+                List<Tensor> by = result.gradient().apply(gradient);
+                tape.addGradient(rows, by.getFirst());
+                trained.ifPresent(state -> state.accumulate(by.get(1).sum(0, false)));
+            });
         }
     }
 
@@ -109,15 +123,15 @@ public interface Past {
                     Tensors.indices(own, device));
         }
 
-        Kernels.Result apply(Recurrence recurrence, Tensor rows) {
-            Kernels.Result result = recurrence.apply(rows.indexSelect(1, reading), starts, Optional.empty(),
-                    Optional.empty());
+        Kernels.Result apply(Recurrence recurrence, Tensor rows, Optional<Tensor> before) {
+            Kernels.Result result = recurrence.apply(rows.indexSelect(1, reading), starts, before, Optional.empty());
             return new Kernels.Result(result.value().indexSelect(0, own), gradient -> {
                 Tensor whole = Tensors.zeros(rows.dtype(), rows.device(), reading.count(), rows.size(2));
                 whole.indexCopyInPlace(0, own, gradient);
                 Tensor sum = Tensors.zeros(rows.dtype().wide(), rows.device(), rows.shape());
-                sum.indexAddInPlace(1, reading, result.gradient().apply(whole).getFirst().to(sum.dtype()));
-                return List.of(sum.to(rows.dtype()));
+                List<Tensor> by = result.gradient().apply(whole);
+                sum.indexAddInPlace(1, reading, by.getFirst().to(sum.dtype()));
+                return Stream.concat(Stream.of(sum.to(rows.dtype())), by.stream().skip(1)).toList();
             });
         }
     }

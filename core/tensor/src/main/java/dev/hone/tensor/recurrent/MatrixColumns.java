@@ -51,6 +51,8 @@ final class MatrixColumns extends VectorColumns {
         for (int i = 0; i < count; i++) { to.row(place(sequence, i), states, i * padded, count); }
     }
 
+    @Override void storeGradient(Writer to, int sequence) { store(owed, to, sequence); }
+
     private static FloatVector at(float[] values, int index) { return FloatVector.fromArray(FLOATS, values, index); }
 
     private void see(float[] states, int from) {

@@ -38,7 +38,7 @@ record PlainRecurrence(Recurrence recurrence, int[] starts) {
                 by.indexCopyInPlace(1, piece.places, parts.get(0));
                 byStates = parts.get(1);
             }
-            return List.of(by);
+            return before.isPresent() ? List.of(by, byStates) : List.of(by);
         });
     }
 

@@ -48,7 +48,8 @@ public sealed interface Recurrence permits MatrixRecurrence, AverageRecurrence {
      * @param starts [N+1] offsets of the sequences
      * @param before [N, …] states after earlier tokens; empty for new sequences
      * @param after [N, …] receives the final states; may be {@code before}
-     * @return [T, D] in the type of the rows, with the gradient of the rows; the states get no gradient
+     * @return [T, D] in the type of the rows, with the gradient of the rows, then that of {@code before} if it is
+     *     given. Only a {@link MatrixRecurrence} computes gradients after given states
      */
     default Kernels.Result apply(Tensor rows, int[] starts, Optional<Tensor> before, Optional<Tensor> after) {
         return Kernels.of(rows.device()).vectorised(rows)

@@ -67,6 +67,11 @@ abstract class VectorColumns {
 
     abstract void store(float[] states, Writer to, int sequence);
 
+    /** Writes the gradient of the initial state, after the backward steps of all tokens. */
+    void storeGradient(Writer to, int sequence) {
+        throw new IllegalStateException("this recurrence has no gradient of its state: expected whole sequences");
+    }
+
     private long at(int quantity, int row) { return ((long) quantity * rows.tokens + row) * rows.width + first; }
 
     private void read(int row) {
@@ -92,13 +97,12 @@ abstract class VectorColumns {
         return (Math.ceilDiv(tokens, Recurrence.PIECE) + Recurrence.PIECE + 1) * states();
     }
 
-    private void backward(int start, int end, float[] kept, Reader gradient, Writer by) {
+    private void backward(int start, int end, float[] initial, float[] kept, Reader gradient, Writer by) {
         int size = states();
         int pieces = Math.ceilDiv(end - start, Recurrence.PIECE);
         int trail = pieces * size;
         float[] line = new float[padded];
-        Arrays.fill(kept, 0, size, 0);
-        begin(kept);
+        System.arraycopy(initial, 0, kept, 0, size);
         for (int piece = 0; piece + 1 < pieces; piece++) {
             System.arraycopy(kept, piece * size, kept, (piece + 1) * size, size);
             for (int n = 0; n < Recurrence.PIECE; n++) {
@@ -141,10 +145,9 @@ abstract class VectorColumns {
             later.ifPresent(kept -> columns.store(states, kept, sequence));
         });
         return new Kernels.Result(out, gradient -> {
-            if (before.isPresent()) {
-                throw new IllegalStateException("cannot backpropagate through sequences that continue from a cached"
-                        + " state: expected whole sequences");
-            }
+            Optional<Tensor> byStates = before.map(Tensors::zerosLike);
+            Optional<Reader> initial = before.map(Reader::of);
+            Optional<Writer> owed = byStates.map(Writer::of);
             Tensor plain = gradient.to(all.dtype()).contiguous();
             Tensor by = Tensors.empty(all.dtype(), all.device(), all.shape());
             Rows again = new Rows(Reader.of(all), recurrence.quantities(), tokens, width);
@@ -154,10 +157,12 @@ abstract class VectorColumns {
                 VectorColumns columns = recurrence.columns(again, part);
                 float[] work = Optional.ofNullable(spare.poll()).filter(own -> own.length >= columns.work(longest))
                         .orElseGet(() -> new float[columns.work(longest)]);
-                columns.backward(starts[sequence], starts[sequence + 1], work, Reader.of(plain), Writer.of(by));
+                columns.backward(starts[sequence], starts[sequence + 1], columns.begun(initial, sequence), work,
+                        Reader.of(plain), Writer.of(by));
+                owed.ifPresent(place -> columns.storeGradient(place, sequence));
                 spare.add(work);
             });
-            return List.of(by);
+            return Stream.concat(Stream.of(by), byStates.stream()).toList();
         });
     }
 

@@ -498,6 +498,7 @@ public final class Forecast {
             case LORA, QLORA -> census.adapter(settings.loraR());
             case PROMPT_TUNING -> (double) virtual() * census.load().hidden();
             case PREFIX_TUNING -> (double) virtual() * census.cachedPerToken();
+            case STATE_TUNING -> census.load().state();
         };
     }
 
@@ -518,9 +519,8 @@ public final class Forecast {
     /** @param bytes per weight */
     static double stateBytes(OptimizerKind optimizer, int bytes) {
         return (bytes == 2 ? Float.BYTES : 0) + switch (optimizer) {
-            case ADAMW, ADAM -> 8;
+            case ADAMW, ADAM, SCHEDULE_FREE_ADAMW, ADOPT_ATAN2 -> 8;
             case ADAMW_8BIT -> 2.04;
-            case SCHEDULE_FREE_ADAMW -> 8;
             case MUON, LION, RMSPROP, ADAGRAD -> 4;
             case SGD, ADAFACTOR -> 0.1;
         };

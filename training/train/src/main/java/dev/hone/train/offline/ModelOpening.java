@@ -10,6 +10,7 @@ import dev.hone.model.adapter.LoraSpec;
 import dev.hone.model.adapter.NewTokens;
 import dev.hone.model.adapter.PrefixSpec;
 import dev.hone.model.adapter.PromptSpec;
+import dev.hone.model.adapter.StateSpec;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.backbone.Vision;
@@ -60,6 +61,7 @@ public record ModelOpening(ModelSettings model, AdapterSettings adapter, long se
                 case LoraSpec lora -> List.of(TrainMode.LORA, TrainMode.QLORA);
                 case PromptSpec prompt -> List.of(TrainMode.PROMPT_TUNING);
                 case PrefixSpec prefix -> List.of(TrainMode.PREFIX_TUNING);
+                case StateSpec _ -> List.of(TrainMode.STATE_TUNING);
             };
             if (adapter.trainMode().adapts() && !fitting.contains(adapter.trainMode())) {
                 throw new ModelException("train_mode is " + adapter.trainMode().key()

@@ -13,7 +13,8 @@ public enum OptimizerKind {
     RMSPROP("rmsprop"),
     ADAGRAD("adagrad"),
     MUON("muon"),
-    SCHEDULE_FREE_ADAMW("schedule_free_adamw");
+    SCHEDULE_FREE_ADAMW("schedule_free_adamw"),
+    ADOPT_ATAN2("adopt_atan2");
 
     private final List<String> names;
 

@@ -61,7 +61,12 @@ final class AdapterChecks {
 
     /** Refuses settings that do not apply to this type of adapter. */
     private void meaning(boolean saved) {
-        if (adapter.trainMode().virtual()) {
+        if (adapter.trainMode() == TrainMode.STATE_TUNING) {
+            refuse(given.keySet().stream().filter(key -> !OF_CODES.contains(key) && !OF_ANY_ADAPTER.contains(key))
+                    .toList(), "its default with train_mode " + mode(), "This setting is for another train_mode.");
+            checks.require(!adapter.mergeAdapter(), "merge_adapter", true, "false with train_mode " + mode(),
+                    "States cannot be merged into the weights: use the adapter's folder as the model.");
+        } else if (adapter.trainMode().virtual()) {
             virtual();
         } else {
             refuse(AdapterSettings.OF_VIRTUAL, "its default with train_mode " + mode(),

@@ -9,6 +9,7 @@ import dev.hone.model.adapter.AdapterSpec;
 import dev.hone.model.adapter.LoraSpec;
 import dev.hone.model.adapter.PrefixSpec;
 import dev.hone.model.adapter.PromptSpec;
+import dev.hone.model.adapter.StateSpec;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.layer.Quantisation;
@@ -21,7 +22,7 @@ import dev.hone.model.layer.Quantisation;
 public record AdapterSettings(
         @Setting(value = "full", doc = "Weights to train: full = all; lora = a LoRA adapter; qlora = the same on"
                 + " quantised weights; prompt_tuning = tokens before every sequence; prefix_tuning = their keys and"
-                + " values in each layer.")
+                + " values in each layer; state_tuning = the initial states of RWKV.")
         TrainMode trainMode,
         @Setting(value = "16", min = 1, doc = "Rank of the adapter matrices.")
         int loraR,
@@ -129,6 +130,7 @@ public record AdapterSettings(
                 case SAMPLE_VOCAB -> new PromptSpec.SampledVocabulary();
                 case TEXT -> new PromptSpec.Text(promptTuningInitText.orElseThrow(), text.toString());
             });
+            case STATE_TUNING -> new StateSpec();
             case PREFIX_TUNING -> new PrefixSpec(numVirtualTokens, prefixProjection
                     ? OptionalInt.of(encoderHiddenSize > 0 ? encoderHiddenSize : keyWidth(base))
                     : OptionalInt.empty());

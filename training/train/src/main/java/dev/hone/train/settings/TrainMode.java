@@ -11,7 +11,9 @@ public enum TrainMode {
     /** Learned embeddings before every sequence; the model is frozen (arXiv 2104.08691). */
     PROMPT_TUNING,
     /** Learned keys and values before every sequence in each layer; the model is frozen (arXiv 2101.00190). */
-    PREFIX_TUNING;
+    PREFIX_TUNING,
+    /** Learned states of a recurrent model before every sequence; the model is frozen. */
+    STATE_TUNING;
 
     public boolean adapts() { return this != FULL; }
 
