@@ -14,9 +14,12 @@ import tools.jackson.core.JacksonException;
 public record RunFolder(Path root) {
     /** Suffix of the folder with an adapter whose merged model is in the folder without the suffix. */
     public static final String ADAPTER = "-adapter";
+    /** Name of the folder with the averaged weights of the model. */
+    public static final String AVERAGED = "model-averaged";
+
     /** Suffix of the files in {@link #episodes}. */
     public static final String EPISODES = ".episodes";
-    private static final List<String> MODELS = Stream.of("model", "critic", "cost_critic")
+    private static final List<String> MODELS = Stream.of("model", AVERAGED, "critic", "cost_critic")
             .flatMap(name -> Stream.of(name, name + ADAPTER)).toList();
     private static final String DIGEST = "[0-9a-f]{32}";
     private static final String KEPT = DIGEST + "\\.(safetensors|answers)";

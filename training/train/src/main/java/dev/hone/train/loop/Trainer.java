@@ -123,6 +123,7 @@ public final class Trainer {
         tokensSeen += batch.tokens();
         if (finite) {
             trainStep.stepped(stepsDone);
+            optimizer.average(stepsDone);
             callbacks.forEach(callback -> callback.stepped(stepsDone));
         }
         Map<String, Double> metrics = new LinkedHashMap<>(batch.metrics());

@@ -24,13 +24,17 @@ public final class Optimizer implements Stateful, AutoCloseable {
 
     private final ParameterGroups trainees;
     private final UpdateRule rule;
+    private final Optional<WeightAverage> average;
     private final Map<Parameter, OptimizerSlot> slots = new IdentityHashMap<>();
     private final Map<String, Tensor> state = new LinkedHashMap<>();
 
     public Optimizer(List<Parameter> parameters, UpdateRule rule) { this(ParameterGroups.of(parameters), rule); }
 
     /** @param trainees frozen parameters are ignored; {@link #close} also closes the memory */
-    public Optimizer(ParameterGroups trainees, UpdateRule rule) {
+    public Optimizer(ParameterGroups trainees, UpdateRule rule) { this(trainees, rule, Optional.empty()); }
+
+    Optimizer(ParameterGroups trainees, UpdateRule rule, Optional<WeightAverage> average) {
+        this.average = average;
         this.trainees = trainees;
         this.rule = rule;
         try {
@@ -52,6 +56,7 @@ public final class Optimizer implements Stateful, AutoCloseable {
             slots.computeIfAbsent(parameter, fresh -> {
                 OptimizerSlot slot = new OptimizerSlot(fresh, trainees, rule.apart());
                 rule.addState(slot);
+                average.ifPresent(own -> addAverage(own, slot));
                 trainees.shards().lend(fresh.name() + MASTER, slot::weights);
                 return slot;
             }).state().forEach((name, tensor) -> {
@@ -61,6 +66,14 @@ public final class Optimizer implements Stateful, AutoCloseable {
                 }
             });
         }
+    }
+
+    private void addAverage(WeightAverage own, OptimizerSlot slot) {
+        for (String name : own.moments()) {
+            slot.addMoment(name);
+            trainees.shards().lend(slot.parameter().name() + "." + name, () -> slot.moment(name));
+        }
+        own.restart(slot);
     }
 
     private List<Parameter> training() { return trainees.parameters().stream().filter(Parameter::trainable).toList(); }
@@ -119,9 +132,31 @@ public final class Optimizer implements Stateful, AutoCloseable {
         if (trainees.shards().owns(parameter)) { return slot(parameter).weights(); }
         Tensor value = parameter.value();
         if (!rule.apart() && !OptimizerSlot.apart(parameter, trainees.memory())) { return value; }
-        Tensor wide = Tensors.empty(value.dtype().wide(), Device.CPU, value.shape());
-        trainees.shards().read(parameter, parameter.name() + MASTER, wide);
+        return fromOwner(parameter, MASTER);
+    }
+
+    private Tensor fromOwner(Parameter parameter, String suffix) {
+        Tensor wide = Tensors.empty(parameter.value().dtype().wide(), Device.CPU, parameter.value().shape());
+        trainees.shards().read(parameter, parameter.name() + suffix, wide);
         return wide;
+    }
+
+    /** Whether the optimizer keeps an average of the weights ({@code weight_averaging}). */
+    public boolean averages() { return average.isPresent(); }
+
+    /** Adds the current weights to the average, if there is one. Call it after each step, with the number of steps. */
+    public void average(long steps) {
+        if (average.isEmpty()) { return; }
+        slots.values().forEach(slot -> average.get().update(slot, steps));
+        trainees.shards().meet(); // the first rank may read the average next
+    }
+
+    /** As {@link #weights}, for the average after this number of steps. Requires an optimizer that {@link #averages}. */
+    public Tensor averaged(Parameter parameter, long steps) {
+        Tensor weights = weights(parameter).here();
+        return average.orElseThrow().value(weights, name -> trainees.shards().owns(parameter)
+                ? slot(parameter).moment(name)
+                : fromOwner(parameter, "." + name).to(weights.device()), steps);
     }
 
     /** The assignment of parameters to ranks. */
@@ -141,6 +176,7 @@ public final class Optimizer implements Stateful, AutoCloseable {
         }
         slot.weights().copyFrom(weights);
         rule.assigned(slot);
+        average.ifPresent(own -> own.restart(slot));
     }
 
     private OptimizerSlot slot(Parameter parameter) {

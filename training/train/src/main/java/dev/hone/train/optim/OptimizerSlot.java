@@ -177,6 +177,9 @@ final class OptimizerSlot implements AutoCloseable {
 
         Tensor weights() { return weights; }
 
+        /** The number of the current step, from 1. */
+        long steps() { return steps; }
+
         /** The scaled gradient in the weights' type. */
         Tensor gradient() { return gradient; }
 

@@ -116,4 +116,35 @@ public sealed interface UpdateRule
             momentum.addInPlace(chunk.gradient(), 1 - beta2);
         }
     }
+
+    /**
+     * ADOPT (arXiv 2411.02853) with atan2 instead of a division and its epsilon (arXiv 2407.05872), as in the package
+     * adam-atan2-pytorch. A gradient is normalised by the earlier ones before it enters the momentum. The first step
+     * only measures the gradient.
+     *
+     * @param weightDecay per step, times the learning rate
+     */
+    record AdoptAtan2(double beta1, double beta2, double weightDecay) implements Elementwise {
+        /** About 4/π, so that a constant gradient gives steps of the learning rate. */
+        private static final double SCALE = 1.27;
+
+        @Override public List<String> moments() { return List.of("exp_avg", "exp_avg_sq"); }
+
+        @Override public void update(OptimizerSlot.Chunk chunk, double learningRate) {
+            double keep = 1 - learningRate * chunk.decay(weightDecay);
+            if (keep != 1) { chunk.weights().mulInPlace(keep); }
+            Tensor gradient = chunk.gradient();
+            Tensor squares = chunk.moment("exp_avg_sq");
+            if (chunk.steps() == 1) {
+                squares.copyFrom(gradient.square());
+                return;
+            }
+            Tensor momentum = chunk.moment("exp_avg");
+            momentum.mulInPlace(beta1);
+            momentum.addInPlace(gradient.atan2(squares.sqrt()), 1 - beta1);
+            chunk.weights().addInPlace(momentum, -learningRate * SCALE);
+            squares.mulInPlace(beta2);
+            squares.addProductInPlace(gradient, gradient, 1 - beta2);
+        }
+    }
 }

@@ -94,6 +94,7 @@ final class JobRun implements Run, AutoCloseable {
         FolderDigests weights = new FolderDigests();
         RunIdentity own = RunIdentity.of(settings, RunIdentity.content(settings, size.content(), weights),
                 settings.training().totalSteps(size.stepsPerEpoch()), memory.microbatchTokens());
+        settings.learning().requireAveraging(own.totalSteps());
         resumption.requireSame(own, settings.learning()::schedule, listener::message);
         if (ranks.size() > 1) {
             int tokens = RankStart.of(settings, own, learner.length(), resumption.step()).agreed(ranks);

@@ -20,6 +20,7 @@ import dev.hone.text.tokenizer.EndTokenFiles;
 import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.checkpoint.RunFolder;
+import dev.hone.train.optim.LearningSettings;
 import dev.hone.train.optim.Optimizer;
 import dev.hone.train.settings.JobSettings;
 
@@ -35,19 +36,31 @@ record SavedModel(JobSettings settings, Function<Parameter, Tensor> weights) {
                 parameter -> (parameter.trainable() ? optimizer.weights(parameter) : parameter.value()).here());
     }
 
+    /** Uses the optimizer's average after this number of steps for trained parameters. */
+    static SavedModel averaged(JobSettings settings, Optimizer optimizer, long steps) {
+        return new SavedModel(settings,
+                parameter -> parameter.trainable() ? optimizer.averaged(parameter, steps) : parameter.value().here());
+    }
+
     /** Writes each part of a model with the tokenizer and the chat template that was used in training. */
     void write(Model policy, RunFolder folder, Optional<ChatTemplate> template) {
-        Model.Part first = policy.parts().getFirst();
-        for (Model.Part part : policy.parts()) {
-            write(part, folder, place -> {
-                HubFolder.copyCompanions(settings.model().text(), place);
-                ProcessorConfig.changedFiles(settings.model().text(), settings.data().imageProcessor())
-                        .forEach((name, content) -> RunFiles.replace(place.resolve(name), content));
-                template.ifPresent(used -> RunFiles.replace(place.resolve("chat_template.jinja"),
-                        used.source().getBytes(StandardCharsets.UTF_8)));
-                if (part.equals(first)) { policy.saveExtraFiles(place, weights); }
-            });
-        }
+        policy.parts().forEach(part -> write(policy, part, folder, template));
+    }
+
+    /** Writes only the first part, under another name. */
+    void writeAs(String name, Model policy, RunFolder folder, Optional<ChatTemplate> template) {
+        write(policy, new Model.Part(name, policy.parts().getFirst().model()), folder, template);
+    }
+
+    private void write(Model policy, Model.Part part, RunFolder folder, Optional<ChatTemplate> template) {
+        write(part, folder, place -> {
+            HubFolder.copyCompanions(settings.model().text(), place);
+            ProcessorConfig.changedFiles(settings.model().text(), settings.data().imageProcessor())
+                    .forEach((name, content) -> RunFiles.replace(place.resolve(name), content));
+            template.ifPresent(used -> RunFiles.replace(place.resolve("chat_template.jinja"),
+                    used.source().getBytes(StandardCharsets.UTF_8)));
+            if (part.model().equals(policy.parts().getFirst().model())) { policy.saveExtraFiles(place, weights); }
+        });
     }
 
     /**
@@ -92,7 +105,9 @@ record SavedModel(JobSettings settings, Function<Parameter, Tensor> weights) {
 
     /** Returns the size of a model in bytes before it is saved. */
     static long bytes(JobSettings settings, Model policy) {
-        return policy.parts().stream().map(Model.Part::model).mapToLong(model -> {
+        boolean averages = settings.learning().weightAveraging() != LearningSettings.Averaging.NONE;
+        Stream<Model.Part> parts = Stream.concat(policy.parts().stream(), policy.parts().stream().limit(averages ? 1 : 0));
+        return parts.map(Model.Part::model).mapToLong(model -> {
             boolean alone = model.adapter().isPresent() && !settings.adapter().mergeAdapter();
             long dense = Adapter.of(model).filter(adapter -> alone).map(Adapter::parameters)
                     .orElseGet(model::parameters).stream().mapToLong(parameter -> parameter.value().count()).sum();
