@@ -18,6 +18,10 @@ public record HeadPlan(Optional<Dense> dense, String output, boolean bias, doubl
     /** The head of a critic that reads the policy's hidden states. */
     public static final HeadPlan VALUE = new HeadPlan(Optional.empty(), "value_head", true, 0);
 
+    /** As {@link #VALUE}, with trlX's two layers: D → 2·D → outputs. */
+    public static final HeadPlan DEEP_VALUE = new HeadPlan(
+            Optional.of(new Dense("value_head.0", Activation.RELU, false, 2)), "value_head.2", true, 0);
+
     /** The V head of ILQL, in trlX's format. */
     public static final HeadPlan STATE_VALUE = new HeadPlan(
             Optional.of(new Dense("v_head.0", Activation.RELU, false, 2)), "v_head.2", true, 0);

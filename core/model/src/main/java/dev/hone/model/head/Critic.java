@@ -17,9 +17,16 @@ import dev.hone.tensor.autograd.Tape;
  * @param model a separate critic model, saved next to the policy; empty for a head on the policy's hidden states, whose
  *     gradient also trains the policy
  * @param branch separate layers between the policy's hidden states and the head, like trlX; empty for a direct head
+ * @param dropout probability on the input of a head without a separate model, like TRL. It applies in every training
+ *     pass, even if the policy's dropout is off, because it does not change log-probs
  */
 public record Critic(String role, ScalarHead head, Optional<RewardModel> model,
-        Optional<Decoder> branch) implements AutoCloseable {
+        Optional<Decoder> branch, double dropout) implements AutoCloseable {
+    /** A critic without dropout in its head. */
+    public Critic(String role, ScalarHead head, Optional<RewardModel> model, Optional<Decoder> branch) {
+        this(role, head, model, branch, 0);
+    }
+
     /** A critic with a separate model, which can be initialised from a reward model. */
     public static Critic separate(String role, RewardModel model) {
         return new Critic(role, model.head(), Optional.of(model), Optional.empty());
@@ -33,10 +40,20 @@ public record Critic(String role, ScalarHead head, Optional<RewardModel> model,
      * @throws dev.hone.model.ModelException like {@link Decoder#branch}
      */
     public static Critic shared(String role, Decoder policy, int outputs, int layers, long seed) {
+        return shared(role, policy, outputs, layers, seed, false, 0);
+    }
+
+    /**
+     * As {@link #shared(String, Decoder, int, int, long)}, with a choice of the head.
+     *
+     * @param deep whether the head has two layers with a ReLU between them, like trlX
+     */
+    public static Critic shared(String role, Decoder policy, int outputs, int layers, long seed, boolean deep,
+            double dropout) {
         Optional<Decoder> branch = layers == 0 ? Optional.empty() : Optional.of(policy.branch(layers));
-        return new Critic(role, ScalarHead.make(HeadPlan.VALUE, policy.width(), outputs,
+        return new Critic(role, ScalarHead.make(deep ? HeadPlan.DEEP_VALUE : HeadPlan.VALUE, policy.width(), outputs,
                 ParameterSource.random(seed, policy.dtype(), policy.device()), 1 / Math.sqrt(policy.width() + 1.0)),
-                Optional.empty(), branch);
+                Optional.empty(), branch, dropout);
     }
 
     /**
@@ -46,7 +63,14 @@ public record Critic(String role, ScalarHead head, Optional<RewardModel> model,
      * @return [T, outputs] float32; row i belongs to the state after token i
      */
     public Tensor values(Tape tape, TokenBatch rows, Tensor hidden, ForwardOptions options) {
-        return model.map(own -> own.tokenScores(tape, rows, options)).orElseGet(() -> head.scores(tape, hidden));
+        return model.map(own -> own.tokenScores(tape, rows, options))
+                .orElseGet(() -> head.scores(tape, dropped(tape, hidden)));
+    }
+
+    private Tensor dropped(Tape tape, Tensor hidden) {
+        if (dropout == 0 || !tape.isTraining()) { return hidden; }
+        Tensor keep = tape.randomness().dropout(dropout, hidden);
+        return tape.record(hidden.mul(keep), hidden, gradient -> tape.addGradient(hidden, gradient.mul(keep)));
     }
 
     public List<Parameter> parameters() {
