@@ -175,4 +175,17 @@ class RewardScoreTest {
         Cli left = score(data, "--max_length", "30", "--skip_long_rows");
         assertThat(left.err()).contains("none of the 2 samples");
     }
+
+    /** One list is in the model's order, and one has its two best answers swapped: τ = 1/3 and ρ = 1/2. */
+    @Test
+    void listsGetTheShareOfExactOrdersAndRankCorrelations() throws IOException {
+        List<String> answers = List.of("Two.", "Three, I think.", "No.");
+        List<JsonNode> scores = json(score(rows(answers.stream()
+                .map("{\"prompt\": \"One?\", \"completion\": \"%s\"}\n"::formatted).collect(Collectors.joining()))));
+        List<String> order = answers.stream().sorted(Comparator
+                .comparingDouble(answer -> -scores.get(answers.indexOf(answer)).get("score").doubleValue())).toList();
+        String row = "{\"prompt\": \"One?\", \"answers\": [\"%s\", \"%s\", \"%s\"]}\n";
+        assertThat(score(rows(row.formatted(order.toArray()) + row.formatted(order.get(1), order.get(0), order.get(2)))).err())
+                .contains("exactly ordered 50.0 % of 2 lists, Kendall's tau 0.667, Spearman's rho 0.750");
+    }
 }

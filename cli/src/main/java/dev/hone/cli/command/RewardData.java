@@ -17,9 +17,10 @@ import dev.hone.train.settings.LabelledSettings;
 
 /**
  * The inputs of a reward model: preference pairs if the rows compare answers, otherwise single texts. {@code
- * firstBetter} is true if the better answer comes first.
+ * firstBetter} is true if the better answer comes first. {@code lists} has the rows as rankings if some of them compare
+ * more than two answers.
  */
-record RewardData(DataKind kind, Dataset dataset, Map<Origin, Boolean> firstBetter) {
+record RewardData(DataKind kind, Dataset dataset, Map<Origin, Boolean> firstBetter, Optional<Dataset> lists) {
     private static final List<DataKind> ANSWERS = List.of(DataKind.DEMONSTRATIONS, DataKind.PREFERENCES,
             DataKind.GRADED, DataKind.JUDGED);
 
@@ -56,7 +57,9 @@ record RewardData(DataKind kind, Dataset dataset, Map<Origin, Boolean> firstBett
             Optional.ofNullable(lists.get(pair.origin())).flatMap(source -> firstBetter(source, pair))
                     .ifPresent(first -> firstBetter.put(pair.origin(), first));
         }
-        return new RewardData(DataKind.PREFERENCES, pairs, firstBetter);
+        boolean longer = read.samples().stream().anyMatch(sample -> sample.answers().size() > 2);
+        return new RewardData(DataKind.PREFERENCES, pairs, firstBetter,
+                longer ? Optional.of(AnswerChoice.rankings(read)) : Optional.empty());
     }
 
     private static Optional<Boolean> firstBetter(Sample source, Sample pair) {
@@ -69,7 +72,7 @@ record RewardData(DataKind kind, Dataset dataset, Map<Origin, Boolean> firstBett
 
     private static RewardData texts(Dataset read) {
         return new RewardData(DataKind.GRADED, new Dataset(read.samples().stream().map(RewardData::text).toList(),
-                read.schema(), read.skipped()), Map.of());
+                read.schema(), read.skipped()), Map.of(), Optional.empty());
     }
 
     /** The score in the data is ignored. */

@@ -8,13 +8,16 @@ import dev.hone.model.family.Families;
 import dev.hone.model.head.RewardModel;
 import dev.hone.model.head.RewardScorer;
 import dev.hone.model.head.ScoreMeaning;
+import dev.hone.text.DataException;
 import dev.hone.text.data.DataKind;
+import dev.hone.text.data.Dataset;
 import dev.hone.text.data.DialogueFormat;
 import dev.hone.text.data.file.Origin;
 import dev.hone.text.encode.EncodedDataset;
 import dev.hone.text.encode.Example;
 import dev.hone.text.encode.ExampleEncoder;
 import dev.hone.train.loop.NonFiniteException;
+import dev.hone.train.offline.RankingQuality;
 import dev.hone.train.offline.RewardQuality;
 import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.settings.ModelSettings;
@@ -85,8 +88,18 @@ final class RewardRun {
         RewardQuality quality = RewardQuality.of(scored);
         summary.add(left(pairs.counts()));
         summary.addAll(quality.render().lines().toList());
+        data.lists().ifPresent(lists -> summary.add(rankings(lists, labelled)));
         quality.warnings().forEach(warning -> summary.add("warning: " + warning));
         return quality;
+    }
+
+    /** A list can be unusable although its pair is not, for example because a third answer is too long. */
+    private String rankings(Dataset lists, LabelledSettings labelled) {
+        try {
+            return RankingQuality.of(scorer, encoder(labelled).encode(lists, DataKind.RANKED).examples()).render();
+        } catch (DataException unusable) {
+            return "warning: the order of whole lists was not measured: " + unusable.getMessage();
+        }
     }
 
     /**

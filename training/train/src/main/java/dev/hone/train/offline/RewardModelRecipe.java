@@ -103,7 +103,7 @@ public final class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe
     }
 
     /**
-     * Computes the accuracy on held-out pairs, if there are any, and fits the score normaliser if the settings request
+     * Computes the accuracy on held-out pairs or lists, if there are any, and fits the score normaliser if the settings request
      * it.
      */
     private Training.FinalMetrics quality(RewardModel model) {
@@ -117,9 +117,14 @@ public final class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe
                     .limit(MOST_SCORED).toList();
             model.normaliser(ScoreNormaliser.of(scorer.score(answers)));
         }
-        return new Training.FinalMetrics(quality.map(RewardQuality::numbers).orElse(Map.of()),
-                quality.stream().map(RewardQuality::render).toList(), Stream.concat(model.notes().stream(),
-                        quality.stream().flatMap(each -> each.warnings().stream())).toList());
+        Optional<RankingQuality> ranking = data.evaluation().map(EncodedDataset::examples)
+                .filter(held -> data.kind() == DataKind.RANKED && !held.isEmpty())
+                .map(held -> RankingQuality.of(scorer, held));
+        return new Training.FinalMetrics(
+                quality.map(RewardQuality::numbers).or(() -> ranking.map(RankingQuality::numbers)).orElse(Map.of()),
+                quality.map(RewardQuality::render).or(() -> ranking.map(RankingQuality::render)).stream().toList(),
+                Stream.concat(model.notes().stream(), quality.stream().flatMap(each -> each.warnings().stream()))
+                        .toList());
     }
 
     /** Completions from the data with their scores. */
