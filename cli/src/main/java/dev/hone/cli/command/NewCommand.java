@@ -19,6 +19,7 @@ import dev.hone.text.tokenizer.AddedTokens;
 import dev.hone.text.tokenizer.BpeSettings;
 import dev.hone.text.tokenizer.BpeTokenizer;
 import dev.hone.text.tokenizer.BpeTrainer;
+import dev.hone.text.tokenizer.TokenizerFile;
 import dev.hone.text.tokenizer.Vocabulary;
 import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.data.AnyData;
@@ -90,6 +91,11 @@ public final class NewCommand extends Command {
             Kind tokenizerType,
             @Setting(value = "8192", min = 259, doc = "Vocabulary size of the new tokenizer; 259 = single bytes.")
             int vocabSize,
+            @Setting(names = Setting.Names.TOKENIZER, doc = "Model whose vocabulary is added to the copied tokenizer."
+                    + " Both must be of the same kind, such as byte-level BPE.")
+            Optional<Path> mergeTokenizer,
+            @Setting(value = "false", doc = "Make each digit a separate token in the copied tokenizer.")
+            boolean perDigitTokens,
             @Setting(doc = "Special tokens to add.")
             List<String> addTokens,
             @Setting(doc = "Token that ends a text or a reply; added if it is new.")
@@ -106,6 +112,9 @@ public final class NewCommand extends Command {
                     .require(tokenizerType == Kind.BPE || !tokenizerData.isEmpty(), "tokenizer_type", tokenizerType,
                             "a value for tokenizer_data", "tokenizer_type applies only to a tokenizer that is trained"
                                     + " on tokenizer_data.")
+                    .require(tokenizerData.isEmpty() || mergeTokenizer.isEmpty() && !perDigitTokens, "tokenizer_data",
+                            tokenizerData, "no value together with merge_tokenizer or per_digit_tokens",
+                            "These change a copied tokenizer. A trained one already has single digits.")
                     .done();
         }
 
@@ -142,7 +151,7 @@ public final class NewCommand extends Command {
                 ? List.of()
                 : texts(AnyData.read("tokenizer_data", words.tokenizerData(), call.get(ColumnSettings.class),
                         terminal::note));
-        Vocabulary vocabulary = vocabulary(settings, words, texts, positions, template);
+        Vocabulary vocabulary = vocabulary(settings, words, texts, positions, template, terminal::note);
         ModelFolder.Format format = ModelFolder.Format.of(settings.saveDtype().dtype());
         if (settings.keepWeights()) {
             int rows = HubConfig.read(settings.like().orElseThrow()).count("vocab_size");
@@ -162,10 +171,10 @@ public final class NewCommand extends Command {
     }
 
     private static Vocabulary vocabulary(Settings settings, Words words, List<String> texts, int positions,
-            String template) {
+            String template, Consumer<String> notes) {
         Path out = settings.out();
         if (words.tokenizerData().isEmpty()) {
-            HubFolder.copyCompanions(words.tokenizer().or(settings::like).orElseThrow(), out);
+            copyTokenizer(words.tokenizer().or(settings::like).orElseThrow(), words, out, notes);
         } else {
             switch (words.tokenizerType()) {
                 case BPE ->
@@ -177,6 +186,20 @@ public final class NewCommand extends Command {
         Vocabulary vocabulary = AddedTokens.add(out, words.addTokens(), words.roles());
         AddedTokens.writeIds(out.resolve("generation_config.json"), vocabulary);
         return vocabulary;
+    }
+
+    /** Writes nothing if a change is refused. */
+    private static void copyTokenizer(Path from, Words words, Path out, Consumer<String> notes) {
+        if (words.mergeTokenizer().isEmpty() && !words.perDigitTokens()) {
+            HubFolder.copyCompanions(from, out);
+            return;
+        }
+        TokenizerFile changed = TokenizerFile.read(from);
+        words.mergeTokenizer().ifPresent(other -> notes.accept(
+                String.format(Locale.ROOT, "%,d new tokens from %s", changed.merge(TokenizerFile.read(other)), other)));
+        if (words.perDigitTokens()) { changed.splitDigits(); }
+        HubFolder.copyCompanions(from, out);
+        changed.write(out);
     }
 
     private static BpeTokenizer trained(List<String> texts, BpeSettings settings) {

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import module java.base;
 import dev.hone.cli.main.Cli;
 import dev.hone.model.HubConfig;
+import dev.hone.testkit.Golden;
 import dev.hone.text.tokenizer.HubTokenizer;
 import dev.hone.text.tokenizer.Tokenizer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.json.JsonMapper;
 
 @Tag("slow")
 class NewCommandTest {
@@ -85,5 +87,56 @@ class NewCommandTest {
                 "1",
                 "--num_attention_heads", "2");
         assertThat(made.code()).as(made.err()).isZero();
+    }
+
+    @Test
+    void aModelGetsTheTokensOfAnotherVocabularyAndSingleDigits() throws IOException {
+        Path text = Files.writeString(folder.resolve("text.txt"), "Zwetschge Zwetschge\n".repeat(40));
+        Path other = folder.resolve("other");
+        Cli.run("new", "--out", other.toString(), "--tokenizer_data", text.toString(), "--vocab_size", "280",
+                "--hidden_size", "8", "--num_hidden_layers", "1", "--num_attention_heads", "2");
+        Path merged = folder.resolve("merged");
+        String[] words = {"new", "--out", merged.toString(), "--like", Cli.MODEL.toString(), "--keep_weights",
+                "--per_digit_tokens", "--add_tokens", "<tool>", "--merge_tokenizer", ""};
+        words[words.length - 1] = Golden.path("tokenizers", "bert_wordpiece").toString();
+        Cli refused = Cli.run(words);
+        assertThat(refused.code()).isEqualTo(2);
+        assertThat(refused.err()).contains("WordPiece", "expected byte-level BPE");
+        assertThat(merged).doesNotExist();
+
+        words[words.length - 1] = other.toString();
+        Cli made = Cli.run(words);
+        assertThat(made.code()).as(made.err()).isZero();
+        Tokenizer tokenizer = Tokenizer.load(merged);
+        int size = HubConfig.read(merged).count("vocab_size");
+        assertThat(made.err()).contains(size - 513 + " new tokens from");
+        assertThat(tokenizer.encode("<tool>")).containsExactly(size - 1);
+        assertThat(tokenizer.encode("Zwetschge").length).isLessThan(Tokenizer.load(Cli.MODEL).encode("Zwetschge").length);
+        assertThat(tokenizer.encode("2024")).hasSize(4);
+        assertThat(Cli.run("generate", merged.toString(), "--prompt", "Zwetschge", "--max_new_tokens", "2").code()).isZero();
+    }
+
+    @Test
+    void aNewRwkvModelLearnsItsInitialStates() throws IOException {
+        Path base = folder.resolve("base");
+        Cli made = Cli.run("new", "--out", base.toString(), "--like", Golden.path("models", "rwkv7").toString(),
+                "--tokenizer", Cli.MODEL.toString(), "--config", "initializer_range=0.5");
+        assertThat(made.code()).as(made.err()).isZero();
+        Path rows = Files.writeString(folder.resolve("rows.jsonl"), "{\"prompt\": \"a\", \"completion\": \" the the\"}\n");
+        Path run = folder.resolve("run");
+        String[] words = {"sft", "--model", base.toString(), "--data", rows.toString(), "--out", run.toString(), "--dtype",
+                "fp32", "--max_steps", "30", "--train_mode", "state_tuning", "--learning_rate", "0.3", "--samples", "0",
+                "--gradient_checkpointing", "on", "--stop_at", "15"};
+        Cli.run(words);
+        words[words.length - 2] = "--resume";
+        words[words.length - 1] = "true";
+        Cli trained = Cli.run(words);
+        assertThat(trained.code()).as(trained.err()).isZero();
+        double[] logProbs = Stream.of(base, run.resolve("model")).mapToDouble(model -> JsonMapper.shared()
+                .readTree(Cli.run("score", "--model", model.toString(), "--data", rows.toString()).out()).get("logprob").asDouble())
+                .toArray();
+        assertThat(logProbs[1]).isGreaterThan(logProbs[0] + 1);
+        assertThat(Cli.run("merge", "--model", run.resolve("model").toString(), "--out", folder.resolve("no").toString()).err())
+                .contains("state tuning cannot be merged");
     }
 }
