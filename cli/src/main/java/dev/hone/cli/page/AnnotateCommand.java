@@ -16,6 +16,7 @@ import dev.hone.serve.Route;
 import dev.hone.serve.ServerSettings;
 import dev.hone.serve.annotate.Annotation;
 import dev.hone.serve.annotate.AnnotationSettings;
+import dev.hone.serve.annotate.Task;
 import dev.hone.serve.pages.Pages;
 import dev.hone.train.settings.ColumnSettings;
 
@@ -71,6 +72,10 @@ public final class AnnotateCommand extends Command {
     @Override public int run(Call call, Terminal terminal) {
         Settings settings = call.get(Settings.class);
         AnnotationSettings annotated = call.get(AnnotationSettings.class);
+        boolean tree = annotated.newPrompts() > 0 || annotated.task().equals(Optional.of(Task.TREE));
+        new Checks().require(!tree || settings.model().isEmpty(), "model", settings.model(), "no value with the task tree",
+                "People write all turns. To let a model answer their prompts, rank written-prompts.jsonl afterwards.")
+                .done();
         settings.model().ifPresent(LoadedModel::requireFolder);
         ComputeSettings compute = call.get(ComputeSettings.class);
         Function<Path, ModelAnswers> opener = model -> ModelAnswers.open(compute.of(model),

@@ -48,13 +48,13 @@ final class AnnotationRounds implements AutoCloseable {
     static List<String> words(Task task, Path folder, Optional<Path> model) {
         String file = switch (task) {
             case RANK -> "pairs";
-            case WRITE -> "demonstrations";
+            case WRITE, TREE -> "demonstrations";
             case YES_NO -> "labels";
             case SCALE -> "scores";
         };
         String method = switch (task) {
             case RANK, SCALE -> "dpo";
-            case WRITE -> "sft";
+            case WRITE, TREE -> "sft";
             case YES_NO -> "kto";
         };
         return List.of("hone", method, "--model", model.map(Path::toString).orElse("MODEL"), "--data",

@@ -74,15 +74,15 @@ public final class Annotation implements AutoCloseable {
                     ? List.of()
                     : ItemReader.read(settings.data(), columns, variables::put, notes);
             this.task = settings.task().orElseGet(() -> usual(Stream.concat(stored.values().stream(), data.stream())
-                    .toList(), writer.isPresent()));
+                    .toList(), writer.isPresent(), settings.newPrompts()));
             List<Judgement> former = new ArrayList<>();
             this.log = SyncedLog.open(settings.out().resolve("annotations.jsonl"), row -> {
                 requireTask(row.path("task").asString(task.text()));
                 former.add(Judgement.of(row));
             }, notes);
-            this.annotations = new Annotations(task, settings.annotatorsPerRecord(), InstantSource.system(), log,
+            this.annotations = new Annotations(task, settings, InstantSource.system(), log,
                     new OpenRecords(settings.out().resolve("open.jsonl")), former);
-            take(stored, data);
+            take(stored, task == Task.TREE ? Trees.roots(settings.newPrompts(), data) : data);
         } catch (RuntimeException refused) {
             records.close();
             throw refused;
@@ -90,7 +90,8 @@ public final class Annotation implements AutoCloseable {
         this.worker = Thread.ofPlatform().name("annotation").daemon().start(this::work);
     }
 
-    private static Task usual(List<Item> items, boolean writes) {
+    private static Task usual(List<Item> items, boolean writes, int newPrompts) {
+        if (newPrompts > 0 || items.stream().anyMatch(item -> item.prompt().isEmpty())) { return Task.TREE; }
         int most = items.stream().mapToInt(item -> item.answers().size()).max().orElse(0);
         return writes || most > 1 ? Task.RANK : most == 1 ? Task.YES_NO : Task.WRITE;
     }
@@ -116,7 +117,7 @@ public final class Annotation implements AutoCloseable {
             new Checks().require(!annotations.items().isEmpty(), "data", settings.data(),
                     few > 0
                             ? "records with at least " + task.answers() + " answers for the task " + task.text()
-                            : "files with prompts",
+                            : task == Task.TREE ? "files with prompts, or new_prompts" : "files with prompts",
                     few > 0 ? "Give a --model that generates the answers, or choose another task." : "").done();
             if (few > 0) {
                 notes.accept(few + " records have fewer than " + task.answers() + " answers and are left out: give a"

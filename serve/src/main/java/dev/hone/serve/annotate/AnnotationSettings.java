@@ -13,9 +13,9 @@ public record AnnotationSettings(
         @Setting(value = "annotations", doc = "Folder for the annotations and the exported training rows. Use the same"
                 + " folder again to continue.")
         Path out,
-        @Setting(doc = "Annotation task: rank answers, write answers, answer a question with yes_no, or rate on a"
-                + " scale. Default: rank if records have several answers or a model generates them, yes_no if they have"
-                + " one, otherwise write.")
+        @Setting(doc = "Annotation task: rank answers, write answers, answer a question with yes_no, rate on a"
+                + " scale, or grow a tree of conversations. Default: tree with new_prompts, rank if records have several"
+                + " answers or a model generates them, yes_no if they have one, otherwise write.")
         Optional<Task> task,
         @Setting(doc = "Question for yes_no and scale. Default: whether the answer is good, or how good it is.")
         String question,
@@ -28,13 +28,22 @@ public record AnnotationSettings(
         int annotatorsPerRecord,
         @Setting(value = "false", doc = "Let answers that reached the length limit become good examples in the"
                 + " training files.")
-        boolean keepTruncated) {
+        boolean keepTruncated,
+        @Setting(value = "0", min = 0, max = 100_000, doc = "tree: number of records that ask for a first prompt.")
+        int newPrompts,
+        @Setting(min = 1, max = 100, doc = "tree: turns after which a conversation is complete. Default: 4.")
+        Optional<Integer> maxTurns) {
     private static final int LONGEST = 100_000;
 
     public AnnotationSettings {
         data = List.copyOf(data);
         Checks.ranges(AnnotationSettings.class, data, out, task, question, scale, guidelines, annotatorsPerRecord,
-                keepTruncated).done();
+                keepTruncated, newPrompts, maxTurns)
+                .require(newPrompts == 0 || task.orElse(Task.TREE) == Task.TREE, "new_prompts", newPrompts,
+                        "0 with this task", "Annotators write prompts in the task tree.")
+                .require(maxTurns.isEmpty() || newPrompts > 0 || task.equals(Optional.of(Task.TREE)), "max_turns",
+                        maxTurns.orElse(0), "no value without the task tree")
+                .done();
     }
 
     /**

@@ -14,6 +14,9 @@ final class Annotations {
     private final InstantSource clock;
     private final SyncedLog log;
     private final Map<String, Item> items = new LinkedHashMap<>();
+    private final Trees trees;
+    /** The records from which those of {@link Task#TREE} grow. */
+    private final List<Item> roots = new ArrayList<>();
     /** Latest judgements by record and annotator. */
     private final Map<String, Map<String, Judgement>> judgements = new HashMap<>();
     private final OpenRecords open;
@@ -22,10 +25,11 @@ final class Annotations {
     private final Set<String> seen = new HashSet<>();
     private long version;
 
-    Annotations(Task task, int wanted, InstantSource clock, SyncedLog log, OpenRecords open,
+    Annotations(Task task, AnnotationSettings settings, InstantSource clock, SyncedLog log, OpenRecords open,
             List<Judgement> former) {
         this.task = task;
-        this.wanted = wanted;
+        this.wanted = settings.annotatorsPerRecord();
+        this.trees = new Trees(settings);
         this.clock = clock;
         this.log = log;
         this.open = open;
@@ -48,7 +52,12 @@ final class Annotations {
 
     /** Adds records; those with the same content exist once. */
     synchronized void add(Collection<Item> more) {
-        more.forEach(item -> items.putIfAbsent(item.id(), item));
+        if (task == Task.TREE) {
+            roots.addAll(more);
+            more.forEach(root -> trees.grow(root, this::done, items));
+        } else {
+            more.forEach(item -> items.putIfAbsent(item.id(), item));
+        }
     }
 
     /** Removes records that a former model wrote and nobody has looked at. */
@@ -103,6 +112,10 @@ final class Annotations {
         if (seen.contains(judgement.id())) { return; }
         log.append(judgement.json(require(judgement.item()), task));
         count(judgement);
+        if (task == Task.TREE) {
+            items.clear();
+            roots.forEach(root -> trees.grow(root, this::done, items));
+        }
     }
 
     /** Opens the annotator's latest record again. */

@@ -76,7 +76,7 @@ record Judgement(String id, String item, String annotator, Instant time, State s
                     throw form.wrong("groups", "each answer once");
                 }
             }
-            case WRITE -> {
+            case WRITE, TREE -> {
                 if (text.isEmpty()) { throw ApiException.badField("text", "the written answer is empty"); }
             }
             case YES_NO, SCALE -> {

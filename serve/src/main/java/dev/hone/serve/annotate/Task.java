@@ -11,11 +11,13 @@ public enum Task {
     /** Answer a question about each answer with yes or no. */
     YES_NO,
     /** Rate each answer on a scale. */
-    SCALE;
+    SCALE,
+    /** Write first prompts, and the next turn of a conversation in either role. */
+    TREE;
 
     /** The name in settings and files, in lower case. */
     public String text() { return name().toLowerCase(Locale.ROOT); }
 
     /** Number of answers that a record needs. */
-    int answers() { return this == RANK ? 2 : this == WRITE ? 0 : 1; }
+    int answers() { return this == RANK ? 2 : this == WRITE || this == TREE ? 0 : 1; }
 }

@@ -26,12 +26,16 @@ final class TrainingRows {
     /** @return the number of rows by file name */
     static Map<String, Integer> write(AnnotationSettings settings, Task task, Annotations annotations) {
         TrainingRows rows = new TrainingRows(task, settings);
-        annotations.items().forEach(item -> {
-            List<Judgement> done = annotations.done(item.id());
-            if (!done.isEmpty()) { rows.add(item, done); }
-        });
+        if (task == Task.TREE) {
+            rows.files.putAll(Trees.rows(annotations));
+        } else {
+            for (Item item : annotations.items()) {
+                List<Judgement> done = annotations.done(item.id());
+                if (!done.isEmpty()) { rows.add(item, done); }
+            }
+        }
         Map<String, Integer> written = new LinkedHashMap<>();
-        for (String name : List.of("pairs", "rankings", "labels", "scores", "demonstrations", "trees")) {
+        for (String name : List.of("pairs", "rankings", "labels", "scores", "demonstrations", "written-prompts", "trees")) {
             Path file = settings.out().resolve(name + ".jsonl");
             List<Map<String, Object>> own = rows.files.getOrDefault(name, List.of());
             if (!own.isEmpty() || Files.exists(file)) {
@@ -78,7 +82,7 @@ final class TrainingRows {
                             "scores", usable.stream().map(values::get).toList());
                 }
             }
-            case WRITE -> {
+            case WRITE, TREE -> {
                 /* written answers follow */ }
         }
         done.stream().map(Judgement::text).filter(text -> !text.isEmpty() && mayTeach(item, text)).distinct()
@@ -148,7 +152,7 @@ final class TrainingRows {
                 below.isEmpty() ? Json.orNull(Optional.empty()) : below.getFirst());
     }
 
-    private static Map<String, Object> node(String id, Role role, String text) {
+    static Map<String, Object> node(String id, Role role, String text) {
         return Json.object("message_id", id, "text", text, "role", role == Role.ASSISTANT ? "assistant" : "prompter",
                 "replies", List.of());
     }

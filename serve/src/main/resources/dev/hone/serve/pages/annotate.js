@@ -10,6 +10,7 @@ const KEYS = {
   rank: [['1 2 3 …', 'the next best answer'], ['=', 'the next answer is as good as the last; before all others: all are equal'], ['0', 'all are bad'],
     ['⌫', 'take back the last one'], ['e', 'write a better answer']],
   write: [['Ctrl Enter', 'submit while you write']],
+  tree: [['Ctrl Enter', 'submit while you write']],
   yes_no: [['y n', 'yes or no'], ['↑ ↓', 'other answer']],
   scale: [['1 2 3 …', 'value'], ['↑ ↓', 'other answer']],
 };
@@ -54,6 +55,11 @@ async function insist(path, body, kept = '') {
   }
 }
 
+const writes = () => about.task === 'write' || about.task === 'tree';
+
+/** Whether the annotator writes the user's turn. */
+const asks = () => about.task === 'tree' && [undefined, 'system', 'assistant'].includes(record.prompt.at(-1)?.role);
+
 function blank() {
   return { groups: [], joined: false, bad: false, text: '', scores: record.answers.map(() => null), current: 0, since: Date.now() };
 }
@@ -72,7 +78,7 @@ function show(next) {
     entry = { ...blank(), ...(former ? { groups: former.groups, bad: former.all_bad, text: former.text,
       scores: former.scores.length ? former.scores : blank().scores } : {}), ...kept, since: Date.now() };
     $('record').replaceChildren(...view());
-    if (about.task === 'write') { $('text').focus(); } else { $('record').focus({ preventScroll: true }); }
+    if (writes()) { $('text').focus(); } else { $('record').focus({ preventScroll: true }); }
     scrollTo(0, 0);
   } else {
     entry = undefined;
@@ -95,22 +101,24 @@ function turn({ role, content }) {
 function question() {
   const several = record.answers.length > 1;
   return { rank: 'Which answer is best, which is next?', write: 'Write the best answer.',
+    tree: asks() ? `Write the user's ${record.prompt.length ? 'next message' : 'first prompt'}.` : 'Write the best answer.',
     yes_no: about.question || (several ? 'Which answers are good?' : 'Is this answer good?'),
     scale: about.question || `How good ${several ? 'are these answers' : 'is this answer'}, from 1 (bad) to ${about.scale} (very good)?` }[about.task];
 }
 
 /** The elements of a record. They are made anew after each change, except for the text field. */
 function view() {
-  const field = make('textarea', { id: 'text', value: entry.text, dir: 'auto', 'aria-label': 'Written answer', placeholder: about.task === 'write'
+  const field = make('textarea', { id: 'text', value: entry.text, dir: 'auto', 'aria-label': asks() ? 'Written prompt' : 'Written answer',
+    placeholder: asks() ? 'What a user would write' : writes()
     ? 'The answer that the model should learn' : 'A better answer, which the model should learn',
   oninput: () => { entry.text = field.value; keep(); update(); } });
-  const written = make('div', { id: 'written', hidden: about.task !== 'write' && !entry.text }, field);
+  const written = make('div', { id: 'written', hidden: !writes() && !entry.text }, field);
   const actions = make('div', { className: 'actions' });
   const answers = make('div', { className: 'answers', role: 'group', 'aria-label': 'Answers' });
   const order = make('span', { className: 'order', role: 'status' });
   update.parts = { answers, actions, written, field, order };
   update();
-  return [make('div', { className: 'card' }, ...record.prompt.map(turn)), make('p', { className: 'question' }, question(), order), answers, written,
+  return [make('div', { className: 'card', hidden: !record.prompt.length }, ...record.prompt.map(turn)), make('p', { className: 'question' }, question(), order), answers, written,
     actions];
 }
 
@@ -147,12 +155,12 @@ function answer(text, place) {
     head.append(make('button', { 'data-name': 'answer-' + place, className: rank >= 0 || entry.bad ? 'place' : '',
       'aria-label': `Answer ${place + 1}: ` + (entry.bad ? 'bad' : rank >= 0 ? `place ${rank + 1}` : 'choose as the next best'),
       textContent: entry.bad ? 'bad' : rank >= 0 ? rank === 0 ? 'best' : `place ${rank + 1}` : 'choose' }));
-  } else if (about.task === 'write') {
+  } else if (writes()) {
     head.append(make('button', { textContent: 'Begin with this', 'data-name': 'answer-' + place }));
   }
   return make('article', { className: classes.filter(Boolean).join(' '), 'aria-label': `Answer ${place + 1}`, onclick: event => {
     if (getSelection().toString() || event.target.closest('.rates')) { return; } // somebody copies text
-    if (about.task === 'rank') { choose(place); } else if (about.task === 'write') { improve(text); } else { entry.current = place; update(); }
+    if (about.task === 'rank') { choose(place); } else if (writes()) { improve(text); } else { entry.current = place; update(); }
   } }, head, make('div', { className: 'text', dir: 'auto', textContent: text }),
   record.truncated?.[place] ? make('div', { className: 'cut', textContent: 'Cut off at the length limit.'
     + (about.keep_truncated ? '' : ' It is not used as a good example.') }) : '',
@@ -230,7 +238,7 @@ function improve(text) {
 
 function complete() {
   return about.task === 'rank' ? entry.bad || !entry.joined && entry.groups.flat().length === record.answers.length
-    : about.task === 'write' ? Boolean(entry.text.trim()) : entry.scores.every(score => score !== null);
+    : writes() ? Boolean(entry.text.trim()) : entry.scores.every(score => score !== null);
 }
 
 /** Runs one request at a time, and shows what went wrong. */
@@ -303,7 +311,7 @@ async function status() {
 async function past() {
   if (!$('past').open) { return; }
   const { latest } = await ask('/annotate/latest?annotator=' + encodeURIComponent(annotator));
-  $('latest').replaceChildren(...latest.map(each => make('li', {}, make('button', { textContent: each.prompt.at(-1).content.slice(0, 80) || '–',
+  $('latest').replaceChildren(...latest.map(each => make('li', {}, make('button', { textContent: each.prompt.at(-1)?.content.slice(0, 80) || each.judgement.text.slice(0, 80) || '–',
     title: 'Open again', onclick: () => show(each) }), each.judgement.state === 'done' ? '' : ` (${each.judgement.state})`)));
 }
 

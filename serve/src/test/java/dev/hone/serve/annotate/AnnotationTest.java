@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import module java.base;
 import dev.hone.config.ConfigException;
 import dev.hone.serve.Json;
+import dev.hone.testkit.Golden;
 import dev.hone.text.Message;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
@@ -241,5 +242,54 @@ class AnnotationTest {
     private static JsonNode waiting(AnnotationServer server, String model) throws IOException, InterruptedException {
         return patiently().until(() -> server.post("/annotate/next", Map.of("annotator", "Eve")),
                 next -> next.path("answers").path(0).asString("").startsWith(model));
+    }
+
+    private static List<String> turns(JsonNode record) {
+        return record.path("prompt").valueStream().map(turn -> turn.path("content").asString("")).toList();
+    }
+
+    private static JsonNode write(AnnotationServer server, String annotator, String text, String... before)
+            throws IOException {
+        JsonNode record = server.post("/annotate/next", Map.of("annotator", annotator));
+        assertThat(turns(record)).containsExactly(before);
+        return server.post("/annotate/judge", judgement(record, annotator, "text", text));
+    }
+
+    @Test
+    void writtenPromptsAndRepliesGrowATreeThatSurvivesARestart() throws IOException {
+        Map<String, Object> settings = Map.of("data", List.of(), "new_prompts", 1, "annotators_per_record", 2);
+        try (AnnotationServer server = start("", settings)) {
+            write(server, "Ada", "Q1");
+            write(server, "Ada", "A1", "Q1");
+            write(server, "Ada", "wrong", "Q1", "A1");
+            server.post("/annotate/undo", Map.of("annotator", "Ada"));
+            write(server, "Ada", "Q2", "Q1", "A1");
+        }
+        try (AnnotationServer server = start("", Map.of("data", List.of(), "annotators_per_record", 2))) {
+            assertThat(write(server, "Ada", "A2", "Q1", "A1", "Q2").path("item").isNull()).as("four turns").isTrue();
+            write(server, "Bob", "Q1");
+            write(server, "Bob", "B1", "Q1");
+        }
+        assertThat(rows("demonstrations.jsonl", DataKind.DEMONSTRATIONS).samples())
+                .extracting(row -> row.messages().stream().map(turn -> turn.role().text().charAt(0) + turn.content()).toList())
+                .containsExactlyInAnyOrder(List.of("uQ1", "aA1", "uQ2", "aA2"), List.of("uQ1", "aB1"));
+        assertThat(rows("written-prompts.jsonl", DataKind.PROMPTS).samples()).extracting(row -> row.prompt().text())
+                .containsExactly("Q1", "Q1\nA1\nQ2");
+        assertThat(Files.readAllLines(out().resolve("trees.jsonl"))).hasSize(1);
+        JsonNode root = Golden.json(out().resolve("trees.jsonl")).path("prompt");
+        assertThat(root.findValuesAsString("text")).containsExactly("Q1", "A1", "Q2", "A2", "B1");
+        assertThat(root.at("/replies/1/parent_id")).isEqualTo(root.path("message_id"));
+        assertThat(root.at("/replies/0/replies/0/role").asString("")).isEqualTo("prompter");
+    }
+
+    @Test
+    void theConversationsOfTheDataAreContinued() throws IOException {
+        try (AnnotationServer server = start("{\"prompt\": \"Q1\", \"completion\": \"A1\"}", Map.of("task", "tree"))) {
+            write(server, "Ada", "Q2", "Q1", "A1");
+            write(server, "Ada", "A2", "Q1", "A1", "Q2");
+            assertThat(server.annotation().left()).isZero();
+        }
+        assertThat(rows("demonstrations.jsonl", DataKind.DEMONSTRATIONS).samples()).singleElement()
+                .satisfies(row -> assertThat(row.messages()).hasSize(4));
     }
 }

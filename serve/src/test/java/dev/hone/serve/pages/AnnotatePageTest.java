@@ -128,4 +128,23 @@ class AnnotatePageTest {
         }
         assertThat(file("demonstrations.jsonl").lines()).hasSize(2);
     }
+
+    @Test
+    void writesAPromptAndContinuesItsConversation() throws IOException {
+        try (AnnotationServer server = serve(0, Map.of("data", List.of(), "new_prompts", 1, "max_turns", 3))) {
+            Page page = named(server, "Ada", 900, ColorScheme.LIGHT);
+            for (String question : List.of("Write the user's first prompt.", "Write the best answer.",
+                    "Write the user's next message.")) {
+                assertThat(page.locator(".question")).hasText(question);
+                browser.requireFaultless(page);
+                page.keyboard().type("<b>text</b>");
+                page.keyboard().press("Control+Enter");
+            }
+            assertThat(page.getByText("No open records")).isVisible();
+            page.getByText("My latest records").click();
+            assertThat(page.locator("#latest li")).hasCount(3);
+            browser.requireFaultless(page);
+        }
+        assertThat(file("written-prompts.jsonl").lines()).hasSize(2);
+    }
 }
