@@ -425,6 +425,11 @@ public final class TrainingJob<M extends Model> {
         String lost = steps.unsaved().map(reason -> reason.getMessage() + " ").orElse("");
         try {
             SavedModel.of(settings, optimizer).write(policy, folder, recipe.reading().template());
+            if (optimizer.averages()) {
+                SavedModel.averaged(settings, optimizer, steps.kept()).writeAs(RunFolder.AVERAGED, policy, folder,
+                        recipe.reading().template());
+                listener.message("averaged weights: " + folder.root().resolve(RunFolder.AVERAGED));
+            }
         } catch (RuntimeException e) {
             throw new CheckpointException("The model was not saved: " + e.getMessage() + " " + (lost.isEmpty()
                     ? "Nothing is lost: free some space, then run the same command with --resume to save the model"
