@@ -20,10 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Immutable and thread-safe. Templates are not trusted: the number of operations and the amount of text are limited.
  */
 public final class ChatTemplate {
-    private static final List<String> NAMES = List.of("alpaca", "bob-alice", "chatml", "chatml-tools", "hh",
-            "human-assistant", "open-assistant", "plain", "question-answer", "rwkv", "rwkv-instruct", "safe-rlhf",
-            "sentence-with",
-            "summarize", "t5", "tldr", "translate-english-german");
+    private static final List<String> NAMES = resource("names.txt").lines().toList();
 
     private static final ScopedValue<Clock> CLOCK = ScopedValue.newInstance();
 
@@ -105,8 +102,8 @@ public final class ChatTemplate {
     }
 
     /**
-     * A built-in template, with generation marks around each reply and its end token; see docs/data.md. All except
-     * {@code chatml} and {@code chatml-tools} need the special token {@code eos_token}.
+     * A built-in template, with generation marks around each reply and its end token; see docs/chat-templates.md.
+     * Those without their own end mark need the special token {@code eos_token}.
      *
      * @throws TemplateException for an unknown name
      */
@@ -115,11 +112,15 @@ public final class ChatTemplate {
             throw new TemplateException("there is no built-in chat template '" + name + "': the names are "
                     + String.join(", ", NAMES));
         }
-        try (InputStream file = ChatTemplate.class.getResourceAsStream("templates/" + name + ".jinja")) {
+        return parse(resource(name + ".jinja"));
+    }
+
+    private static String resource(String name) {
+        try (InputStream file = ChatTemplate.class.getResourceAsStream("templates/" + name)) {
             if (file == null) {
-                throw new IllegalStateException("the built-in chat template " + name + " is missing from the jar");
+                throw new IllegalStateException("the file templates/" + name + " is missing from the jar");
             }
-            return parse(new String(file.readAllBytes(), StandardCharsets.UTF_8));
+            return new String(file.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
