@@ -141,9 +141,10 @@ export class Chart {
   options({ across }) {
     const axis = { stroke: () => plain('--faint'), font: '11px system-ui, sans-serif', ticks: { show: false },
       grid: { stroke: () => plain('--line'), width: 1 }, values: (_, splits) => splits.map(short) };
+    const steps = { incrs: Array.from({ length: 30 }, (_, i) => [1, 2, 5][i % 3] * 10 ** Math.floor(i / 3)) }; // no fractions
     return {
       ...this.size(), legend: { show: false }, scales: { x: { time: false } },
-      axes: [{ ...axis, grid: { show: false }, size: 26 }, { ...axis, size: 54 }],
+      axes: [{ ...axis, grid: { show: false }, size: 26, ...(across === 'time' ? {} : steps) }, { ...axis, size: 54 }],
       cursor: { y: false, sync: { key: 'runs' }, points: { size: 7 } },
       hooks: { setCursor: [plot => this.values(plot.cursor.idx)] },
       series: [{}, ...this.lines.map(line => ({

@@ -57,8 +57,9 @@ export class StartForm {
       make('h2', { id: 'form-title', textContent: 'Start a run' }),
       make('label', {}, 'Method', this.method), make('label', {}, 'Name', this.name, make('small', { textContent: 'The folder of the run on this board.' })),
       this.settings, this.more, this.known,
-      make('div', {}, make('small', { className: 'faint', textContent: 'The same in a terminal:' }), this.command), this.mistake,
-      make('div', { className: 'actions' }, this.needed, make('span', { className: 'space' }), make('button', { type: 'button', textContent: 'Cancel', onclick: () => this.dialog.close() }), this.go)));
+      make('div', {}, make('small', { className: 'faint', textContent: 'The same in a terminal:' }), this.command),
+      make('div', { className: 'end' }, this.mistake, make('div', { className: 'actions' }, this.needed, make('span', { className: 'space' }),
+        make('button', { type: 'button', textContent: 'Cancel', onclick: () => this.dialog.close() }), this.go))));
     this.fields();
   }
 
