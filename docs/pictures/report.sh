@@ -1,9 +1,12 @@
 #!/usr/bin/env bash
-# Makes the picture of a report: runs the quickstart (two minutes) and photographs its first stage with a Chromium.
+# Makes the pictures of reports: runs the quickstart (two minutes) and photographs a training and an evaluation with a Chromium.
 set -euo pipefail
 hone=$(cd "$(dirname "$0")/../.." && pwd)/hone
-picture=$(cd "$(dirname "$0")" && pwd)/report.png
+pictures=$(cd "$(dirname "$0")" && pwd)
 run=$(mktemp -d)
 (cd "$run" && "$hone" quickstart </dev/null)
-"${1:-chromium}" --headless --no-sandbox --hide-scrollbars --window-size=1100,900 --screenshot="$picture" "file://$run/hone-quickstart/sft/report.html"
+for picture in report:sft evaluation:grpo-answers; do
+  "${1:-chromium}" --headless --no-sandbox --hide-scrollbars --window-size=1100,900 --screenshot="$pictures/${picture%:*}.png" \
+    "file://$run/hone-quickstart/${picture#*:}/report.html"
+done
 rm -r "$run"
