@@ -148,8 +148,7 @@ public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
     private Critic critic(String role, Decoder policy, Optional<Path> start) {
         long seed = settings.training().seed();
         return switch (settings.own(CriticSettings.class).critic()) {
-            case SHARED -> Critic.shared(role, policy, bins().outputs(),
-                    settings.own(CriticSettings.class).numValueLayersUnfrozen(), seed);
+            case SHARED -> settings.own(CriticSettings.class).shared(role, policy, bins().outputs(), seed);
             case SEPARATE -> separate(role, start.orElse(settings.model().model()), policy);
         };
     }
