@@ -37,7 +37,7 @@ public final class StalenessBench {
     private StalenessBench() {}
 
     /** Answers after a time. */
-    private static final class SlowPartner implements Environment {
+    static final class SlowPartner implements Environment {
         private final Duration wait;
         private final StringBuilder transcript = new StringBuilder();
         private int replies;
@@ -100,7 +100,7 @@ public final class StalenessBench {
         Duration wait = Duration.ofMillis(args.length > 2 ? Integer.parseInt(args[2]) : 500);
         String seed = args.length > 3 ? args[3] : "1";
         Path out = folder.resolve("run");
-        List<String> words = List.of("--model", model(folder.resolve("start")).toString(), "--data",
+        List<String> words = List.of("--model", model(folder.resolve("start"), 64, 2).toString(), "--data",
                 tasks(folder.resolve("tasks.jsonl")).toString(), "--out", out.toString(), "--overwrite", "true",
                 "--max_staleness", String.valueOf(staleness), "--seed", seed, "--max_steps", String.valueOf(MOST_STEPS),
                 "--per_device_train_batch_size", "64", "--num_generations", "8", "--max_completion_length", "48",
@@ -115,17 +115,18 @@ public final class StalenessBench {
         System.out.println(progress.line(staleness));
     }
 
-    private static Path tasks(Path file) throws IOException {
+    static Path tasks(Path file) throws IOException {
         return Files.write(file, IntStream.range(0, 64).mapToObj(i -> "{\"prompt\": \"Say word " + i + "\"}").toList());
     }
 
-    private static Path model(Path folder) {
+    static Path model(Path folder, int width, int layers) {
         if (Files.exists(folder)) { return folder; }
         HubConfig config = HubConfig.parse("""
-                {"model_type": "llama", "vocab_size": 400, "hidden_size": 64, "intermediate_size": 128,
-                 "num_hidden_layers": 2, "num_attention_heads": 2, "num_key_value_heads": 2,
+                {"model_type": "llama", "vocab_size": 400, "hidden_size": %d, "intermediate_size": %d,
+                 "num_hidden_layers": %d, "num_attention_heads": 2, "num_key_value_heads": 2,
                  "max_position_embeddings": 512, "initializer_range": 0.08, "rms_norm_eps": 1e-6,
-                 "tie_word_embeddings": true, "eos_token_id": 399}""");
+                 "tie_word_embeddings": true, "eos_token_id": 399}"""
+                .formatted(width, 2 * width, layers));
         try (Decoder model = Decoder.random(config, 1, DType.FLOAT32, Device.CPU)) {
             ModelFolder.save(model, folder, ModelFolder.Format.of(DType.FLOAT32));
         }
