@@ -104,6 +104,12 @@ class FirstStepsTest {
     }
 
     @Test
+    void aPlanForRewardsDividesTheDevicesBetweenSamplersAndTrainer() {
+        Cli plan = Cli.run("plan", Cli.MODEL.toString(), "--objective", "grpo", "--device", "h100", "--devices", "4");
+        assertThat(plan.out()).contains("with --samplers, divide the 4 devices", "trainer devices");
+    }
+
+    @Test
     void aChatIsLeftByEitherWord() throws IOException {
         Path model = Files.createDirectory(folder.resolve("chat"));
         for (String file : List.of("config.json", "model.safetensors", "tokenizer.json", "tokenizer_config.json")) {

@@ -36,6 +36,14 @@ class ServeCommandTest {
     }
 
     @Test
+    void aSamplerNeedsAKey() {
+        Cli serve = Cli.run("serve", "--model", Cli.MODEL.toString(), "--sampler_weights", "runs", "--api_key_env",
+                "HONE_KEY_THAT_IS_NOT_SET");
+        assertThat(serve.code()).isNotZero();
+        assertThat(serve.err()).contains("sampler_weights", "unless the server has a key");
+    }
+
+    @Test
     void aGgufFileIsServedByItsName() {
         assertThat(ServeCommand.usualName(GgufFolder.of(Golden.path("gguf", "llama_bpe").resolve("model.gguf"))))
                 .isEqualTo("model");

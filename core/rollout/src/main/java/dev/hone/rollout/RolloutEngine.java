@@ -77,9 +77,9 @@ public final class RolloutEngine {
     }
 
     /**
-     * An engine whose tokens are sampled elsewhere. Requests with a constraint, an adapter or additional log-probs
-     * fail. {@link Rollout#logProbs} equal {@link Rollout#policyLogProbs}. An exception of the sampler is thrown on the
-     * driving thread.
+     * An engine whose tokens are sampled elsewhere. Requests with images, a constraint, an adapter or additional
+     * log-probs fail. {@link Rollout#logProbs} equal {@link Rollout#policyLogProbs}. An exception of the sampler is
+     * thrown on the driving thread.
      *
      * @param model gives the vocabulary and the context length; its weights are not read
      */

@@ -29,6 +29,8 @@ import dev.hone.train.report.RunListener;
 import dev.hone.train.run.Recipes;
 import dev.hone.train.run.TrainingJob.RunContext;
 import dev.hone.train.settings.Methods;
+import java.awt.image.BufferedImage;
+import javax.imageio.ImageIO;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -83,7 +85,7 @@ class SamplerRunTest {
         List<String> words = new ArrayList<>(List.of(line.split(" ")));
         String method = words.removeFirst();
         Map.of("model", MODEL, "data", folder.resolve("prompts.jsonl"), "out", folder.resolve(out), "dtype", "fp32",
-                "chat_template", "chatml", "per_device_train_batch_size", 16, "max_completion_length", 8,
+                "chat_template", "chatml", "per_device_train_batch_size", 8, "max_completion_length", 8,
                 "learning_rate", 3e-3, "max_steps", 3).forEach((key, value) -> {
                     if (!words.contains("--" + key)) { words.addAll(List.of("--" + key, value.toString())); }
                 });
@@ -121,7 +123,7 @@ class SamplerRunTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {" --beta 0.04 --num_iterations 2 --max_steps 6",
+    @ValueSource(strings = {" --beta 0.04 --num_iterations 2 --max_steps 4",
             " --train_mode lora --temperature 0.7 --top_p 0.9 --min_new_tokens 2 --shortest_limit 4 --stop_strings e,o",
             " --max_staleness 1 --max_steps 4"})
     void grpoHasTheCompletionsAndLossesOfTheLocalRun(String settings) throws IOException {
@@ -166,7 +168,7 @@ class SamplerRunTest {
         Function<TestSampler, Set<String>> groups = sampler -> sampler.completions().stream()
                 .map(request -> request.at("/vllm_xargs/hone_draw/0") + " " + request.at("/vllm_xargs/hone_draw/1"))
                 .collect(Collectors.toSet());
-        assertThat(groups.apply(one)).hasSize(4).doesNotContainAnyElementsOf(groups.apply(two));
+        assertThat(groups.apply(one)).hasSize(2).doesNotContainAnyElementsOf(groups.apply(two));
     }
 
     @Test void everyMethodOnRewardsUsesTheSamplers() {
@@ -177,8 +179,8 @@ class SamplerRunTest {
                 "raft", "rft", "online-dpo", "xpo", "nash-md")) {
             sampler.calls.clear();
             String out = method.split(" ")[0];
-            run(out, method + " --max_steps 2" + on(sampler));
-            assertThat(sampler.completions()).as(method).hasSizeGreaterThanOrEqualTo(16);
+            run(out, method + " --max_steps 2 --save_steps 0" + on(sampler));
+            assertThat(sampler.completions()).as(method).hasSizeGreaterThanOrEqualTo(8);
             assertThat(curve(out, "samplers/logp_difference")).as(method).containsExactly(new double[2], within(1e-4));
         }
     }
@@ -204,7 +206,7 @@ class SamplerRunTest {
 
     @Test void noCompletionIsOlderThanMaxStaleness() throws IOException {
         run("run", GRPO + " --max_staleness 3 --max_steps 7 --train_mode lora" + on(start("hone"), start("hone")));
-        assertThat(rollouts("run")).hasSize(7 * 16).extracting(row -> row.get("step").intValue() - 1
+        assertThat(rollouts("run")).hasSize(7 * 8).extracting(row -> row.get("step").intValue() - 1
                 - row.get("version").intValue()).allMatch(age -> age >= 0 && age <= 3).anyMatch(age -> age > 0);
     }
 
@@ -214,7 +216,7 @@ class SamplerRunTest {
         TestSampler steady = start("hone");
         TestSampler killed = start("hone");
         killed.fault = (path, request, server) -> {
-            if (killed.completions().size() >= 12) { killed.kill(); } // in the middle of the second generation
+            if (killed.completions().size() >= 6) { killed.kill(); } // in the middle of the second generation
             return server.call();
         };
         int port = killed.port();
@@ -236,7 +238,7 @@ class SamplerRunTest {
         TestSampler gone = start("hone");
         String line = GRPO + " --max_steps 5 --save_steps 0 --sharding zero3 --max_staleness " + staleness;
         gone.fault = (path, request, server) -> {
-            if (gone.completions().size() > 2 * 16) { gone.kill(); }
+            if (gone.completions().size() > 2 * 8) { gone.kill(); }
             return server.call();
         };
         RankThreads.run(size, ranks -> assertThatThrownBy(
@@ -255,9 +257,9 @@ class SamplerRunTest {
     }
 
     private void assertRefused(TestSampler sampler, String settings, int steps, String message) throws IOException {
-        assertThatThrownBy(() -> run("run", GRPO + settings + on(start("hone"), sampler)))
+        assertThatThrownBy(() -> run("run", GRPO + settings + on(sampler)))
                 .isInstanceOf(UnavailableException.class).hasMessageContainingAll(sampler.url(), message);
-        assertThat(rollouts("run")).hasSize(16 * steps);
+        assertThat(rollouts("run")).hasSize(8 * steps);
     }
 
     /** A copy of the model's folder with one change in a file. */
@@ -331,6 +333,15 @@ class SamplerRunTest {
                 ? new Answer(status, StringNode.valueOf("no"))
                 : server.call();
         assertRefused(sampler, "", 0, remedy);
+    }
+
+    @Test void promptsWithImagesAreRefused() throws IOException {
+        ImageIO.write(new BufferedImage(32, 32, BufferedImage.TYPE_INT_RGB), "png", folder.resolve("black.png").toFile());
+        Files.writeString(folder.resolve("prompts.jsonl"), "{\"prompt\": \"What is this?\", \"image\": \"black.png\"}");
+        Path model = Golden.path("vision", "smolvlm");
+        assertThatThrownBy(() -> run("run", GRPO + " --samplers http://127.0.0.1:1 --model " + model + " --chat_template "
+                + model.resolve("chat_template.jinja")))
+                .isInstanceOf(ConfigException.class).hasMessageContaining("no value if prompts have images");
     }
 
     @Test void busyAndEarlyAnswersAreAskedAgain() throws IOException {

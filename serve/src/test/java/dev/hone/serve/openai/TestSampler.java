@@ -29,6 +29,7 @@ import tools.jackson.databind.node.StringNode;
 final class TestSampler implements AutoCloseable {
     private static final JsonMapper JSON = JsonMapper.shared();
     private static final String MODEL = "base";
+    private static final Fault NO_FAULT = (path, request, server) -> server.call();
 
     /** Changes what the server answers. */
     @FunctionalInterface
@@ -42,7 +43,7 @@ final class TestSampler implements AutoCloseable {
     record Call(String path, ObjectNode request) {}
 
     final List<Call> calls = new CopyOnWriteArrayList<>();
-    volatile Fault fault = (path, request, server) -> server.call();
+    volatile Fault fault = NO_FAULT;
 
     private final String kind;
     private final ServedModels models;
@@ -95,7 +96,7 @@ final class TestSampler implements AutoCloseable {
                     : JSON.readTree(exchange.getRequestBody()).asObject();
             calls.add(new Call(path, request.deepCopy()));
             Answer answer = fault.answer(path, request, () -> answer(path, request));
-            record(exchange.getRequestURI().toString(), request, answer);
+            if (fault == NO_FAULT) { record(exchange.getRequestURI().toString(), request, answer); }
             byte[] body = (answer.body.isString() ? answer.body.stringValue() : answer.body.toString())
                     .getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(answer.status, body.length);

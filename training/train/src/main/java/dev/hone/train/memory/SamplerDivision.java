@@ -67,7 +67,8 @@ public record SamplerDivision(ForecastSettings settings, ForecastSpeed speed, Pa
         Map<String, Object> values = new LinkedHashMap<>(ConfigWriter.toMap(settings.on(trainer, sharding, 1, List.of())));
         values.put("max_staleness", 0); // the trainer needs no copies of the policy
         Forecast forecast = forecasts.apply(ConfigReader.record(ForecastSettings.class, values));
-        double memory = forecast.stepping().total();
+        double memory = forecast.moments().stream().filter(moment -> !moment.name().contains("generated"))
+                .mapToDouble(Forecast.Moment::total).max().orElseThrow(); // evaluations adapt to the free memory
         if (memory > room) { return Stream.empty(); }
         Map<String, Double> phases = new HashMap<>(forecast.seconds());
         phases.remove("rollout");

@@ -62,8 +62,8 @@ class SamplerDivisionTest {
 
     @Test void smallDevicesShareASamplerOrDoNotFit() {
         assertThat(division(Map.of("device", "rtx4090", "devices", 2)).table()).isEmpty();
-        assertThat(division(Map.of("device", "rtx4090", "train_mode", "qlora", "max_length", 20_000,
-                "max_completion_length", 16, "num_generations", 1))
+        assertThat(division(Map.of("device", "rtx4090", "train_mode", "qlora", "dtype", "fp32", "max_length", 128,
+                "max_completion_length", 16, "num_generations", 2))
                 .splits()).isNotEmpty().allMatch(split -> split.each() >= 2);
     }
 

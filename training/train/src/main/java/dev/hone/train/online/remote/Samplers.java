@@ -1,6 +1,7 @@
 package dev.hone.train.online.remote;
 
 import module java.base;
+import dev.hone.config.Checks;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.reward.judge.HttpService;
 import dev.hone.rollout.RemoteSampler;
@@ -9,6 +10,7 @@ import dev.hone.rollout.RolloutEngine;
 import dev.hone.rollout.sampling.Sampling;
 import dev.hone.rollout.sampling.TokenText;
 import dev.hone.tensor.collective.Collective;
+import dev.hone.text.image.ImageTokens;
 import dev.hone.train.data.PromptText;
 import dev.hone.train.data.UnavailableException;
 import dev.hone.train.settings.JobSettings;
@@ -45,10 +47,14 @@ public final class Samplers implements AutoCloseable {
      * Contacts no server yet.
      *
      * @param sampling of the run's completions
-     * @throws dev.hone.config.ConfigException if the key is not in the environment
+     * @throws dev.hone.config.ConfigException if prompts have images, or if the key is not in the environment
      */
     public Samplers(JobSettings job, Decoder policy, PromptText text, Sampling sampling, Collective ranks) {
         SamplerSettings settings = SamplerSettings.of(job);
+        text.training().stream().filter(row -> ImageTokens.any(row.ids(), 0, row.ids().length)).findFirst()
+                .ifPresent(row -> new Checks().require(false, "samplers", settings.samplers(),
+                        "no value if prompts have images, as prompt " + (row.index() + 1) + " does",
+                        "Samplers get only token ids. Train without samplers; max_staleness still works.").done());
         this.policy = policy;
         this.words = text.words();
         this.timeout = settings.samplerTimeout();
