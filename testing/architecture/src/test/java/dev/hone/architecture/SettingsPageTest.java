@@ -17,6 +17,7 @@ import dev.hone.train.settings.PtxSettings;
 import dev.hone.train.settings.ReferenceSettings;
 import dev.hone.train.settings.RewardSettings;
 import dev.hone.train.settings.RolloutSettings;
+import dev.hone.train.settings.SamplerSettings;
 import dev.hone.train.settings.TeacherServer;
 import dev.hone.train.settings.TeacherSettings;
 import org.junit.jupiter.api.Test;
@@ -66,7 +67,7 @@ class SettingsPageTest {
                 TeacherSettings.class, TeacherServer.class, RolloutSettings.class, RewardSettings.class,
                 KlSettings.class, CriticSettings.class, CostSettings.class, PtxSettings.class,
                 ComparisonSettings.Questions.class, RolloutSettings.Environment.class,
-                RolloutSettings.Asynchronous.class));
+                RolloutSettings.Asynchronous.class, SamplerSettings.class));
         return text + tables(types);
     }
 
