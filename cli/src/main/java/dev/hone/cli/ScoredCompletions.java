@@ -27,6 +27,8 @@ import dev.hone.text.template.TemplateVariables;
 public record ScoredCompletions(List<Sample> prompts, List<List<Scored>> groups, ModelText text) {
     public record Scored(Rollout rollout, Score score) {
         private double reward() { return score.usable() ? score.total() : Double.NEGATIVE_INFINITY; }
+
+        private String words() { return rollout.text().orElse("").strip(); }
     }
 
     /** Scores the completions, of which each prompt has at least one. */
@@ -57,8 +59,8 @@ public record ScoredCompletions(List<Sample> prompts, List<List<Scored>> groups,
     }
 
     /**
-     * The best and the worst completion of each prompt as a row of preference data. A prompt without two different
-     * usable rewards has no row.
+     * The best and the worst completion of each prompt as a row of preference data. Empty completions are left out,
+     * because training refuses them. A prompt without two different usable rewards has no row.
      *
      * @throws DataException if no prompt has a row
      */
@@ -67,9 +69,11 @@ public record ScoredCompletions(List<Sample> prompts, List<List<Scored>> groups,
         List<Map<String, Object>> rows = new ArrayList<>();
         int truncated = 0;
         for (List<Scored> group : groups) {
-            Scored best = group.getFirst();
-            Scored worst = group.reversed().stream().filter(each -> each.score.usable()).findFirst().orElse(best);
-            if (best.reward() > worst.reward() && !best.rollout.text().equals(worst.rollout.text())) {
+            List<Scored> usable = group.stream().filter(each -> each.score.usable() && !each.words().isEmpty()).toList();
+            if (usable.isEmpty()) { continue; }
+            Scored best = usable.getFirst();
+            Scored worst = usable.getLast();
+            if (best.reward() > worst.reward() && !best.words().equals(worst.words())) {
                 rows.add(pair(best, worst, replies));
                 truncated += best.rollout.stop() == StopReason.LENGTH ? 1 : 0;
             }

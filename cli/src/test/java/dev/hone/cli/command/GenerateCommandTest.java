@@ -222,6 +222,14 @@ class GenerateCommandTest {
     }
 
     @Test
+    void emptyCompletionsAreInNoPair() {
+        List<JsonNode> rows = json(Cli.model("generate", "--prompt", "One", "--num_return_sequences", "40", "--temperature",
+                "1", "--max_new_tokens", "4", "--stop", "a,e,i,o,u,n,s,t", "--chat_template", "none", "--reward",
+                "length(target=20,unit=characters)", "--pairs"));
+        assertThat(rows.getFirst().get("rejected").stringValue()).isNotBlank();
+    }
+
+    @Test
     void equalRewardsMakeNoPairAndNoSuccess() {
         Path pairs = folder.resolve("pairs.jsonl");
         Cli greedy = Cli.model("generate", "--prompt", "x", "--num_return_sequences", "2", "--max_new_tokens", "3",
