@@ -87,13 +87,13 @@ class ChatTemplateTest {
         for (String name : ChatTemplate.names()) {
             ChatTemplate template = ChatTemplate.named(name);
             assertThat(template.marksGeneration()).as(name).isTrue();
-            if (!name.startsWith("chatml")) {
+            if (!name.matches("chatml.*|gemma|llama3")) {
                 assertThatThrownBy(() -> template.render(TALK, ChatTemplate.Options.WHOLE)).as(name)
                         .hasMessageContaining("'eos_token' is undefined");
             }
         }
         assertThatThrownBy(() -> ChatTemplate.named("chatlm")).isInstanceOf(TemplateException.class)
-                .hasMessageContaining("chatlm").hasMessageContaining("alpaca, bob-alice, chatml, chatml-tools, hh");
+                .hasMessageContaining("chatlm").hasMessageContaining("alpaca, bob-alice, chatml, chatml-tools, gemma");
     }
 
     @Test

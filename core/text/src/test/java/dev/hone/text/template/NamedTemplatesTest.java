@@ -91,4 +91,25 @@ class NamedTemplatesTest {
         assertThat(shown("open-assistant", List.of(new Message(Role.ASSISTANT, "A", Map.of("properties", "lang: en")))))
                 .isEqualTo("<|system|>lang: en⏎</s><|assistant|>A</s>");
     }
+
+    /** The texts are those of transformers with the published templates, and of FastChat for Vicuna. */
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', textBlock = """
+            llama3  ; A1<|eot_id|>    ; <s>[system]S<|eot_id|>[user]Q1<|eot_id|>[assistant]A1<|eot_id|>[user]Q2<|eot_id|>[assistant]
+            mistral ; ' A1</s>'       ; <s> [INST] S⏎⏎Q1 [/INST] A1</s> [INST] Q2 [/INST]
+            gemma   ; A1<end_of_turn> ; <s>{user⏎S⏎⏎Q1}⏎{model⏎A1}⏎{user⏎Q2}⏎{model⏎
+            vicuna  ; ' A1</s>'       ; <s>S USER: Q1 ASSISTANT: A1</s>USER: Q2 ASSISTANT:""")
+    void templatesOfPublishedModels(String name, String trained, String expected) {
+        String text = expected.replaceAll("\\[([a-z]+)]", "<|start_header_id|>$1<|end_header_id|>⏎⏎")
+                .replace("{", "<start_of_turn>").replace("}", "<end_of_turn>").replace('⏎', '\n');
+        ChatTemplate template = ChatTemplate.named(name).withSpecialTokens(Map.of("bos_token", "<s>", "eos_token", "</s>"));
+        RenderedText found = template.render(Stream.concat(Stream.of(Message.system("S")), TALK.stream().limit(3)).toList(),
+                ChatTemplate.Options.PROMPT);
+        assertThat(found.text()).isEqualTo(text);
+        assertThat(found.generated()).extracting(span -> text.substring(span.start(), span.end())).containsExactly(trained);
+        String standard = "A chat between a curious user and an artificial intelligence assistant. The assistant gives"
+                + " helpful, detailed, and polite answers to the user's questions. ";
+        assertThat(template.render(TALK.subList(0, 3), ChatTemplate.Options.PROMPT).text()).isEqualTo(text
+                .replace("<s>S ", "<s>" + standard).replace("S\n\nQ1", "Q1").replaceFirst("<\\|\\w+\\|>system[^S]*S<\\|eot_id\\|>", ""));
+    }
 }

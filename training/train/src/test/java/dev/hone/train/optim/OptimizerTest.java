@@ -135,7 +135,7 @@ class OptimizerTest {
                 }
                 optimizer.step(rate, 1);
                 both.forEach(Parameter::clearGradient);
-                if (i == 0) {
+                if (i == (kind == OptimizerKind.ADOPT_ATAN2 ? 1 : 0)) { // its first step only measures the gradient
                     assertThat(narrow.value().toFloats()[0]).isEqualTo(1);
                     assertThat(optimizer.weights(narrow).toFloats()[0]).isLessThan(1);
                 }
