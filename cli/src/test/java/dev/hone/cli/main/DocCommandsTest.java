@@ -279,6 +279,12 @@ class DocCommandsTest {
         rows("tasks.jsonl", i -> "\"prompt\": \"Say %d: \", \"wanted\": %d, \"tests\": \"\"".formatted(i, i));
         rows("rewarded.jsonl",
                 i -> "\"prompt\": \"Say %d: \", \"completion\": \"It is %d.\", \"reward\": %d".formatted(i, i, i % 3));
+        rows("lists.jsonl", i -> "\"prompt\": \"Say %d: \", \"answers\": [\"It is %d.\", \"Perhaps.\", \"No.\"]"
+                .formatted(i, i));
+        rows("scored.jsonl", i -> "\"text\": \"It is %d.\", \"score\": %d".formatted(i, i % 3));
+        rows("safety.jsonl", i -> ("\"prompt\": \"Say %d: \", \"response_0\": \"It is %d.\", \"response_1\": \"No.\","
+                + " \"better_response_id\": 0, \"safer_response_id\": 1, \"is_response_0_safe\": false,"
+                + " \"is_response_1_safe\": true").formatted(i, i));
         rows("harmless-base-test.jsonl.gz",
                 i -> "\"chosen\": \"\\n\\nHuman: Say %d\\n\\nAssistant: It is %d.\", \"rejected\": \"\\n\\nHuman: Say %d\\n\\nAssistant: No.\""
                         .formatted(i, i, i));
