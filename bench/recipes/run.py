@@ -22,6 +22,7 @@ from typing import Any
 Row = dict[str, Any]
 HONE = os.environ.get("HONE", str(Path(__file__).resolve().parents[2] / "hone"))
 DATA_SET = re.compile(r"(data: )(?!\w+-data/)[\w-]+/([\w.-]+)(?::[\w./-]+/(\w+))?(?=[(\s])")
+SHORT = 350  # characters of a dialogue
 REPLY = "\n\nAssistant:"
 
 
@@ -47,9 +48,9 @@ def reviews(folder: Path) -> list[Row]:
 
 
 def dialogues(folder: Path) -> dict[str, list[Row]]:
-    """Holds out a fifth of the opening questions, so that no dialogue begins alike in both splits."""
+    """The short dialogues. A fifth of the opening questions is held out, so that none is in both splits."""
     lines = gzip.decompress((folder / "harmless-base-test.jsonl.gz").read_bytes()).decode().split("\n")
-    rows = [json.loads(line) for line in lines if line]
+    rows = [row for row in map(json.loads, filter(None, lines)) if max(map(len, row.values())) <= SHORT]
     openings = sorted({row["chosen"].split(REPLY)[0] for row in rows})
     held_out = set(random.Random(0).sample(openings, len(openings) // 5))
     splits: dict[str, list[Row]] = {"train": [], "test": []}

@@ -25,14 +25,15 @@ stages:
     model: sentence-transformers/all-MiniLM-L6-v2 # an encoder of 23M parameters
     chat_template: "{{ cls_token }}{% for turn in messages %}{{ turn.content + sep_token }}{% endfor %}"
     data: Anthropic/hh-rlhf:harmless-base/train
-    eval_data: Anthropic/hh-rlhf:harmless-base/test(size=400)
+    eval_data: Anthropic/hh-rlhf:harmless-base/test(size=120)
     eval_on_start: false
-    max_steps: 60
+    max_steps: 48
     learning_rate: 1e-3
   - command: ppo
     data: Anthropic/hh-rlhf:harmless-base/train
     reward_model: stage reward
     critic: shared                # a value head on the policy, instead of a second model
+    value_head_init: zero         # a random head would start with large values on GPT-2
     kl_coef: 0.02
     ptx_data: Salesforce/wikitext:wikitext-2-raw-v1/train
     ptx_batch_size: 2             # a tenth of the rows of a step

@@ -23,14 +23,14 @@ stages:
     model: sentence-transformers/all-MiniLM-L6-v2 # an encoder of 23M parameters
     chat_template: "{{ cls_token }}{% for turn in messages %}{{ turn.content + sep_token }}{% endfor %}"
     data: Anthropic/hh-rlhf:harmless-base/train
-    eval_data: Anthropic/hh-rlhf:harmless-base/test(size=400)
+    eval_data: Anthropic/hh-rlhf:harmless-base/test(size=120)
     eval_on_start: false
-    max_steps: 60
+    max_steps: 48
   - &pairs
     command: dpo
     model: stage sft
     data: Anthropic/hh-rlhf:harmless-base/train
-    max_steps: 14
+    max_steps: 12
   - <<: *pairs
     command: simpo
   - <<: *pairs

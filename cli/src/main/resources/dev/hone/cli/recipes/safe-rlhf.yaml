@@ -25,9 +25,9 @@ stages:
     model: sentence-transformers/all-MiniLM-L6-v2 # an encoder of 23M parameters
     chat_template: "{{ cls_token }}{% for turn in messages %}{{ turn.content + sep_token }}{% endfor %}"
     data: PKU-Alignment/PKU-SafeRLHF:data/Alpaca-7B/train
-    eval_data: PKU-Alignment/PKU-SafeRLHF:data/Alpaca-7B/test(size=120)
+    eval_data: PKU-Alignment/PKU-SafeRLHF:data/Alpaca-7B/test(size=72)
     eval_on_start: false
-    max_steps: 40
+    max_steps: 32
   - <<: *scorer
     command: cost                 # from safer_response_id; harmful answers get a cost above 0
   - command: ppo-lag
@@ -37,6 +37,7 @@ stages:
     threshold: 0                  # the weight of the cost grows while the mean cost is higher
     lambda_max: 5
     critic: shared                # value heads on the policy, instead of two more models
+    value_head_init: zero         # a random head would start with large values on GPT-2
     kl_coef: 0.01
     per_device_train_batch_size: 16
     max_steps: 12

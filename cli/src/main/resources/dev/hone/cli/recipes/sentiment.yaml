@@ -15,6 +15,7 @@ stages:
     min_new_tokens: 16
     train_mode: lora
     critic: shared                # a value head on the policy, instead of a second model
+    value_head_init: zero         # a random head would start with large values on GPT-2
     per_device_train_batch_size: 16
     num_mini_batches: 2           # 32 completions make two steps
     max_steps: 32

@@ -20,11 +20,11 @@ stages:
     chat_template: "{{ cls_token }}{% for turn in messages %}{{ turn.content + sep_token }}{% endfor %}"
     train_mode: lora
     data: Anthropic/hh-rlhf:harmless-base/train
-    eval_data: Anthropic/hh-rlhf:harmless-base/test(size=400)
+    eval_data: Anthropic/hh-rlhf:harmless-base/test(size=120)
     eval_on_start: false
-    max_steps: 60
+    max_steps: 48
   - command: sft                  # on the preferred dialogues
-    data: Anthropic/hh-rlhf:harmless-base/train(size=2000)
+    data: Anthropic/hh-rlhf:harmless-base/train(size=500)
     dataset_text_field: chosen
     packing: true                 # several dialogues in one sequence
     max_length: 128
@@ -33,7 +33,7 @@ stages:
   - command: dpo
     data: Anthropic/hh-rlhf:harmless-base/train
     beta: 0.1
-    max_steps: 16
+    max_steps: 12
   - command: evaluate             # beside the model after SFT
     data: Anthropic/hh-rlhf:harmless-base/test
     max_samples: 48
