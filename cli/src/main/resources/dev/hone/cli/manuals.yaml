@@ -483,7 +483,8 @@ plan:
     method's other models) and its time, and reports whether it fits this machine or the given device. The
     estimate needs only config.json, no weights. The CPU's speed is measured for a second; for other devices the
     manufacturer's figures are used. For a range of devices you get a table of time and memory per number of
-    devices, with the assumptions; --report writes it as a page with charts.
+    devices, with the assumptions; --report writes it as a page with charts. For a method with rewards on one
+    number of devices, it proposes how to divide them between samplers and trainer.
   examples:
     - hone plan models/base
     - hone plan --model models/base --objective dpo --train_mode qlora --max_length 512
