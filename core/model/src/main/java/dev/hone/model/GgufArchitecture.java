@@ -21,7 +21,8 @@ public enum GgufArchitecture {
     PHI3("phi3", "phi3"),
     QWEN35("qwen35", "qwen3_5_text"),
     LFM2("lfm2", "lfm2"),
-    GEMMA4("gemma4", "gemma4_text", "gemma4_unified_text");
+    GEMMA4("gemma4", "gemma4_text", "gemma4_unified_text"),
+    QWEN35MOE("qwen35moe", "qwen3_5_moe_text");
 
     private static final JsonMapper JSON = new JsonMapper();
     private static final String NAME = "general.architecture";
@@ -78,30 +79,43 @@ public enum GgufArchitecture {
     private boolean isGemma() { return this == GEMMA2 || this == GEMMA3; }
 
     private Optional<MixedGguf> mixed() {
-        return Stream.of(MixedGguf.values()).filter(each -> each.name().equals(name())).findFirst();
+        return switch (this) {
+            case QWEN35, QWEN35MOE -> Optional.of(MixedGguf.QWEN35);
+            case LFM2 -> Optional.of(MixedGguf.LFM2);
+            case GEMMA4 -> Optional.of(MixedGguf.GEMMA4);
+            default -> Optional.empty();
+        };
     }
 
     /** The shape in a GGUF file of a tensor with this Hugging Face name and shape. */
     public static long[] shapeInFile(String name, long[] shape) {
-        return MixedGguf.isConvolution(name) ? new long[]{shape[0], shape[shape.length - 1]} : shape;
+        int omitted = MixedGguf.omittedAxis(name);
+        return IntStream.range(0, shape.length).filter(axis -> axis != omitted).mapToLong(axis -> shape[axis])
+                .toArray();
     }
 
     /** The reverse of {@link #shapeInFile}. */
     public static long[] shapeInFolder(String name, long[] shape) {
-        return MixedGguf.isConvolution(name) && shape.length == 2 ? new long[]{shape[0], 1, shape[1]} : shape;
+        int omitted = MixedGguf.omittedAxis(name);
+        if (omitted < 0 || shape.length != omitted + 1) { return shape; }
+        return omitted == 0 ? new long[]{1, shape[0]} : new long[]{shape[0], 1, shape[1]};
     }
 
     /** Whether {@link #fromFile} only moves whole rows of a matrix, so that it also works on quantised blocks. */
-    public boolean keepsRows(String name) { return this != QWEN35 || !name.contains(".linear_attn.out_proj."); }
+    public boolean keepsRows(String name) {
+        return !name.contains(".linear_attn.out_proj.") && MixedGguf.omittedAxis(name) < 0;
+    }
 
     /** @throws ModelException if the file's architecture is not supported */
     public static GgufArchitecture of(GgufFile file) {
         String name = file.metadata().path(NAME).asString("");
+        boolean experts = file.metadata().path(name + ".expert_count").asInt(0) > 0;
         return Stream.of(values())
-                .filter(each -> each.title.equals(name) && !file.metadata().has(name + ".expert_count")).findFirst()
+                .filter(each -> each.title.equals(name) && (!experts || each == GEMMA4 || each == QWEN35MOE))
+                .findFirst()
                 .orElseThrow(() -> new ModelException(file.path() + " holds a model of the architecture '"
                         + name.replaceAll("\\p{Cntrl}", "?")
-                        + (file.metadata().has(name + ".expert_count") ? "' with experts" : "'") + ", expected one of "
+                        + (experts ? "' with experts" : "'") + ", expected one of "
                         + titles() + ": use the model's safetensors release"));
     }
 

@@ -13,7 +13,13 @@ enum MixedGguf {
             + " ssm_beta.weight=linear_attn.in_proj_b.weight ssm_alpha.weight=linear_attn.in_proj_a.weight"
             + " ssm_conv1d.weight=linear_attn.conv1d.weight ssm_a=linear_attn.A_log ssm_dt.bias=linear_attn.dt_bias"
             + " ssm_norm.weight=linear_attn.norm.weight ssm_out.weight=linear_attn.out_proj.weight"
-            + " post_attention_norm.weight=post_attention_layernorm.weight"),
+            + " post_attention_norm.weight=post_attention_layernorm.weight ffn_gate_inp.weight=mlp.gate.weight"
+            + " ffn_gate_up_exps.weight=mlp.experts.gate_up_proj ffn_down_exps.weight=mlp.experts.down_proj"
+            + " ffn_gate_exps.weight=mlp.experts.gate_proj ffn_up_exps.weight=mlp.experts.up_proj"
+            + " ffn_gate_inp_shexp.weight=mlp.shared_expert_gate.weight"
+            + " ffn_gate_shexp.weight=mlp.shared_expert.gate_proj.weight"
+            + " ffn_up_shexp.weight=mlp.shared_expert.up_proj.weight"
+            + " ffn_down_shexp.weight=mlp.shared_expert.down_proj.weight"),
     LFM2("token_embd_norm.weight=model.embedding_norm.weight attn_norm.weight=operator_norm.weight"
             + " ffn_norm.weight=ffn_norm.weight shortconv.conv.weight=conv.conv.weight"
             + " shortconv.in_proj.weight=conv.in_proj.weight shortconv.out_proj.weight=conv.out_proj.weight"
@@ -26,13 +32,20 @@ enum MixedGguf {
             + " ffn_norm.weight=pre_feedforward_layernorm.weight post_ffw_norm.weight=post_feedforward_layernorm.weight"
             + " post_attention_norm.weight=post_attention_layernorm.weight layer_output_scale.weight=layer_scalar"
             + " inp_gate.weight=per_layer_input_gate.weight proj.weight=per_layer_projection.weight"
-            + " post_norm.weight=post_per_layer_input_norm.weight");
+            + " post_norm.weight=post_per_layer_input_norm.weight ffn_gate_inp.weight=router.proj.weight"
+            + " ffn_gate_inp.scale=router.scale ffn_down_exps.scale=router.per_expert_scale"
+            + " ffn_gate_up_exps.weight=experts.gate_up_proj ffn_down_exps.weight=experts.down_proj"
+            + " ffn_gate_exps.weight=experts.gate_proj ffn_up_exps.weight=experts.up_proj"
+            + " pre_ffw_norm_2.weight=pre_feedforward_layernorm_2.weight"
+            + " post_ffw_norm_1.weight=post_feedforward_layernorm_1.weight"
+            + " post_ffw_norm_2.weight=post_feedforward_layernorm_2.weight");
 
     /** The divisor of the frequency of a pair that is not rotated. */
     static final double UNROTATED = 1e30;
     private static final Pattern OF_FILE = Pattern.compile("blk\\.(\\d+)\\.(.+)");
     private static final Pattern OF_FOLDER = Pattern.compile("model\\.layers\\.(\\d+)\\.(.+)");
     private static final String KEY_HEADS = "attention.head_count_kv";
+    private static final String EXPERTS = "expert_count";
     private static final String FULL = "full_attention";
 
     @SuppressWarnings("ImmutableEnumChecker") // unmodifiable
@@ -62,16 +75,22 @@ enum MixedGguf {
                 .map(pair -> prefix + pair.getKey());
     }
 
-    /** Whether a Hugging Face tensor is the weight [C, 1, W] of a convolution, which GGUF stores as [C, W]. */
-    static boolean isConvolution(String name) {
-        return name.endsWith(".conv1d.weight") || name.endsWith(".conv.weight");
+    /**
+     * The axis of size 1 that a Hugging Face tensor has and GGUF omits; -1 if there is none. Convolutions are
+     * [C, 1, W], and the gate of a shared expert is [1, D].
+     */
+    static int omittedAxis(String name) {
+        if (name.endsWith(".conv1d.weight") || name.endsWith(".conv.weight")) { return 1; }
+        return name.endsWith(".shared_expert_gate.weight") ? 0 : -1;
     }
 
     /** Converts the values of a tensor with its Hugging Face name. */
     Tensor changed(String name, Tensor values, HubConfig config, boolean toFile) {
         Tensor own = this == QWEN35 ? qwen(name, values, config, toFile) : values;
-        if (!isConvolution(name)) { return own; }
-        return toFile ? own.squeeze(1) : own.unsqueeze(1);
+        if (omittedAxis(name) < 0) { return own; }
+        return own.reshape(toFile
+                ? GgufArchitecture.shapeInFile(name, own.shape())
+                : GgufArchitecture.shapeInFolder(name, own.shape()));
     }
 
     /** GGUF stores the norms' factors and −exp(A), and orders the value heads so that the key heads repeat. */
@@ -82,7 +101,7 @@ enum MixedGguf {
         if (!name.contains(".linear_attn.")) { return values; }
         long keyHeads = config.count("linear_num_key_heads");
         long each = config.count("linear_num_value_heads") / keyHeads;
-        boolean joined = name.contains("in_proj_qkv") || isConvolution(name);
+        boolean joined = name.contains("in_proj_qkv") || name.contains("conv1d");
         long first = joined ? 2 * keyHeads * config.count("linear_key_head_dim") : 0;
         int axis = name.contains("out_proj") ? 1 : 0;
         Tensor rows = values.transpose(0, axis);
@@ -100,10 +119,16 @@ enum MixedGguf {
         List<LayerSpec.Mixer> mixers = mixed.layers().stream().map(layer -> layer.mixer().orElseThrow()).toList();
         List<Integer> keyHeads = mixers.stream()
                 .map(mixer -> mixer instanceof LayerSpec.SelfAttention own ? own.keyHeads() : 0).toList();
-        if (spec.feedForward().experts().isPresent() || keyHeads.stream().allMatch(heads -> heads == 0)) {
-            throw new ModelException("Hone does not export a model with experts or without attention as GGUF: convert"
-                    + " its folder with convert_hf_to_gguf.py of llama.cpp");
+        if (keyHeads.stream().allMatch(heads -> heads == 0)) {
+            throw new ModelException("Hone does not export a model without attention as GGUF: convert its folder with"
+                    + " convert_hf_to_gguf.py of llama.cpp");
         }
+        spec.feedForward().experts().ifPresent(experts -> {
+            put.accept(EXPERTS, experts.count());
+            put.accept("expert_used_count", experts.chosen());
+            put.accept("expert_feed_forward_length", experts.width());
+            if (experts.shared() > 0) { put.accept("expert_shared_feed_forward_length", experts.shared()); }
+        });
         for (LayerSpec.Mixer mixer : mixers) {
             if (mixer instanceof LayerSpec.GatedConvolution own) { put.accept("shortconv.l_cache", own.taps()); }
             if (mixer instanceof LayerSpec.DeltaRule own) { deltaKeys(own, put); }
@@ -156,6 +181,7 @@ enum MixedGguf {
      */
     void config(ObjectNode config, Function<String, JsonNode> key, Set<String> tensors,
             Supplier<List<Double>> divisors) {
+        if (key.apply(EXPERTS).asInt(0) > 0) { expertConfig(config, key); }
         switch (this) {
             case QWEN35 -> {
                 int heads = Math.max(1, key.apply("ssm.time_step_rank").asInt(1));
@@ -176,6 +202,17 @@ enum MixedGguf {
                         .put("block_auto_adjust_ff_dim", false).set("norm_eps", config.get("rms_norm_eps"));
             }
             case GEMMA4 -> gemmaConfig(config, key, tensors, divisors.get());
+        }
+    }
+
+    private void expertConfig(ObjectNode config, Function<String, JsonNode> key) {
+        config.put("num_experts", key.apply(EXPERTS).asInt(0))
+                .put(this == GEMMA4 ? "top_k_experts" : "num_experts_per_tok", key.apply("expert_used_count").asInt(0))
+                .put("moe_intermediate_size", ofLayer(key.apply("expert_feed_forward_length"), 0));
+        if (this == GEMMA4) {
+            config.put("enable_moe_block", true);
+        } else {
+            config.put("shared_expert_intermediate_size", key.apply("expert_shared_feed_forward_length").asInt(0));
         }
     }
 

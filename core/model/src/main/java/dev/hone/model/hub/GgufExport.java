@@ -13,7 +13,9 @@ import dev.hone.model.ModelSpec;
 import dev.hone.model.RopeSpec;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.backbone.Decoder;
+import dev.hone.model.family.ExpertLayout;
 import dev.hone.model.family.Families;
+import dev.hone.model.layer.ExpertTensors;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
@@ -41,7 +43,7 @@ public final class GgufExport {
             "In 1969, 2 people walked on the moon; 3 + 4 = 7.", "Größe, naïve, 東京 and Москва.");
     private static final int LONGEST = 64;
     /** Parts of a specification that only matter for training and are not in GGUF files. */
-    private static final Set<String> TRAINING = Set.of("dropout", "initialDeviation");
+    private static final Set<String> TRAINING = Set.of("dropout", "initialDeviation", "lossCoefficient");
     /** Tolerance for comparing numbers, because GGUF stores them in float32. */
     private static final double ROUNDING = 1e-5;
 
@@ -74,11 +76,12 @@ public final class GgufExport {
         }
 
         /**
-         * The type of one tensor. Vectors and convolutions are in float32. If the row length is not a multiple of the block size,
-         * the next larger type with a fitting block size is used.
+         * The type of one tensor. Vectors, convolutions and routers are in float32. If the row length is not a multiple
+         * of the block size, the next larger type with a fitting block size is used.
          */
         GgmlType of(String name, long[] shape) {
-            if (shape.length != 2) { return GgmlType.F32; }
+            boolean matrices = shape.length == 2 || shape.length == 3 && name.contains("_exps.");
+            if (!matrices || name.contains(".ffn_gate_inp")) { return GgmlType.F32; }
             boolean decides = name.equals(WORDS) || name.equals(HEAD);
             return Stream.of(type, GgmlType.Q8_0, GgmlType.F16).filter(each -> !decides || each != GgmlType.Q4_K)
                     .filter(each -> shape[shape.length - 1] % each.count() == 0).findFirst().orElseThrow();
@@ -148,7 +151,8 @@ public final class GgufExport {
     private static List<GgufWriter.Entry> tensors(Decoder model, GgufArchitecture architecture, ObjectNode keys,
             Kind kind) {
         ObjectNode saved = model.savedConfig();
-        List<SafetensorsEntry> tensors = ModelFolder.entries(model, saved, DType.FLOAT32, Parameter::value);
+        List<SafetensorsEntry> tensors = ExpertTensors
+                .stacked(ModelFolder.entries(model, saved, DType.FLOAT32, Parameter::value), ExpertLayout.STACKED);
         HubConfig config = HubConfig.parse(saved.toString());
         ModelSpec spec = Families.decoder(config).spec().apply(config);
         ObjectNode tokenizer = keys.deepCopy();

@@ -8,6 +8,7 @@ import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
+import dev.hone.tensor.quantised.BlockMatrix;
 import dev.hone.tensor.quantised.GroupedMatrix;
 import dev.hone.tensor.quantised.QuantisedMatrix;
 import dev.hone.tensor.safetensors.SafetensorsEntry;
@@ -86,6 +87,11 @@ public final class ExpertTensors {
 
     private static Optional<QuantisedMatrix> joinedCodes(Optional<QuantisedMatrix> gate, Optional<QuantisedMatrix> up) {
         try (QuantisedMatrix first = gate.orElse(null); QuantisedMatrix second = up.orElse(null)) {
+            if (first instanceof BlockMatrix above && second instanceof BlockMatrix below
+                    && above.type() == below.type()) {
+                return Optional.of(new BlockMatrix(above.type(),
+                        Scope.owned(() -> Tensors.cat(List.of(above.codes(), below.codes()), 0))));
+            }
             return first instanceof GroupedMatrix above && second instanceof GroupedMatrix below
                     ? above.above(below).map(QuantisedMatrix.class::cast)
                     : Optional.empty();

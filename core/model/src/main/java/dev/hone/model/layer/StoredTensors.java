@@ -95,8 +95,18 @@ public interface StoredTensors extends AutoCloseable {
             Map<String, GgufFile.Entry> entries) implements StoredTensors {
         Gguf(HubConfig config, GgufFile file) {
             this(config, file, GgufArchitecture.of(file), new LinkedHashMap<>());
-            file.tensors().forEach(
-                    entry -> architecture.inFolder(entry.name()).ifPresent(name -> entries.put(name, entry)));
+            file.tensors().forEach(entry -> architecture.inFolder(entry.name()).ifPresent(name -> put(name, entry)));
+        }
+
+        /** Stacked experts appear separately, so that each is decoded only once. */
+        private void put(String name, GgufFile.Entry entry) {
+            if (entry.shape().length != 3 || !name.contains(".experts.")) {
+                entries.put(name, entry);
+                return;
+            }
+            for (int expert = 0; expert < entry.shape()[0]; expert++) {
+                entries.put(name.replace(".experts.", ".experts." + expert + ".") + ".weight", entry.select(expert));
+            }
         }
 
         @Override public Collection<String> names() { return entries.keySet(); }
@@ -110,8 +120,7 @@ public interface StoredTensors extends AutoCloseable {
         }
 
         @Override public Tensor read(String name) {
-            return architecture.fromFile(name,
-                    file.values(Objects.requireNonNull(entries.get(name), name).name()), config);
+            return architecture.fromFile(name, file.values(Objects.requireNonNull(entries.get(name), name)), config);
         }
 
         @Override public Optional<QuantisedMatrix> blocks(String name, Device device) {
@@ -120,7 +129,7 @@ public interface StoredTensors extends AutoCloseable {
                 return Optional.empty();
             }
             return Optional.of(new BlockMatrix(entry.type(), Scope.owned(() -> architecture.fromFile(name,
-                    file.blocks(entry.name()), config))));
+                    file.blocks(entry), config))));
         }
 
         @Override public void giveBack(String name) {} // the open scope owns the tensor

@@ -59,6 +59,13 @@ public final class GgufFile implements AutoCloseable {
 
         /** @throws ArithmeticException if the size exceeds a long */
         public long bytes() { return Math.multiplyExact(values() / type.count(), (long) type.bytes()); }
+
+        /** The part of this tensor at an index of its first axis, such as the matrix of one expert. */
+        public Entry select(int index) {
+            Objects.checkIndex(index, shape[0]);
+            return new Entry(name, type, Arrays.copyOfRange(shape, 1, shape.length),
+                    begin + index * (bytes() / shape[0]));
+        }
     }
 
     private static <L extends ValueLayout> L little(L layout) {
@@ -232,8 +239,10 @@ public final class GgufFile implements AutoCloseable {
     public Collection<Entry> tensors() { return Collections.unmodifiableCollection(tensors.values()); }
 
     /** The raw blocks of a matrix, uint8 [rows, bytes of a row], in the open scope. */
-    public Tensor blocks(String name) {
-        Entry entry = entry(name);
+    public Tensor blocks(String name) { return blocks(entry(name)); }
+
+    /** As {@link #blocks(String)}, also for {@linkplain Entry#select a part} of a tensor. */
+    public Tensor blocks(Entry entry) {
         return Tensors.copyOf(all.asSlice(at + entry.begin(), entry.bytes()), DType.UINT8, entry.shape()[0],
                 entry.bytes() / entry.shape()[0]);
     }
@@ -249,8 +258,10 @@ public final class GgufFile implements AutoCloseable {
      *
      * @throws GgufException if the file has no tensor with this name
      */
-    public Tensor values(String name) {
-        Entry entry = entry(name);
+    public Tensor values(String name) { return values(entry(name)); }
+
+    /** As {@link #values(String)}, also for {@linkplain Entry#select a part} of a tensor. */
+    public Tensor values(Entry entry) {
         Tensor values = Tensors.empty(DType.FLOAT32, Device.CPU, entry.shape());
         MemorySegment to = values.memory();
         long blocks = entry.values() / entry.type().count();
