@@ -3,6 +3,7 @@ package dev.hone.model;
 import module java.base;
 import dev.hone.text.DataException;
 import dev.hone.text.tokenizer.BpeTrainer;
+import dev.hone.text.tokenizer.ScoredBpe;
 import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.text.tokenizer.Vocabulary;
 import tools.jackson.databind.JsonNode;
@@ -148,44 +149,15 @@ public final class GgufTokenizer {
         return root;
     }
 
-    /**
-     * SentencePiece always merges the two neighbours that form the token with the highest score. A list of merges
-     * sorted by these scores gives the same result.
-     */
     private static ObjectNode sentencePiece(ObjectNode keys, List<String> tokens) {
         List<Float> scores = keys.path(KEYS + "scores").valueStream().map(score -> score.floatValue()).toList();
         if (scores.size() != tokens.size()) {
             throw new DataException("the file has %d tokens with %d scores, expected one for each: download it again"
                     .formatted(tokens.size(), scores.size()));
         }
-        ObjectNode root = JSON.readTree("""
-                {"version": "1.0", "normalizer": {"type": "Sequence", "normalizers": []},
-                 "decoder": {"type": "Sequence", "decoders": [
-                     {"type": "Replace", "pattern": {"String": "\u2581"}, "content": " "}, {"type": "ByteFallback"},
-                     {"type": "Fuse"}]},
-                 "model": {"type": "BPE", "fuse_unk": true, "byte_fallback": true, "ignore_merges": false}}""")
-                .asObject();
-        ArrayNode steps = root.withArray("/normalizer/normalizers");
-        if (keys.path(KEYS + "add_space_prefix").asBoolean(true)) {
-            steps.addObject().put("type", "Prepend").put("prepend", SPACE);
-            root.withArray("/decoder/decoders").addObject().put("type", "Strip").put("content", " ").put("start", 1)
-                    .put("stop", 0);
-        }
-        steps.addObject().put("type", "Replace").put("content", SPACE).putObject("pattern").put("String", " ");
-        int unknown = keys.path(KEYS + "unknown_token_id").asInt(0);
-        ObjectNode model = root.withObject("/model").put("unk_token", tokens.get(Math.clamp(unknown, 0,
-                tokens.size() - 1)));
-        ArrayNode merges = model.putArray("merges");
-        Set<String> known = new HashSet<>(tokens);
-        IntStream.range(0, tokens.size()).boxed().sorted(Comparator.comparing(scores::get, Comparator.reverseOrder()))
-                .map(tokens::get).forEach(token -> {
-                    for (int end = 1; end < token.length(); end++) {
-                        if (known.contains(token.substring(0, end)) && known.contains(token.substring(end))) {
-                            merges.addArray().add(token.substring(0, end)).add(token.substring(end));
-                        }
-                    }
-                });
-        return root;
+        return ScoredBpe.json(tokens, scores,
+                Math.clamp(keys.path(KEYS + "unknown_token_id").asInt(0), 0, tokens.size() - 1),
+                keys.path(KEYS + "add_space_prefix").asBoolean(true));
     }
 
     /** The post-processor that adds begin and end tokens to a text. */

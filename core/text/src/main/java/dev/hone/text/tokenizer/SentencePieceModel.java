@@ -12,13 +12,14 @@ import dev.hone.text.DataException;
  * @see <a href="https://github.com/google/sentencepiece/blob/master/src/sentencepiece_model.proto">the format</a>
  */
 record SentencePieceModel(List<Piece> pieces, int unknown, byte[] characters) {
-    private static final int UNIGRAM = 1;
+    static final int UNIGRAM = 1;
+    static final int BPE = 2;
     private static final int TYPE_UNKNOWN = 2;
 
     record Piece(String text, float score, int type) {}
 
-    /** @throws DataException for a damaged file, and for models other than unigram */
-    static SentencePieceModel read(Path file) throws IOException {
+    /** @throws DataException for a damaged file, and for a model of another kind than {@code expected} */
+    static SentencePieceModel read(Path file, int expected) throws IOException {
         List<Piece> pieces = new ArrayList<>();
         byte[] characters = new byte[0];
         int kind = UNIGRAM;
@@ -38,10 +39,11 @@ record SentencePieceModel(List<Piece> pieces, int unknown, byte[] characters) {
         }
         int unknown = IntStream.range(0, pieces.size()).filter(id -> pieces.get(id).type == TYPE_UNKNOWN).findFirst()
                 .orElse(-1);
-        if (kind != UNIGRAM || unknown < 0) {
+        if (kind != expected || unknown < 0) {
             throw new DataException(file
-                    + (kind == UNIGRAM ? " has no piece for unknown text" : " has the type " + kind)
-                    + ", expected a unigram model of SentencePiece; use the tokenizer.json of the published model");
+                    + (kind == expected ? " has no piece for unknown text" : " has the type " + kind)
+                    + ", expected a " + (expected == BPE ? "BPE" : "unigram")
+                    + " model of SentencePiece; use the tokenizer.json of the published model");
         }
         return new SentencePieceModel(List.copyOf(pieces), unknown, characters);
     }

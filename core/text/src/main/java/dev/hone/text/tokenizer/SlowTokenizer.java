@@ -11,8 +11,8 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Converts the vocabulary files of older models ("slow tokenizers") to a {@code tokenizer.json} in memory: {@code
- * vocab.txt} of BERT, {@code vocab.json} with {@code merges.txt} of GPT-2 and RoBERTa, {@code spiece.model} of T5. The
- * result equals that of transformers 5. The special tokens in a vocabulary determine its type.
+ * vocab.txt} of BERT, {@code vocab.json} with {@code merges.txt} of GPT-2 and RoBERTa, {@code spiece.model} of T5, {@code
+ * tokenizer.model} of ChatGLM. The result equals that of transformers 5. The special tokens in a vocabulary determine its type.
  */
 final class SlowTokenizer {
     private static final JsonMapper JSON = new JsonMapper();
@@ -20,10 +20,14 @@ final class SlowTokenizer {
     private static final String PIECES = "vocab.json";
     private static final String MERGES = "merges.txt";
     private static final String UNIGRAM = "spiece.model";
+    private static final String SCORED = "tokenizer.model";
     private static final String CONFIG = "tokenizer_config.json";
 
     /** Number of tokens that T5 adds after those in its file, unless {@code extra_ids} is set. */
     private static final int EXTRA_IDS = 100;
+    /** The tokens that ChatGLM adds after those in its file. ChatGLM 2 uses only the first five. */
+    private static final List<String> GLM_TOKENS = List.of("[MASK]", "[gMASK]", "[sMASK]", "sop", "eop", "<|system|>",
+            "<|user|>", "<|assistant|>", "<|observation|>");
 
     private final Path folder;
     private final JsonNode config;
@@ -38,8 +42,12 @@ final class SlowTokenizer {
 
     /** The vocabulary file of a folder, if it has one. */
     static Optional<Path> in(Path folder) {
-        return Stream.of(WORDS, PIECES, UNIGRAM).filter(name -> !name.equals(PIECES) || has(folder, MERGES))
-                .filter(name -> has(folder, name)).findFirst().map(folder::resolve);
+        return Stream.of(WORDS, PIECES, UNIGRAM, SCORED).filter(name -> has(folder, name) && switch (name) {
+            case PIECES -> has(folder, MERGES);
+            case SCORED -> optional(folder.resolve(CONFIG)).path("tokenizer_class").asString("")
+                    .equals("ChatGLMTokenizer");
+            default -> true;
+        }).findFirst().map(folder::resolve);
     }
 
     private static boolean has(Path folder, String file) { return Files.isRegularFile(folder.resolve(file)); }
@@ -56,7 +64,8 @@ final class SlowTokenizer {
             switch (file.getFileName().toString()) {
                 case WORDS -> tokenizer.wordPiece(Files.readAllLines(file));
                 case PIECES -> tokenizer.byteLevel(file);
-                default -> tokenizer.unigram(SentencePieceModel.read(file));
+                case SCORED -> tokenizer.glm(SentencePieceModel.read(file, SentencePieceModel.BPE));
+                default -> tokenizer.unigram(SentencePieceModel.read(file, SentencePieceModel.UNIGRAM));
             }
         } catch (IOException | JacksonException e) {
             throw new DataException(file + " cannot be read as a vocabulary (" + e.getMessage()
@@ -181,6 +190,30 @@ final class SlowTokenizer {
         }
         sequence(around.withArray("/pair"), "B", 0);
         mark(around.withArray("/pair"), end, 0);
+    }
+
+    private void glm(SentencePieceModel pieces) {
+        List<String> tokens = pieces.pieces().stream().map(SentencePieceModel.Piece::text).toList();
+        root.setAll(ScoredBpe.json(tokens, pieces.pieces().stream().map(SentencePieceModel.Piece::score).toList(),
+                pieces.unknown(), true));
+        ObjectNode ids = root.withObject("/model").putObject("vocab");
+        for (int id = 0; id < tokens.size(); id++) { ids.put(tokens.get(id), id); }
+        List.of("<unk>", "<s>", "</s>").forEach(token -> special(ids, token));
+        for (int index = 0; index < GLM_TOKENS.size(); index++) {
+            String token = GLM_TOKENS.get(index);
+            int id = tokens.size() + index;
+            ids.put(token, id);
+            // "sop" and "eop" are also parts of words
+            add(id, token, JSON.createObjectNode().put("special", true).put("single_word", token.matches("\\w+")));
+        }
+        List<String> prefix = List.of("[gMASK]", "sop");
+        ObjectNode around = template(ids, prefix);
+        for (String name : List.of("single", "pair")) {
+            ArrayNode form = around.putArray(name);
+            prefix.forEach(token -> mark(form, token, 0));
+            sequence(form, "A", 0);
+        }
+        sequence(around.withArray("/pair"), "B", 0);
     }
 
     /** The error for a folder without a supported tokenizer. */

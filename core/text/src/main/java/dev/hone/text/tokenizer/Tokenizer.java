@@ -17,7 +17,7 @@ public interface Tokenizer {
 
     /**
      * The file with the tokenizer of a folder: {@code tokenizer.json}, otherwise the vocabulary of an RWKV model or of
-     * an older BERT, GPT-2, RoBERTa or T5.
+     * an older BERT, GPT-2, RoBERTa, T5 or ChatGLM.
      */
     static Optional<Path> file(Path folder) {
         return Optional.of(folder.resolve("tokenizer.json")).filter(Files::isRegularFile)

@@ -47,6 +47,14 @@ class SlowTokenizerTest {
     }
 
     @Test
+    void theTextOfChatGlmsTemplateGetsTheIdsOfItsOwnClass() {
+        Path glm = Golden.path("slow_tokenizers", "chatglm");
+        JsonNode chat = Golden.json(glm.resolve("golden.json")).path("chat");
+        assertThat(Tokenizer.load(glm).encode(chat.path("text").asString()))
+                .isEqualTo(HubTokenizerTest.ints(chat.path("ids")));
+    }
+
+    @Test
     void otherKindsAreRefusedWithoutTouchingTheirFolder() throws IOException {
         Files.writeString(folder.resolve("vocab.json"), "{\"a\": 0}");
         Files.writeString(folder.resolve("merges.txt"), "#version: 0.2\n");
