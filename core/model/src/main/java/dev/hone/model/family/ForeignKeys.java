@@ -5,42 +5,80 @@ import dev.hone.model.HubConfig;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Keys of {@code config.json} that change the computation in some family. A family that does not read such a key
- * refuses it, unless its value changes nothing. Published files also have many keys that only record their origin, so
- * other keys are accepted.
+ * Refuses the keys of {@code config.json} that a family has not read and that may change its computation. Published
+ * files also have many keys about their origin, so the name of a key decides: it must have a word for a computation.
+ * Keys for sizes and biases need no check, because the tensors in the files must fit.
  */
 final class ForeignKeys {
-    /** Keys that change nothing if they are false, 0 or empty. */
-    private static final List<String> OFF = List.of("add_cross_attention", "altup_num_inputs",
-            "apply_residual_connection_post_layernorm", "attention_chunk_size", "attention_k_eq_v",
-            "attention_multiplier", "attn_logit_softcapping", "attn_output_gate", "attn_temperature_tuning", "clip_qkv",
-            "enable_moe_block", "final_logit_softcapping", "hidden_size_per_layer_input",
-            "index_topk", "logits_soft_cap", "moe_latent_size", "no_rope_layer_interval", "num_kv_shared_layers",
-            "per_layer_config", "qk_layernorm", "rope_interleaved", "scale_attn_by_inverse_layer_idx", "scale_depth",
-            "sparse_config", "swiglu_limit", "use_bidirectional_attention", "use_double_wide_mlp", "use_dynamic_ntk",
-            "use_logn_attn", "use_parallel_residual", "use_qk_norm");
-    /** Keys that change nothing if they are true or 1. */
-    private static final List<String> ON = List.of("embedding_multiplier", "is_causal", "layer_norm_elementwise_affine",
-            "logit_scale", "logits_scaling", "moe_layer_freq", "residual_multiplier", "rope_ratio",
-            "scale_attn_weights", "scale_emb");
+    /** Words in the names of keys that describe a computation. */
+    private static final Set<String> COMPUTATIONS = words("""
+            act activation alibi altup attention attn bidirectional block cap capping causal clamp clip conv decay embed
+            embedding embeddings eps epsilon expert experts factor ffn gate gated gating head kv layer layernorm layers
+            limit logit logits logn loop loops mamba mask mlp moe multiplier mup nope norm normalize normalization ntk
+            parallel pos position positional positions qk qkv query residual rmsnorm rope rotary routed router routing
+            scalar scale scales scaling scoring shift sink sinks sliding softcap softcapping softmax sparse ssm swiglu
+            temp temperature theta topk window yarn""");
+    /** Words that make such a key one about initialisation, noise in training, kernels, or parts that do not run. */
+    private static final Set<String> OTHER_TOPICS = words("""
+            audio aux cache classifier dropout dtype flash fp32 fuse fused fusion image implementation init initializer
+            jitter kernels loss mm mtp nextn pdrop pixel pooler sbert summary video vision""");
+    /** The last words of keys for sizes, biases and token ids. */
+    private static final Set<String> SIZES = words("bias dim heads id ids index out size");
+    /**
+     * Keys of published models that their own code ignores, that repeat other keys, or that belong to a part which the
+     * backbone does not have.
+     */
+    private static final Set<String> LEFTOVERS = words("""
+            _sliding_window_pattern activation_function apply_query_key_layer_scaling attention_types attn_mode
+            block_norm_eps dense_act_fn dual_chunk_attention_config experts_per_token ff_factor
+            first_k_dense_replace full_attn_mod global_rope_theta hidden_act hidden_activation
+            hybrid_override_pattern is_gated_act layer_norm_eps layer_norm_epsilon layer_switch layer_types
+            local_rope_theta mamba_d_head max_position_embeddings max_window_layers mlp_only_layers mlp_type
+            moe_shared_expert_overlap multi_query mup_denominator n_layer n_positions n_routed_experts
+            n_shared_experts norm_eps norm_epsilon norm_topk_prob norm_type num_experts num_experts_per_tok
+            num_hidden_layers num_layers num_ln_in_parallel_attn num_logits_to_keep offset_alibi
+            order_of_interleaved_layers original_max_position_embeddings original_rope output_router_logits
+            parallel_attn partial_rotary_factor position_embedding_type reorder_and_upcast_attn
+            repad_logits_with_grad rescale_prenorm_residual rms_norm_eps role_embeddings rope_parameters rope_pct
+            rope_scaling rope_theta rotary_emb_base rotary_pct sinusoidal_pos_embds sliding_window
+            sliding_window_pattern sparse_prediction temperature tie_embedding top_k_experts use_embedding_sharing
+            use_gated_activation use_parallel_block use_parallel_embedding use_sliding_window""");
+    /** Keys that change nothing if they are false, 0 or empty, although their words say otherwise. */
+    private static final Set<String> OFF = words("attention_chunk_size moe_latent_size window_size");
+    /** Keys that change nothing only if they are true or 1. */
+    private static final Set<String> ON = words("""
+            embedding_multiplier is_causal layer_norm_elementwise_affine logit_scale logits_scaling moe_layer_freq
+            residual_multiplier rms_norm rope_ratio scale_attn_weights scale_emb use_pos_enc use_rope""");
+    /** The last words of keys that change nothing if they are 1. */
+    private static final Set<String> FACTORS = words("factor scale");
 
     private ForeignKeys() {}
+
+    private static Set<String> words(String text) { return Set.of(text.split("\\s+")); }
 
     /** Call this after the family has read its keys. */
     static void refuse(HubConfig config) {
         List<String> found = new ArrayList<>();
         for (Map.Entry<String, JsonNode> entry : config.json().properties()) {
             String key = entry.getKey();
-            JsonNode value = entry.getValue();
-            if (value.isNull() || config.wasAsked(key)) { continue; }
-            if (OFF.contains(key) && !is(value, 0) || ON.contains(key) && !is(value, 1)) {
-                found.add(key + " is " + value);
+            if (!entry.getValue().isNull() && !config.wasAsked(key) && changesComputation(key, entry.getValue())) {
+                found.add(key + " is " + entry.getValue());
             }
         }
         if (!found.isEmpty()) {
             throw config.refused(new IllegalArgumentException(String.join(", ", found) + ": Hone does not compute this"
-                    + " for the family " + config.modelType() + ", expected a model without it"));
+                    + " for the family " + config.modelType() + ". Expected a model without it; if the model's own"
+                    + " code ignores a key, remove it"));
         }
+    }
+
+    private static boolean changesComputation(String key, JsonNode value) {
+        if (ON.contains(key)) { return !is(value, 1); }
+        if (is(value, 0) || LEFTOVERS.contains(key)) { return false; }
+        List<String> words = List.of(key.toLowerCase(Locale.ROOT).split("_", -1));
+        boolean neutral = FACTORS.contains(words.getLast()) && value.isNumber() && is(value, 1);
+        return OFF.contains(key) || !neutral && !SIZES.contains(words.getLast())
+                && !Collections.disjoint(words, COMPUTATIONS) && Collections.disjoint(words, OTHER_TOPICS);
     }
 
     private static boolean is(JsonNode value, int neutral) {

@@ -164,6 +164,7 @@ final class MixedFamilies {
         }
         List<String> kinds = spec.kinds(key, layer -> pattern.substring(layer, layer + 1));
         IntPredicate sparse = layer -> List.of("moe", "E").contains(kinds.get(layer));
+        config.optionalNumber("routed_scaling_factor"); // also in files without experts
         if (IntStream.range(0, spec.layers).anyMatch(sparse)) {
             spec.groupedExperts(config.count("moe_shared_expert_intermediate_size", 7688), sparse,
                     new ModelSpec.Grouped(1, 1, 1),
@@ -317,7 +318,7 @@ final class MixedFamilies {
 
     private static Optional<ModelSpec.LayerInputs> layerInputs(HubConfig config) {
         int size = config.wholeNumber("hidden_size_per_layer_input", 0);
-        int rows = config.count("vocab_size_per_layer_input", config.count("vocab_size"));
+        int rows = config.wholeNumber("vocab_size_per_layer_input", config.count("vocab_size"));
         if (size > 0 && rows < config.count("vocab_size")) {
             throw config.wrong("vocab_size_per_layer_input", rows, "at least vocab_size");
         }

@@ -85,7 +85,8 @@ final class SpecBuilder {
         this.heads = heads;
         this.positions = config.count(config.named("max_position_embeddings", "n_positions", "seq_length"), 2048);
         this.keyHeads = config.count("num_key_value_heads", heads);
-        this.headSize = config.optionalCount(config.named("head_dim", "d_kv", "kv_channels")).orElseGet(() -> {
+        String ofHead = config.named("head_dim", "d_kv", "kv_channels", "qk_rope_head_dim");
+        this.headSize = config.optionalCount(ofHead).orElseGet(() -> {
             if (hidden % heads != 0) { throw config.wrong(ofHeads, heads, "a divisor of " + ofHidden + " " + hidden); }
             return hidden / heads;
         });
@@ -235,8 +236,7 @@ final class SpecBuilder {
         }
         if (gated && activation == Activation.SILU) { activation = activation(Activation.SILU); }
         experts.ifPresent(this::requireChoice);
-        ForeignKeys.refuse(config);
-        return new ModelSpec(architecture, new Size(config.count("vocab_size"), hidden, layers, positions),
+        ModelSpec spec = new ModelSpec(architecture, new Size(config.count("vocab_size"), hidden, layers, positions),
                 new Attention(heads, keyHeads, headSize, bias, outputBias, headNorm,
                         ropes.isEmpty() ? everywhere(Optional.empty()) : ropes, windows, interleaved,
                         new Scores(scoreFactor, scoreCap, alibi == 0 ? List.of() : slopes(), sinks), latent),
@@ -249,6 +249,8 @@ final class SpecBuilder {
                 new Embedding(learnedPositions, tiedHead, headBias, firstPosition, tokenTypes, taskTypes),
                 new Multipliers(embeddingFactor, residualFactor, logitFactor, logitCap), dropout,
                 config.positive(config.named("initializer_range", "init_std"), 0.02));
+        ForeignKeys.refuse(config);
+        return spec;
     }
 
     /**

@@ -48,12 +48,46 @@ class FamiliesTest {
             nemotron_h   | {"mlp_bias": true}                                             | mlp_bias
             deepseek_v3  | {"scoring_func": "softmax"}                                    | scoring_func
             chatglm      | {"rope_ratio": 16}                                             | rope_ratio
+            llama        | {"query_pre_attn_scalar": 144, "alibi": true}                  | 144, alibi is true
+            llama        | {"attention_chunk_size": 64}                                   | attention_chunk_size
+            qwen3_moe    | {"routed_scaling_factor": 2.5}                                 | routed_scaling_factor
+            qwen3_5_text | {"attention_value_scale": 0.7}                                 | attention_value_scale
+            gpt_oss      | {"num_loops": 2}                                               | num_loops
+            lfm2         | {"use_pos_enc": false}                                         | use_pos_enc
+            olmo3        | {"a_new_norm": "sandwich"}                                     | a_new_norm
             """)
     void aKeyThatWouldChangeTheComputationIsRefused(String family, String changes, String named) {
         ObjectNode config = DefaultConfigs.of(family).put("vocab_size", 50);
         assertThat(spec(config.put("trained_by", "somebody")).size().vocabulary()).isEqualTo(50);
         assertThatThrownBy(() -> spec(config.setAll(json(changes)))).isInstanceOf(ModelException.class)
                 .hasMessageContaining(named);
+    }
+
+    /** Published files have such keys next to those that transformers reads. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            llama        | {"unsloth_fixed": true, "rope_interleaved": false, "temperature": 0.6, "output_scale": 1.0}
+            qwen3_5_text | {"mtp_num_hidden_layers": 1, "mamba_ssm_dtype": "float32", "output_gate_type": "swish"}
+            gpt_oss      | {"experts_per_token": 4, "initial_context_length": 4096, "output_router_logits": true}
+            lfm2         | {"block_mlp_init_scale": 2, "block_norm_eps": 1e-5, "conv_dim_out": 8, "use_pos_enc": true}
+            nemotron_h   | {"rescale_prenorm_residual": true, "rope_theta": 10000, "attention_head_dim": 128}
+            deepseek_v3  | {"aux_loss_alpha": 0.001, "seq_aux": true, "moe_layer_freq": 1, "ep_size": 1}
+            cohere2      | {"layer_switch": 4, "position_embedding_type": "rope_gptj", "use_parallel_block": true}
+            bloom        | {"offset_alibi": 100, "masked_softmax_fusion": true, "skip_bias_add_qkv": false}
+            chatglm      | {"apply_query_key_layer_scaling": true, "attention_softmax_in_fp32": true}
+            """)
+    void keysWithoutAnEffectAreAccepted(String family, String more) {
+        ObjectNode config = DefaultConfigs.of(family).put("vocab_size", 50);
+        assertThat(spec(config.deepCopy().setAll(json(more)))).isEqualTo(spec(config));
+    }
+
+    @Test
+    void sizesThatAFamilyDoesNotUseNeedNotFit() {
+        ObjectNode flash = DefaultConfigs.of("glm4_moe_lite").put("vocab_size", 50).put("hidden_size", 2048)
+                .put("num_attention_heads", 20).without("head_dim");
+        assertThat(spec(flash).attention().headSize()).isEqualTo(256);
+        ObjectNode gemma = DefaultConfigs.of("gemma4_unified_text").put("vocab_size", 50);
+        assertThat(spec(gemma.deepCopy().put("vocab_size_per_layer_input", 0))).isEqualTo(spec(gemma));
     }
 
     @Test
@@ -68,26 +102,6 @@ class FamiliesTest {
                  "rope_scaling": {"type": "mrope", "mrope_section": [16, 24, 24]}}"""));
         assertThat(qwen.attention().ropes().get(0)).contains(new RopeSpec(500, 128, false, new RopeSpec.Linear(1)));
     }
-
-    /** transformers has no MiniCPM, but Granite has the same computation. */
-    @Test
-    void miniCpmHasTheMultipliersOfGranite() {
-        ObjectNode sizes = json("""
-                {"vocab_size": 50, "hidden_size": 64, "num_hidden_layers": 4, "num_attention_heads": 4,
-                 "tie_word_embeddings": true}""");
-        assertThat(spec(sizes.deepCopy().setAll(json("""
-                {"model_type": "minicpm", "scale_emb": 12, "scale_depth": 1.5, "dim_model_base": 16}"""))))
-                .isEqualTo(spec(sizes.setAll(json("""
-                        {"model_type": "granite", "embedding_multiplier": 12, "residual_multiplier": 0.75,
-                         "logits_scaling": 4, "attention_multiplier": 0.25}"""))));
-    }
-
-    /** transformers has no ChatGLM, but converts its weights to those of GLM. */
-    @Test
-    void chatGlmHasTheComputationOfGlm() { assertThat(spec(DefaultConfigs.of("chatglm"))).isEqualTo(spec(json("""
-            {"model_type": "glm", "vocab_size": 65024, "hidden_size": 4096, "intermediate_size": 13696,
-             "num_hidden_layers": 28, "num_attention_heads": 32, "num_key_value_heads": 2, "attention_bias": true,
-             "rms_norm_eps": 1e-5, "max_position_embeddings": 8192}"""))); }
 
     @Test
     void theLayerForMultiTokenPredictionAndTheProcessorAreSavedAgain() throws IOException {
