@@ -6,7 +6,6 @@ import dev.hone.model.HubConfig;
 import dev.hone.model.ModelException;
 import dev.hone.model.layer.CheckpointSource;
 import dev.hone.model.layer.Quantisation;
-import dev.hone.model.layer.QuantisedFormat;
 import dev.hone.model.layer.StoredTensors;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
@@ -41,10 +40,10 @@ public final class GpuWeights {
     static void require(Path folder, DType dtype, Device device, Quantisation quantisation) {
         if (device.kind() != Device.Kind.CUDA || CheckpointSource.isLeaving()) { return; }
         ParameterCount model = count(folder).scoring(); // not every model has a language-model head
-        boolean dense = quantisation.kind() == Quantisation.Kind.NONE
-                && QuantisedFormat.of(AdapterFolder.weights(folder)).isEmpty();
+        boolean asStored = quantisation.kind() == Quantisation.Kind.NONE;
+        boolean dense = asStored && model.codes().count() == 0;
         double needed = (model.parameters() - model.projected()) * (double) dtype.bytes()
-                + model.projected() * (dense ? dtype.bytes() : 0.5);
+                + model.projected() * model.frozenBytes(asStored ? dtype.bytes() : 0.5);
         long free = Machine.memoryAvailable(device);
         if (needed > free) {
             throw refusal("the weights in " + folder + " need", needed, device, free, Machine.memory(device),

@@ -9,6 +9,7 @@ import dev.hone.model.backbone.Encoder;
 import dev.hone.model.backbone.TokenCost;
 import dev.hone.model.family.Families;
 import dev.hone.model.layer.ParameterSource;
+import dev.hone.model.layer.QuantisedFormat;
 import dev.hone.model.layer.WeightStorage;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
@@ -26,15 +27,33 @@ import dev.hone.tensor.autograd.Parameter;
  * @param cachedPerToken number of key and value elements per token in all layers
  * @param parts maximum number of devices for {@linkplain dev.hone.model.ModelSpec#splits tensor parallelism}
  * @param above parameters of each layer from bottom to top, followed by the final norm with a separate head
+ * @param codes the part of the layers' matrices that the folder holds quantised
  */
 public record ParameterCount(long tables, long head, List<Projection> projections, long rest, TokenCost load,
-        int vocabulary, int positions, long cachedPerToken, int parts, List<Long> above) {
+        int vocabulary, int positions, long cachedPerToken, int parts, List<Long> above, Codes codes) {
     private static final Pattern EXPERT = Pattern.compile("\\.experts\\.\\d+\\.");
     private static final Pattern LAYER = Pattern.compile("\\.(\\d+)\\.");
 
     public ParameterCount {
         projections = List.copyOf(projections);
         above = List.copyOf(above);
+    }
+
+    /** The counts of a model with dense weights. */
+    public ParameterCount(long tables, long head, List<Projection> projections, long rest, TokenCost load,
+            int vocabulary, int positions, long cachedPerToken, int parts, List<Long> above) {
+        this(tables, head, projections, rest, load, vocabulary, positions, cachedPerToken, parts, above, Codes.NONE);
+    }
+
+    /** Quantised parameters, and the bytes that each takes in memory. */
+    public record Codes(long count, double bytes) {
+        static final Codes NONE = new Codes(0, 0);
+
+        private static Codes of(QuantisedFormat format, List<Projection> projections) {
+            Predicate<String> quantised = format.matrices();
+            return new Codes(projections.stream().filter(each -> quantised.test(each.name()))
+                    .mapToLong(Projection::count).sum(), format.bytesPerWeight());
+        }
     }
 
     /**
@@ -53,7 +72,7 @@ public record ParameterCount(long tables, long head, List<Projection> projection
      * @throws ModelException if the family is not supported or its configuration is incomplete
      */
     public static ParameterCount of(HubConfig config) {
-        Counting counting = new Counting(Families.of(config).spec().apply(config).feedForward().experts()
+        Counting counting = new Counting(QuantisedFormat.of(config), Families.of(config).spec().apply(config).feedForward().experts()
                 .map(experts -> (double) experts.chosen() / experts.count()).orElse(1.0));
         try (Backbone backbone = Backbone.make(config, counting, DType.BFLOAT16, Device.CPU)) {
             return switch (backbone) {
@@ -74,6 +93,15 @@ public record ParameterCount(long tables, long head, List<Projection> projection
 
     /** The number of parameters in the layers' matrices. */
     public long projected() { return projections.stream().mapToLong(Projection::count).sum(); }
+
+    /**
+     * The mean bytes of a parameter in the layers' matrices, if these are frozen.
+     *
+     * @param others bytes of a parameter that the folder does not hold quantised
+     */
+    public double frozenBytes(double others) {
+        return codes.count == 0 ? others : others + (codes.bytes - others) * codes.count / projected();
+    }
 
     /** Parameters of each stored matrix. Matrices that are computed as one product count as one. */
     public List<Long> matrices() {
@@ -111,7 +139,7 @@ public record ParameterCount(long tables, long head, List<Projection> projection
         List<Long> others = new ArrayList<>(above);
         others.set(others.size() - 1, others.getLast() - head + scores);
         return new ParameterCount(tables, 0, projections, rest + scores, load, vocabulary, positions, cachedPerToken,
-                parts, others);
+                parts, others, codes);
     }
 
     /** Records the requested shapes and returns placeholders with one element. */
@@ -121,11 +149,15 @@ public record ParameterCount(long tables, long head, List<Projection> projection
 
         private final List<Projection> projections = new ArrayList<>();
         private final TreeMap<Integer, Long> layers = new TreeMap<>();
+        private final Optional<QuantisedFormat> format;
         private final double expertShare;
         private long tables;
         private long rest;
 
-        Counting(double expertShare) { this.expertShare = expertShare; }
+        Counting(Optional<QuantisedFormat> format, double expertShare) {
+            this.format = format;
+            this.expertShare = expertShare;
+        }
 
         @Override public WeightStorage weight(List<Part> parts, Start start, boolean inOut) {
             for (Part part : parts) {
@@ -166,7 +198,7 @@ public record ParameterCount(long tables, long head, List<Projection> projection
         ParameterCount census(TokenCost load, int vocabulary, int positions, long head, long cached, int parts) {
             layers.merge(ABOVE, head, Long::sum);
             return new ParameterCount(tables, head, projections, rest, load, vocabulary, positions, cached, parts,
-                    List.copyOf(layers.values()));
+                    List.copyOf(layers.values()), format.map(own -> Codes.of(own, projections)).orElse(Codes.NONE));
         }
     }
 }

@@ -54,6 +54,37 @@ public record QuantisedFormat(Method method, int bits, JsonNode config) {
         return Optional.of(new QuantisedFormat(method, bits, config));
     }
 
+    /** The bytes that a weight takes in memory, with its share of the scales. */
+    public double bytesPerWeight() {
+        int columns = switch (method) {
+            case BITSANDBYTES, MXFP4 -> 64; // MXFP4 has half as many bytes for 32
+            default -> block().map(size -> size[1]).orElseGet(this::group);
+        };
+        return bits / 8.0 + (columns == 0 ? 0 : (double) Float.BYTES / columns);
+    }
+
+    /** Tells from the configuration alone whether a matrix of the layers is quantised, by the name of its tensor. */
+    public Predicate<String> matrices() {
+        if (method == Method.MXFP4) { return name -> name.contains(".experts."); }
+        List<Pattern> dense = Stream.of("modules_to_not_convert", "llm_int8_skip_modules", "ignore")
+                .flatMap(key -> config.path(key).valueStream()).flatMap(entry -> modules(entry.asString("")).stream())
+                .toList();
+        return name -> dense.stream().noneMatch(modules -> modules.matcher(name.replaceFirst("\\.weight$", "")).find());
+    }
+
+    /** A list names modules by a part of their path, possibly with {@code *}, or by an expression after {@code re:}. */
+    private static Optional<Pattern> modules(String entry) {
+        if (!entry.startsWith("re:")) {
+            String path = Pattern.quote(entry.replaceFirst("^(model\\.)?language_model\\.", ""));
+            return Optional.of(Pattern.compile("(^|\\.)" + path.replace("*", "\\E.*\\Q") + "(\\.|$)"));
+        }
+        try {
+            return Optional.of(Pattern.compile("^(?:" + entry.substring("re:".length()) + ")"));
+        } catch (PatternSyntaxException onlyForPython) {
+            return Optional.empty();
+        }
+    }
+
     /** The rows and columns that share a scale, if the scales belong to blocks. */
     Optional<int[]> block() {
         return Stream.concat(Stream.of(config.path("weight_block_size")),

@@ -2,6 +2,7 @@ package dev.hone.model.hub;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
 import module java.base;
 import dev.hone.model.HubConfig;
@@ -13,12 +14,14 @@ import dev.hone.model.adapter.LoraSpec;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.DecoderGoldenTest;
 import dev.hone.model.layer.CheckpointSource;
+import dev.hone.model.layer.QuantisedWeight;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.TestDevice;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.kernel.DecodeCache;
+import dev.hone.tensor.quantised.QuantisedMatrix;
 import dev.hone.tensor.safetensors.Fixture;
 import dev.hone.testkit.Golden;
 import org.junit.jupiter.api.Tag;
@@ -26,6 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Folders that the packages of their formats have quantised, see {@code testing/fixtures/quantised.py}. */
 @Tag("golden")
@@ -80,6 +85,30 @@ class QuantisedFolderTest {
         try (Decoder model = Decoder.load(out.resolve("merged"), DType.FLOAT32, Device.CPU)) {
             requireLogits(model, folder);
         }
+    }
+
+    @ParameterizedTest
+    @MethodSource("folders")
+    void theConfigurationTellsTheMemoryOfTheCodes(Path folder) {
+        ParameterCount.Codes codes = ParameterCount.of(HubConfig.read(folder)).codes();
+        try (Decoder model = Models.decoder(folder, DType.FLOAT32, Device.CPU)) {
+            List<QuantisedMatrix> held = model.quantised().stream().flatMap(weight -> weight.parts().stream())
+                    .map(QuantisedWeight.Part::matrix).toList();
+            assertThat(codes.count()).isEqualTo(held.stream().mapToLong(each -> each.rows() * each.columns()).sum());
+            // in matrices this small, the scales of rows and the group of each column are noticeable
+            assertThat(codes.count() * codes.bytes())
+                    .isCloseTo(held.stream().mapToDouble(QuantisedMatrix::bytes).sum(), withinPercentage(15));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"mlp", "model.language_model.layers.0.mlp", "model.layers.*.mlp", "re:.*mlp.*proj$"})
+    void modulesThatTheConfigurationExcludesCountAsDense(String modules) {
+        ObjectNode json = HubConfig.read(Golden.path("quantised", "awq")).json();
+        json.withObject("/quantization_config").putArray("modules_to_not_convert").add(modules).add("q");
+        ParameterCount count = ParameterCount.of(HubConfig.parse(json.toString()));
+        assertThat(count.projected() - count.codes().count())
+                .isEqualTo(3L * json.get("hidden_size").asInt() * json.get("intermediate_size").asInt());
     }
 
     @ParameterizedTest

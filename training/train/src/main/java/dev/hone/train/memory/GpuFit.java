@@ -87,7 +87,7 @@ public record GpuFit(JobSettings settings, int bytes, int ranks) {
             ParameterCount values = scorer(critic.get().valueModel()).orElse(policy.scoring());
             sum += trained(values, layers < 0 ? values.parameters() : 0, choice);
         }
-        return MARGIN * (sum + reward.map(model -> weights(model, bytes)).orElse(0.0));
+        return MARGIN * (sum + reward.map(model -> weights(model, model.frozenBytes(bytes))).orElse(0.0));
     }
 
     /** A model with a score head; empty for an adapter, which may share the policy's weights. */
@@ -104,7 +104,7 @@ public record GpuFit(JobSettings settings, int bytes, int ranks) {
     /** @param numbers that train without an adapter; the few numbers of an adapter are not counted */
     private double trained(ParameterCount model, long numbers, Choice choice) {
         if (choice.mode != TrainMode.FULL) {
-            return weights(model, choice.mode == TrainMode.QLORA ? Forecast.QUANTISED : bytes);
+            return weights(model, model.frozenBytes(choice.mode == TrainMode.QLORA ? Forecast.QUANTISED : bytes));
         }
         double state = choice.offloads ? 0 : Forecast.stateBytes(choice.optimizer, bytes) / sharers(Sharding.ZERO1);
         double gradient = settings.training().optimFusedBackward() ? 0 : (double) bytes / sharers(Sharding.ZERO2);
