@@ -123,7 +123,8 @@ public final class ScoreConfig {
     static ObjectNode saved(HubConfig config, int labels, Pooling pooling, OptionalInt padToken,
             ScoreMeaning meaning, Optional<ScoreNormaliser> normaliser, boolean roleEmbeddings) {
         ObjectNode json = config.json();
-        json.putArray("architectures").add(Families.of(config).label() + SCORES);
+        String side = config.modelType().endsWith("_text") ? "Text" : ""; // the shorter name is the multimodal class
+        json.putArray("architectures").add(Families.of(config).label() + side + SCORES);
         boolean named = json.path(LABELS).isObject() && json.get(LABELS).size() == labels;
         if (!named) {
             json.remove(List.of("num_labels", "_num_labels", PROBLEM));
