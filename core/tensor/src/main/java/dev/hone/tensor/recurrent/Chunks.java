@@ -20,7 +20,10 @@ import org.bytedeco.pytorch.TensorVector;
  * @param last [N] int64, the chunk with the last row of each sequence
  */
 public record Chunks(int size, long[] levels, Tensor rows, Tensor places, Tensor previous, Tensor last) {
-    private static final int LARGEST = 64;
+    /** The most rows of a chunk on a CPU. Smaller chunks need fewer multiplications and less padding. */
+    public static final int CPU_ROWS = 32;
+    /** On a GPU, larger chunks need fewer launches. */
+    private static final int GPU_ROWS = 64;
     private static final int STEP = 16;
 
     /**
@@ -31,7 +34,7 @@ public record Chunks(int size, long[] levels, Tensor rows, Tensor places, Tensor
      */
     public static Chunks of(int[] predecessors, int[] starts, Device device) {
         int[] chunkOf = new int[predecessors.length];
-        List<Chunk> chunks = split(predecessors, chunkOf);
+        List<Chunk> chunks = split(predecessors, device.equals(Device.CPU) ? CPU_ROWS : GPU_ROWS, chunkOf);
         int size = Math.ceilDiv(chunks.stream().mapToInt(chunk -> chunk.length).max().orElse(1), STEP) * STEP;
         List<Chunk> sorted = chunks.stream().sorted(Comparator.comparingInt(chunk -> chunk.level)).toList();
         long[] levels = new long[sorted.getLast().level + 1];
@@ -66,7 +69,7 @@ public record Chunks(int size, long[] levels, Tensor rows, Tensor places, Tensor
     }
 
     /** @param chunkOf receives the chunk of each row */
-    private static List<Chunk> split(int[] predecessors, int[] chunkOf) {
+    private static List<Chunk> split(int[] predecessors, int largest, int[] chunkOf) {
         int[] successors = new int[predecessors.length];
         for (int before : predecessors) { if (before >= 0) { successors[before]++; } }
         List<Chunk> chunks = new ArrayList<>();
@@ -74,7 +77,7 @@ public record Chunks(int size, long[] levels, Tensor rows, Tensor places, Tensor
             int before = predecessors[row];
             if (before < 0) {
                 chunks.add(new Chunk(row, 0));
-            } else if (before != row - 1 || successors[before] > 1 || chunks.getLast().length == LARGEST) {
+            } else if (before != row - 1 || successors[before] > 1 || chunks.getLast().length == largest) {
                 chunks.add(new Chunk(row, chunks.get(chunkOf[before]).level + 1));
             }
             chunks.getLast().length++;

@@ -11,8 +11,8 @@ import dev.hone.tensor.Tensors;
 import jdk.incubator.vector.FloatVector;
 
 /**
- * One token of a {@link GatedRecurrence} with the Vector API. Each column of a state changes independently of the
- * others, so a few columns are read, updated and multiplied by the query while they are in the processor's cache.
+ * One token of a {@link GatedRecurrence} with the Vector API. The states of a batch exceed the processor's cache, so
+ * each is read in storage order. The second pass of the delta rule finds it in the cache.
  */
 record GatedStep(GatedRecurrence shape, MemorySegment states, float[] queries, float[] keys, float[] values,
         float[] logDecays, float[] rates) {
@@ -29,53 +29,52 @@ record GatedStep(GatedRecurrence shape, MemorySegment states, float[] queries, f
         int key = head / (shape.heads() / shape.keyHeads()) * shape.keySize();
         long first = (long) head * shape.keySize() * width;
         float decay = (float) StrictMath.exp(logDecays[head]);
-        int column = 0;
-        for (; column + LANES <= width; column += LANES) {
-            if (shape.delta()) { erase(first + column, key, head * width + column, decay); }
-            write(first + column, key, head * width + column, decay, rates[head]);
+        float[] update = new float[width];
+        if (shape.delta()) { read(first, key, update); }
+        for (int column = 0; column < width; column++) {
+            update[column] = (values[head * width + column] - update[column] * decay) * rates[head];
         }
-        for (; column < width; column++) { one(first + column, key, head * width + column, decay, rates[head]); }
+        float[] output = new float[width];
+        write(first, key, decay, update, output);
+        System.arraycopy(output, 0, values, head * width, width);
     }
 
-    /** Subtracts from some values what the decayed state holds for the key. */
-    private void erase(long first, int key, int value, float decay) {
-        long step = (long) shape.valueSize() * Float.BYTES;
-        long at = first * Float.BYTES;
-        FloatVector held = FloatVector.zero(FLOATS);
-        for (int i = 0; i < shape.keySize(); i++, at += step) {
-            held = held.add(FloatVector.fromMemorySegment(FLOATS, states, at, ORDER).mul(keys[key + i]));
+    /** Adds Sᵀk to {@code held}. */
+    private void read(long first, int key, float[] held) {
+        int whole = FLOATS.loopBound(held.length);
+        for (int row = 0; row < shape.keySize(); row++) {
+            long start = first + (long) row * held.length;
+            float weight = keys[key + row];
+            for (int column = 0; column < whole; column += LANES) {
+                FloatVector.fromMemorySegment(FLOATS, states, (start + column) * Float.BYTES, ORDER).mul(weight)
+                        .add(FloatVector.fromArray(FLOATS, held, column)).intoArray(held, column);
+            }
+            for (int column = whole; column < held.length; column++) {
+                held[column] += states.getAtIndex(ValueLayout.JAVA_FLOAT, start + column) * weight;
+            }
         }
-        FloatVector.fromArray(FLOATS, values, value).sub(held.mul(decay)).intoArray(values, value);
     }
 
-    private void write(long first, int key, int value, float decay, float rate) {
-        long step = (long) shape.valueSize() * Float.BYTES;
-        long at = first * Float.BYTES;
-        FloatVector update = FloatVector.fromArray(FLOATS, values, value).mul(rate);
-        FloatVector output = FloatVector.zero(FLOATS);
-        for (int i = 0; i < shape.keySize(); i++, at += step) {
-            FloatVector next = FloatVector.fromMemorySegment(FLOATS, states, at, ORDER).mul(decay)
-                    .add(update.mul(keys[key + i]));
-            next.intoMemorySegment(states, at, ORDER);
-            output = output.add(next.mul(queries[key + i]));
+    /** Sets S to α·S + k·uᵀ, and adds the new Sᵀq to {@code output}. */
+    private void write(long first, int key, float decay, float[] update, float[] output) {
+        int whole = FLOATS.loopBound(output.length);
+        for (int row = 0; row < shape.keySize(); row++) {
+            long start = first + (long) row * output.length;
+            float weight = keys[key + row];
+            float query = queries[key + row];
+            for (int column = 0; column < whole; column += LANES) {
+                long at = (start + column) * Float.BYTES;
+                FloatVector next = FloatVector.fromMemorySegment(FLOATS, states, at, ORDER).mul(decay)
+                        .add(FloatVector.fromArray(FLOATS, update, column).mul(weight));
+                next.intoMemorySegment(states, at, ORDER);
+                next.mul(query).add(FloatVector.fromArray(FLOATS, output, column)).intoArray(output, column);
+            }
+            for (int column = whole; column < output.length; column++) {
+                float next = states.getAtIndex(ValueLayout.JAVA_FLOAT, start + column) * decay
+                        + update[column] * weight;
+                states.setAtIndex(ValueLayout.JAVA_FLOAT, start + column, next);
+                output[column] += next * query;
+            }
         }
-        output.intoArray(values, value);
-    }
-
-    /** A column after the last whole vector. */
-    private void one(long first, int key, int value, float decay, float rate) {
-        long step = shape.valueSize();
-        float held = 0;
-        for (int i = 0; shape.delta() && i < shape.keySize(); i++) {
-            held += states.getAtIndex(ValueLayout.JAVA_FLOAT, first + i * step) * keys[key + i];
-        }
-        float update = (values[value] - held * decay) * rate;
-        float output = 0;
-        for (int i = 0; i < shape.keySize(); i++) {
-            float next = states.getAtIndex(ValueLayout.JAVA_FLOAT, first + i * step) * decay + update * keys[key + i];
-            states.setAtIndex(ValueLayout.JAVA_FLOAT, first + i * step, next);
-            output += next * queries[key + i];
-        }
-        values[value] = output;
     }
 }
