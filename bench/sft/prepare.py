@@ -1,10 +1,11 @@
-"""Makes what both sides of the SFT benchmark read: two random models with a tokenizer, and one file of rows.
+"""Makes what both sides of the SFT benchmark read: three random models with a tokenizer, and one file of rows.
 
 prepare.py --data GSM8K.jsonl --out DIR
 
 DIR/qwen10m, DIR/llama125m   Hugging Face folders: float32 weights drawn with a fixed seed, byte-level BPE of 8,192 entries
+DIR/qwen35_150m              the same for Qwen 3.5: three of four layers use the gated delta rule
 DIR/gsm8k_sft.jsonl          {"text": question + newline + answer}, one row a line, shuffled once with a fixed seed
-DIR/real                     with --model, in the place of both: that model, whose tokenizer counts
+DIR/real                     with --model, in their place: that model, whose tokenizer counts
 DIR/prepared.json            rows, lengths in tokens and digests, so that a run can be tied to its input
 
 Every token of a row carries loss. Both sides end a row with the eos token; the counts below include it.
@@ -85,6 +86,9 @@ def configs(tokenizer):
                                   vocab_size=ENTRIES, tie_word_embeddings=False, **shared),
         "llama125m": hf.LlamaConfig(hidden_size=768, num_hidden_layers=12, num_attention_heads=12, num_key_value_heads=12, intermediate_size=2048,
                                     vocab_size=50257, tie_word_embeddings=True, **shared),
+        "qwen35_150m": hf.Qwen3_5TextConfig(hidden_size=640, num_hidden_layers=16, num_attention_heads=5, num_key_value_heads=1, head_dim=256,
+                                            linear_num_key_heads=10, linear_num_value_heads=10, intermediate_size=2240, vocab_size=32768,
+                                            tie_word_embeddings=True, **shared),
     }
 
 

@@ -29,9 +29,11 @@ KINDS = {
     "cross-encoder/ms-marco-MiniLM-L6-v2": "pairs",
     "google-bert/bert-base-uncased": "encodes",
     "FacebookAI/roberta-base": "encodes",
+    "answerdotai/ModernBERT-base": "encodes",
 }
 TEXTS = ["The capital of France is Paris.", "A good film, with 3 naïve heroes!", "short"]
 PAIRS = [("translate English to German: The house is small.", "Das Haus ist klein."), ("Who wrote it?", "Nobody knows.")]
+LONG = " ".join(f"Hero {number} sings." for number in range(40))  # longer than the local window of ModernBERT
 TOKENS = 12
 LIMIT = 1e-3
 
@@ -130,7 +132,7 @@ def writer(check, kind):
 def compare_scores(check, what, name, kind):
     tokenizer = hf.AutoTokenizer.from_pretrained(name)
     model = hf.AutoModelForSequenceClassification.from_pretrained(name, dtype=torch.float32).eval()
-    rows = PAIRS if kind == "pairs" else TEXTS
+    rows = PAIRS if kind == "pairs" else TEXTS + [LONG]
     data = check.data("scored", [{"prompt": row[0], "completion": row[1]} if kind == "pairs" else {"text": row}
                                  for row in rows])
     ours = check.run("score", "--reward", name, "--data", data, "--dtype", "fp32")
