@@ -121,7 +121,8 @@ class MixedModelsTest {
             Arrays.fill(rows.weight(), 0, 67, 0);
             Packed shared = new Packed(rows.ids(), rows.starts(), rows.weight(), new int[]{-1, 0, 0, 0},
                     new int[]{0, 67, 67, 2});
-            assertThat(model.sharesPrefixes(false)).isTrue();
+            // runs do not share if positions depend on the length; these rows end before they change
+            assertThat(model.sharesPrefixes(false)).isEqualTo(!model.spec().attention().rotatesByLength());
             Tensor logProbs = backward(model, shared, 0);
             Tensor gradients = gradients(model);
             model.parameters().forEach(Parameter::clearGradient);

@@ -97,8 +97,8 @@ final class RunStart {
                 policy instanceof Decoder decoder && decoder.splits(2)
                         ? "at most " + policy.spec().attention().keyHeads() + ", the model's number of key heads"
                         : "1 for this model",
-                "The key heads are split among the devices. Recurrent layers, encoders, mixtures of experts, latent"
-                        + " attention, norms across all heads and virtual tokens cannot be split.")
+                "The key heads are split among the devices. Mixed stacks, recurrent layers, encoders, mixtures of"
+                        + " experts, latent attention, norms across all heads and virtual tokens cannot be split.")
                 .done();
     }
 
@@ -109,8 +109,8 @@ final class RunStart {
                 "the value that the ranks were started with, " + ranks.context().size())
                 .require(size <= model.contextRanks(), "context_parallel_size", size,
                         "at most " + model.contextRanks() + " for this model",
-                        "The key heads are split among the devices. Recurrent layers, mixtures of experts and"
-                                + " prefix tuning cannot be split.")
+                        "The key heads are split among the devices. Mixed stacks, recurrent layers, mixtures of"
+                                + " experts and prefix tuning cannot be split.")
                 .done();
     }
 
