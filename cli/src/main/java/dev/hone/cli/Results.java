@@ -2,6 +2,7 @@ package dev.hone.cli;
 
 import module java.base;
 import dev.hone.config.io.AtomicFiles;
+import dev.hone.text.data.RowImages;
 import dev.hone.train.checkpoint.RunFiles;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -55,7 +56,7 @@ public final class Results implements AutoCloseable {
     }
 
     public void write(Map<String, ?> row) {
-        String line = JSON.writeValueAsString(row);
+        String line = RowImages.line(row);
         if (writer.isEmpty()) {
             otherwise.accept(line);
             return;

@@ -5,8 +5,8 @@ import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.Log;
 import dev.hone.config.io.Sha256;
 import dev.hone.text.DataException;
+import dev.hone.text.data.RowImages;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Rows of a program. They are written to a JSON Lines file in the run's folder, one at a time, so a run reads, checks
@@ -14,7 +14,6 @@ import tools.jackson.databind.json.JsonMapper;
  * replace those of an existing run.
  */
 final class RowSource<T> {
-    private static final JsonMapper JSON = new JsonMapper();
     private static final String FOLDER = "rows";
     private static final int DIGITS = 16;
 
@@ -109,7 +108,7 @@ final class RowSource<T> {
 
     private static void line(OutputStream file, Map<String, ?> columns) {
         try {
-            file.write(JSON.writeValueAsBytes(columns));
+            file.write(RowImages.line(columns).getBytes(StandardCharsets.UTF_8));
             file.write('\n');
         } catch (IOException failure) {
             throw new WriteException(failure);

@@ -85,8 +85,7 @@ public record TokenBatch(Tensor ids, Tensor positions, Packed packed, Tensor tar
         int[] before = packed.predecessors();
         int[] positions = positions(before);
         for (int i = 0; i < ids.length; i++) {
-            boolean image = ImageTokens.isImage(ids[i]) && packed.weight()[i] == 0; // no loss can predict one
-            ids[i] = image ? 0 : requireKnown(ids[i], positions[i], vocabulary);
+            ids[i] = ImageTokens.isImage(ids[i]) ? 0 : requireKnown(ids[i], positions[i], vocabulary);
         }
         int[] learned = IntStream.range(0, ids.length).filter(i -> before[i] >= 0 && packed.weight()[i] != 0).toArray();
         int[] predicting = IntStream.of(learned).map(i -> before[i]).toArray();

@@ -196,6 +196,16 @@ public final class Image {
                 .replaceAll(tag -> Matcher.quoteReplacement(find(tag.group()).map(replacement).orElse(tag.group())));
     }
 
+    /** Joins the parts of a message: texts, and the tags of images. A line break separates two texts. */
+    public static String joined(List<String> parts) {
+        StringBuilder text = new StringBuilder();
+        for (int i = 0; i < parts.size(); i++) {
+            boolean apart = i > 0 && Stream.of(i - 1, i).noneMatch(at -> TAG.matcher(parts.get(at)).matches());
+            text.append(apart ? "\n" : "").append(parts.get(i));
+        }
+        return text.toString();
+    }
+
     /** The text that stands for this image in a message or a prompt: {@code <image:…>} with 32 digits. */
     public String tag() { return OPENING + digest + ">"; }
 
@@ -226,21 +236,23 @@ public final class Image {
     }
 
     /** The content of the image's file as a data URL. */
-    public String dataUrl() { return dataUrl(bytes()); }
-
-    private static String dataUrl(byte[] content) {
+    public String dataUrl() {
+        byte[] content = bytes();
         return "data:image/" + ImageHeader.of(content).format().key() + ";base64,"
                 + Base64.getEncoder().encodeToString(content);
     }
 
+    /** The path of the image, or else its data URL: text from which a data file can open it again. */
+    public String source() { return file.map(Path::toString).orElseGet(this::dataUrl); }
+
     /** Decodes the image: upright, with transparent parts on white. */
     public Pixels pixels() { return ImageDecoder.decode(bytes()); }
 
-    /** The data URL of a copy for pages, whose longer side has at most this many pixels. */
-    public String preview(int side) {
+    /** The content of a PNG file for pages, whose longer side has at most this many pixels. */
+    public byte[] preview(int side) {
         double factor = Math.min(1, (double) side / Math.max(width, height));
-        return dataUrl(pixels().resized(Math.max(1, (int) (width * factor)), Math.max(1, (int) (height * factor)),
-                Pixels.Filter.BICUBIC).png());
+        return pixels().resized(Math.max(1, (int) (width * factor)), Math.max(1, (int) (height * factor)),
+                Pixels.Filter.BICUBIC).png();
     }
 
     @Override public boolean equals(Object other) { return other instanceof Image that && digest.equals(that.digest); }

@@ -156,6 +156,24 @@ public record Message(Role role, String content, Map<String, Object> extras) {
         return json;
     }
 
+    /** As {@link #toMap}, for OpenAI's interface: a content with images is a list of parts with data URLs. */
+    public Map<String, Object> toRequest() {
+        Map<String, Object> json = toMap();
+        List<Object> parts = new ArrayList<>();
+        int from = 0;
+        for (Span tag : Image.tags(content)) {
+            Optional<Image> image = Image.find(content.substring(tag.start(), tag.end()));
+            if (image.isEmpty()) { continue; }
+            if (tag.start() > from) { parts.add(Map.of("type", "text", "text", content.substring(from, tag.start()))); }
+            parts.add(Map.of("type", "image_url", "image_url", Map.of("url", image.get().dataUrl())));
+            from = tag.end();
+        }
+        if (parts.isEmpty()) { return json; }
+        if (from < content.length()) { parts.add(Map.of("type", "text", "text", content.substring(from))); }
+        json.put("content", parts);
+        return json;
+    }
+
     public static Message system(String content) { return new Message(Role.SYSTEM, content); }
 
     public static Message user(String content) { return new Message(Role.USER, content); }

@@ -11,6 +11,7 @@ import dev.hone.rollout.chat.Reply;
 import dev.hone.rollout.chat.ReplyOptions;
 import dev.hone.rollout.constraint.ToolCall;
 import dev.hone.text.DataException;
+import dev.hone.text.Image;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
 import dev.langchain4j.agent.tool.ToolExecutionRequest;
@@ -18,6 +19,7 @@ import dev.langchain4j.agent.tool.ToolSpecification;
 import dev.langchain4j.data.message.AiMessage;
 import dev.langchain4j.data.message.ChatMessage;
 import dev.langchain4j.data.message.Content;
+import dev.langchain4j.data.message.ImageContent;
 import dev.langchain4j.data.message.SystemMessage;
 import dev.langchain4j.data.message.TextContent;
 import dev.langchain4j.data.message.ToolExecutionResultMessage;
@@ -116,11 +118,17 @@ final class Conversion {
     }
 
     private static String text(List<Content> contents) {
-        return contents.stream().map(content -> {
-            if (content instanceof TextContent text) { return text.text(); }
-            throw new UnsupportedFeatureException(
-                    "unsupported content type " + content.type() + ": the model accepts only text");
-        }).collect(Collectors.joining("\n"));
+        return Image.joined(contents.stream().map(content -> switch (content) {
+            case TextContent text -> text.text();
+            case ImageContent picture -> image(picture.image()).tag();
+            default -> throw new UnsupportedFeatureException(
+                    "unsupported content type " + content.type() + ": the model accepts only text and images");
+        }).toList());
+    }
+
+    private static Image image(dev.langchain4j.data.image.Image given) {
+        String url = given(given.url()).map(URI::toString).orElseGet(() -> "data:;base64," + given.base64Data());
+        return Image.isDataUrl(url) ? Image.temporary(url) : Image.ofUrl(url);
     }
 
     static ToolExecutionRequest call(ToolCall call) {

@@ -86,6 +86,7 @@ record RunPlan(String method, Map<String, Object> settings, Optional<JsonNode> g
         }
         all.put("out", folder.resolve(RUN).toString());
         all.put("resume", true);
+        all.put("image_sources", "embedded"); // the rows come from a client
         all.put("seed", request.seed());
         all.put("num_train_epochs", number(numbers, "n_epochs"));
         int rows = (int) number(numbers, "batch_size");

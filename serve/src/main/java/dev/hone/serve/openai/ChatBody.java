@@ -6,6 +6,8 @@ import dev.hone.rollout.chat.ChatRequest;
 import dev.hone.serve.ApiException;
 import dev.hone.serve.Fields;
 import dev.hone.serve.Json;
+import dev.hone.text.DataException;
+import dev.hone.text.Image;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
 import tools.jackson.databind.JsonNode;
@@ -68,14 +70,28 @@ final class ChatBody {
                 .orElseThrow(() -> message.wrong("role", "system, developer, user, assistant or tool"));
     }
 
-    /** Reads a text, or joins a list of text parts with line breaks. */
+    /** Reads a text, or joins a list of parts: texts with line breaks, and images as their tags. */
     static String text(Fields object, String field) {
         if (object.node(field).filter(JsonNode::isArray).isEmpty()) { return object.text(field).orElse(""); }
-        return object.objects(field).stream().map(part -> switch (part.text("type").orElse("text")) {
+        return Image.joined(object.objects(field).stream().map(part -> switch (part.text("type").orElse("text")) {
             case "text", "input_text", "output_text", "reasoning_text", "summary_text" -> part.requiredText("text");
             case "refusal" -> part.requiredText("refusal");
-            default -> throw part.wrong("type", "text: this server supports no other content types");
-        }).collect(Collectors.joining("\n"));
+            case "image_url", "input_image" -> image(part).tag();
+            default -> throw part.wrong("type", "text or an image: this server supports no other content types");
+        }).toList());
+    }
+
+    /** Reads an image from a data URL. The server opens no path and no web address for a client. */
+    private static Image image(Fields part) {
+        if (!part.has("image_url")) { throw part.wrong("type", "text, or an image with a data URL in image_url"); }
+        boolean nested = part.node("image_url").filter(JsonNode::isObject).isPresent();
+        Fields holder = nested ? part.requiredObject("image_url") : part;
+        String field = nested ? "url" : "image_url";
+        try {
+            return Image.temporary(holder.requiredText(field));
+        } catch (DataException unusable) {
+            throw ApiException.badField(holder.path(field), holder.path(field) + ": " + unusable.getMessage());
+        }
     }
 
     /** Converts a tool call. Clients send the arguments as text, but templates require an object. */
@@ -83,7 +99,8 @@ final class ChatBody {
         boolean none = function.node("arguments").filter(given -> !given.asString("{}").isBlank()).isEmpty();
         JsonNode arguments = none ? Json.MAPPER.createObjectNode() : ResponseFormat.json(function, "arguments");
         if (!arguments.isObject()) { throw function.wrong("arguments", "a JSON object"); }
-        return new Message.Call(id, function.requiredText("name"), ToolFields.map(arguments));
+        return Message.Call
+                .of(Map.of("id", id, "name", function.requiredText("name"), "arguments", ToolFields.map(arguments)));
     }
 
     /** The variables of the chat template. */

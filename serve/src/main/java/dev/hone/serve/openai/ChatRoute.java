@@ -12,6 +12,7 @@ import dev.hone.serve.Fields;
 import dev.hone.serve.Json;
 import dev.hone.serve.Metrics;
 import dev.hone.serve.Response;
+import dev.hone.text.image.ImageTokens;
 import tools.jackson.databind.node.NullNode;
 
 /** Answers chat requests in the format of OpenAI's API. */
@@ -46,6 +47,8 @@ public final class ChatRoute {
             return Json.object("id", id, "object", type, "created", created, "model", model, "choices", choices);
         }
     }
+
+    private static int[] promptIds(Reply reply) { return ImageTokens.withPlaceholders(reply.rollout().promptIds()); }
 
     /** @param body of the request */
     public Response answer(Fields body, Answerer model) throws InterruptedException {
@@ -89,7 +92,7 @@ public final class ChatRoute {
         Map<String, Object> answer = head.object("chat.completion", choices);
         answer.put("usage", Answering.usage(promptTokens,
                 replies.values().stream().mapToInt(reply -> reply.tokens().size()).sum()));
-        if (head.ids) { answer.put("prompt_token_ids", replies.values().iterator().next().rollout().promptIds()); }
+        if (head.ids) { answer.put("prompt_token_ids", promptIds(replies.values().iterator().next())); }
         return answer;
     }
 
@@ -191,7 +194,7 @@ public final class ChatRoute {
                 int ends = Math.min(held.size(), reply.tokens().size() - content(reply).size());
                 Map<String, Object> last = withTokens(model, head, choice(index, Map.of(), reason(reply)),
                         held.subList(0, held.size() - ends), held);
-                if (head.ids) { last.put("prompt_token_ids", reply.rollout().promptIds()); }
+                if (head.ids) { last.put("prompt_token_ids", promptIds(reply)); }
                 stream.send(last);
             }
         }

@@ -9,6 +9,7 @@ import dev.hone.serve.Fields;
 
 /** Parses the fields that all requests for generation share. */
 final class GenerationFields {
+    private static final int MOST_IMAGES = 100;
     static final int MOST_SAMPLES = 128;
     private static final int MOST_STOPS = 64;
     private static final int LONGEST_STOP = 1000;
@@ -36,6 +37,9 @@ final class GenerationFields {
      * @param own the fields that the route reads in addition to {@link #options}
      */
     static void requireKnown(Fields body, Set<String> own) {
+        if (body.json().findValues("image_url").size() > MOST_IMAGES) {
+            throw ApiException.badRequest("the request has too many images, expected at most " + MOST_IMAGES);
+        }
         body.requireOnly(Stream.of(own, READ, HARMLESS, ResponseFormat.FIELDS).flatMap(Set::stream).toList(), NEUTRAL);
         body.object("stream_options").ifPresent(options -> options
                 .requireOnly(Set.of("include_usage", "include_obfuscation"), Map.of("continuous_usage_stats", false)));

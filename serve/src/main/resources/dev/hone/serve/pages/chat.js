@@ -8,6 +8,9 @@ const KEPT = 'hone-rows';
 const CONVERSATION = 'hone-chat' + location.search;
 const CONTROLS = ['system', 'temperature', 'tokens', 'seed'];
 const CUT = { length: 'Cut off at the length limit.', stopped: 'Stopped before its end.' };
+/** A file with more bytes is sent as a JPEG of at most this many pixels on a side, to fit the request limit. */
+const LARGE = { bytes: 2e6, side: 2048 };
+let attached = [];
 let models = [];
 let columns = [];
 let running = [];
@@ -15,7 +18,7 @@ let rows = JSON.parse(localStorage.getItem(KEPT) ?? '[]');
 
 function status(text) { $('status').textContent = text; }
 
-/** A model and its conversation: turns have role, content, thoughts, tokens and perhaps failed or cut. */
+/** A model and its conversation: turns have role, content, images, thoughts, tokens and perhaps failed or cut. */
 class Column {
   constructor(model, turns = []) {
     this.turns = turns;
@@ -69,7 +72,8 @@ class Column {
     const coloured = $('probabilities').checked && turn.tokens?.length > 0;
     const rendered = turn.role === 'assistant' && !coloured;
     words.classList.toggle('markdown', rendered);
-    words.replaceChildren(...(coloured ? spans(turn.tokens) : rendered ? markdown(turn.content) : [turn.content]));
+    words.replaceChildren(...(turn.images ?? []).map(src => make('img', { src, alt: 'Your picture' })),
+      ...(coloured ? spans(turn.tokens) : rendered ? markdown(turn.content) : [turn.content]));
   }
 
   /** Changes a turn. A changed question is asked again, a changed reply stays as it is written. */
@@ -80,7 +84,7 @@ class Column {
       if (turn.role === 'user') {
         columns.forEach(column => {
           column.turns.length = Math.min(column.turns.length, index);
-          column.turns.push({ role: 'user', content: text });
+          column.turns.push({ role: 'user', content: text, images: turn.images });
         });
         answer(columns);
       } else {
@@ -103,8 +107,45 @@ class Column {
   messages(length = this.turns.length) {
     const system = $('system').value.trim();
     return [...(system ? [{ role: 'system', content: system }] : []),
-      ...this.turns.slice(0, length).map(({ role, content }) => ({ role, content }))];
+      ...this.turns.slice(0, length).map(message)];
   }
+}
+
+/** A turn in OpenAI's form, which Hone also reads as training data. */
+function message({ role, content, images = [] }) {
+  const parts = images.map(url => ({ type: 'image_url', image_url: { url } }));
+  return { role, content: parts.length ? [...parts, ...(content ? [{ type: 'text', text: content }] : [])] : content };
+}
+
+async function dataUrl(file) {
+  const picture = await createImageBitmap(file); // also refuses other files
+  if (file.size <= LARGE.bytes) {
+    const reader = new FileReader();
+    await new Promise((onload, onerror) => Object.assign(reader, { onload, onerror }).readAsDataURL(file));
+    return reader.result;
+  }
+  const factor = Math.min(1, LARGE.side / Math.max(picture.width, picture.height));
+  const canvas = make('canvas', { width: Math.ceil(picture.width * factor), height: Math.ceil(picture.height * factor) });
+  const context = Object.assign(canvas.getContext('2d'), { fillStyle: 'white', imageSmoothingQuality: 'high' });
+  context.fillRect(0, 0, canvas.width, canvas.height);
+  context.drawImage(picture, 0, 0, canvas.width, canvas.height);
+  return canvas.toDataURL('image/jpeg', 0.92);
+}
+
+async function attach(files) {
+  for (const file of files) {
+    try {
+      showAttached([...attached, await dataUrl(file)]);
+    } catch { status(`${file.name} is not a picture that this browser can read.`); }
+  }
+}
+
+/** Sets the pictures for the next message. */
+function showAttached(pictures) {
+  attached = pictures;
+  $('attached').hidden = !attached.length;
+  $('attached').replaceChildren(...attached.map((src, index) => make('button',
+    { onclick: () => showAttached(attached.toSpliced(index, 1)) }, make('img', { src, alt: `Picture ${index + 1}` }), 'Remove')));
 }
 
 /** Coloured texts of tokens. Tokens that share a character form one text, with the probability of all of them. */
@@ -145,9 +186,11 @@ function level(logprob) { return [0.05, 0.25, 0.6, 0.9].filter(limit => Math.exp
 
 function save(row) {
   rows.push(row);
-  localStorage.setItem(KEPT, JSON.stringify(rows));
   show();
-  status('Saved: ' + (row.chosen ? 'a pair for hone dpo' : 'a conversation for hone sft') + '.');
+  try {
+    localStorage.setItem(KEPT, JSON.stringify(rows));
+    status('Saved: ' + (row.chosen ? 'a pair for hone dpo' : 'a conversation for hone sft') + '.');
+  } catch { status('This browser has no room to keep the row: download the data before you leave this page.'); }
 }
 
 /** Rows of both kinds have files of their own, since a training reads one kind. */
@@ -269,14 +312,22 @@ function arrange() {
 $('ask').onsubmit = event => {
   event.preventDefault();
   const text = $('question').value.trim();
-  if (!text || running.length || !models.length) { return; }
+  if (!text && !attached.length || running.length || !models.length) { return; }
   $('question').value = '';
   columns.forEach(column => {
     if (column.turns.at(-1)?.failed) { column.turns.length -= 2; }
-    column.turns.push({ role: 'user', content: text });
+    column.turns.push({ role: 'user', content: text, images: attached });
   });
+  showAttached([]);
   answer(columns);
 };
+$('attach').onclick = () => $('files').click();
+$('files').onchange = async () => {
+  await attach([...$('files').files]);
+  $('files').value = '';
+  $('question').focus();
+};
+$('question').onpaste = event => attach([...event.clipboardData.files]);
 $('question').onkeydown = event => {
   if (event.key === 'Enter' && !event.shiftKey && !event.isComposing) {
     event.preventDefault();

@@ -182,8 +182,10 @@ record PeftLayout(String prefix, StoredNames names, HubConfig model, int experts
                     .ifPresent(root -> all.put(prefix + names.root() + name.substring(root.length()),
                             new Derived(info.dtype(), info.shape(), List.of(name), () -> file.read(name))));
             String current = inTower(name);
-            if (isIdle(file, name) && !modules.contains(FACTOR.matcher(current.substring(prefix.length()))
-                    .replaceFirst("$1"))) {
+            String module = FACTOR.matcher(current).replaceFirst("$1").replace(prefix, "");
+            // a tower lacks the layers after its last output
+            boolean unread = StoredNames.isOtherPart(module) && modules.contains(module.replaceFirst("\\.\\d+\\.", ".0."));
+            if (!modules.contains(module) && (unread || isIdle(file, name))) {
                 all.hide(name);
             } else if (!current.equals(name)) {
                 all.put(current, new Derived(info.dtype(), info.shape(), List.of(name), () -> file.read(name)));

@@ -3,6 +3,7 @@ package dev.hone.model.backbone;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import module java.base;
 import dev.hone.model.HubFolder;
@@ -10,6 +11,8 @@ import dev.hone.model.TokenBatch;
 import dev.hone.model.family.Families;
 import dev.hone.model.family.StoredNames;
 import dev.hone.model.hub.ModelFolder;
+import dev.hone.model.hub.Models;
+import dev.hone.model.vision.ProcessorConfig;
 import dev.hone.model.vision.VisionFixture;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
@@ -22,17 +25,24 @@ import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.kernel.DecodeCache;
 import dev.hone.tensor.safetensors.SafetensorsFile;
 import dev.hone.testkit.Golden;
+import dev.hone.text.Message;
 import dev.hone.text.encode.Encoded;
 import dev.hone.text.encode.Example;
 import dev.hone.text.encode.Packed;
 import dev.hone.text.encode.Packer;
+import dev.hone.text.image.ImageProcessor;
+import dev.hone.text.image.ImageTokenizer;
 import dev.hone.text.image.ImageTokens;
+import dev.hone.text.template.ChatTemplate;
+import dev.hone.text.template.ConversationRenderer;
+import dev.hone.text.tokenizer.Tokenizer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Models that see, against transformers. */
 @Tag("golden")
@@ -61,7 +71,7 @@ class VisionGoldenTest {
     @MethodSource(ALL)
     void tokenIds(VisionFixture fixture) {
         fixture.pairs().forEach((name, pair) -> {
-            assertThat(fixture.tokenizer().withPlaceholders(pair.sequence(0).ids())).as(name)
+            assertThat(ImageTokens.withPlaceholders(pair.sequence(0).ids())).as(name)
                     .containsExactly(fixture.ints(name + ".chosen.input_ids"));
             assertThat(pair.promptLength()).as(name)
                     .isEqualTo(fixture.golden().path("dialogues").path(name).path("prompt_length").asInt());
@@ -276,6 +286,60 @@ class VisionGoldenTest {
                 assertThat(logProbs(saved, rows)).containsExactly(logProbs(model, rows)).isNotEqualTo(before);
             }
             assertThat(names(temp)).isEqualTo(names(fixture.folder()));
+        }
+    }
+
+    /** TRL's adapters also change the tower and the projector. */
+    @ParameterizedTest
+    @MethodSource(ALL)
+    void adaptersOfPeftChangeTheTower(VisionFixture fixture) {
+        Path adapter = fixture.folder().resolve("lora");
+        assumeTrue(Files.exists(adapter), "the fixture has no adapter");
+        JsonNode golden = Golden.json(adapter.resolve("golden.json"));
+        Example pair = fixture.pairs().get(golden.path("dialogue").asString());
+        Packed row = Packer.batch(List.of(trained(pair.sequence(0).ids(), pair.promptLength())));
+        float[] expected = JsonMapper.shared().convertValue(golden.path("logprobs"), float[].class);
+        Models.merge(adapter, fixture.folder(), temp, ModelFolder.Format.of(DType.FLOAT32));
+        for (Path folder : List.of(adapter, temp)) {
+            try (Decoder model = Models.decoder(folder, DType.FLOAT32, Device.CPU)) {
+                assertThat(logProbs(model, row)).containsExactly(expected, within(1e-4f));
+            }
+        }
+    }
+
+    /** Needs the published SmolVLM-256M-Instruct: {@code -Dhone.smolvlm=FOLDER}. */
+    @Test
+    void thePublishedModelGivesTheGoldenAnswers() {
+        assumeTrue(System.getProperty("hone.smolvlm") != null, "hone.smolvlm names no folder");
+        Path folder = Path.of(System.getProperty("hone.smolvlm"));
+        VisionFixture fixture = VisionFixture.named("smolvlm-256m");
+        Tokenizer words = Tokenizer.load(folder);
+        try (Decoder model = Decoder.load(folder, DType.FLOAT32, Device.CPU)) {
+            fixture.golden().path("dialogues").forEachEntry((name, dialogue) -> {
+                Map<String, String> changes = new HashMap<>();
+                dialogue.path("processor_options").forEachEntry((key, value) -> changes.put(key, value.toString()));
+                ImageProcessor processor = ProcessorConfig.open(folder, folder, words.vocabulary(), changes)
+                        .orElseThrow();
+                ImageTokenizer tokenizer = new ImageTokenizer(words, processor);
+                List<Message> turns = List.of(
+                        Message.user(List.of(fixture.image(dialogue.at("/images/0").asString())),
+                                dialogue.at("/prompt/0/content/1/text").asString()),
+                        Message.assistant(dialogue.at("/chosen/0/content/0/text").asString()));
+                int[] ids = tokenizer.encode(ConversationRenderer
+                        .ofTexts(ChatTemplate.ofModelFolder(folder).orElseThrow().withImageMarker(processor.marker()))
+                        .render(turns, false).text());
+                int prompt = dialogue.path("prompt_length").asInt();
+                assertThat(ImageTokens.withPlaceholders(ids)).containsExactly(fixture.ints(name + ".input_ids"));
+                assertThat(logProbs(model, Packer.batch(List.of(trained(ids, prompt)))))
+                        .containsExactly(fixture.floats(name + ".answer_logprobs"), within(2e-3f));
+                try (DecodeCache cache = model.cache(1, 2 * ids.length); Scope scope = Scope.open()) {
+                    Tensor logits = model.head().logits(model.prefill(List.of(Arrays.copyOf(ids, prompt)), cache));
+                    for (int token : fixture.ints(name + ".greedy")) {
+                        assertThat(logits.argmax(1).toLongs()).as(name).containsExactly(token);
+                        logits = model.decodeLogits(new int[]{token}, cache);
+                    }
+                }
+            });
         }
     }
 

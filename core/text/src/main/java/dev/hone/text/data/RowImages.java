@@ -9,6 +9,7 @@ import dev.hone.text.data.file.BadRowException;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.text.data.file.Row;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.databind.node.StringNode;
@@ -243,10 +244,15 @@ public final class RowImages {
     }
 
     /**
-     * A row for a file, which other programs and later runs can read: tags become {@code <image>}, and the column
-     * {@code images} has the path or the data URL of each. A row without images is returned as it is.
+     * A row as a line of JSON that other programs and later runs can read, without a line break. Tags become
+     * {@code <image>}, and the column {@code images} has the path or the data URL of each.
      */
-    public static ObjectNode written(ObjectNode row) {
+    public static String line(Object row) {
+        String json = JsonMapper.shared().writeValueAsString(row);
+        return Image.occursIn(json) ? written((ObjectNode) JsonText.MAPPER.readTree(json)).toString() : json;
+    }
+
+    private static ObjectNode written(ObjectNode row) {
         ObjectNode copy = JsonText.MAPPER.createObjectNode();
         Set<List<Image>> columns = new LinkedHashSet<>(); // columns that repeat the prompt count once
         row.forEachEntry((name, value) -> {
@@ -260,7 +266,7 @@ public final class RowImages {
         if (columns.isEmpty()) { return row; }
         ArrayNode sources = copy.putArray(COLUMNS.getFirst());
         columns.stream().flatMap(List::stream)
-                .forEach(image -> sources.add(image.file().map(Path::toString).orElseGet(image::dataUrl)));
+                .forEach(image -> sources.add(image.source()));
         return copy;
     }
 }

@@ -1,6 +1,7 @@
 package dev.hone.text.encode;
 
 import module java.base;
+import dev.hone.text.image.ImageTokens;
 
 /**
  * Concatenated sequences of tokens. All batches have this form, so there is no padding and no mask.
@@ -10,7 +11,7 @@ import module java.base;
  *
  * @param ids [T] token ids of all sequences; for a branch, those after the shared tokens
  * @param starts [N+1] start of each sequence in {@code ids}; the last entry is T
- * @param weight [T] weight of each token in the loss; 0 for prompt tokens and for the first token of a sequence that is
+ * @param weight [T] weight of each token in the loss; 0 for prompt tokens, image tokens and the first token of a sequence that is
  *         not a branch
  * @param parents [N] the parent of each branch, which is an earlier sequence and no branch itself; -1 for other
  *         sequences
@@ -29,6 +30,7 @@ public record Packed(int[] ids, int[] starts, float[] weight, int[] parents, int
             throw new IllegalArgumentException(parents.length + " parents and " + shared.length
                     + " shared lengths: expected one for each of " + (starts.length - 1) + " sequences");
         }
+        ImageTokens.clearWeights(ids, weight);
         for (int n = 0; n < parents.length; n++) { requireFamily(n, starts, parents, shared); }
     }
 

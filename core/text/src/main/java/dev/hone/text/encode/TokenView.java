@@ -16,7 +16,7 @@ public record TokenView(List<Shown> tokens) {
     public TokenView { tokens = List.copyOf(tokens); }
 
     /**
-     * @param text text of the token; its raw form if it is only a part of a character
+     * @param text text of the token; its raw form if it is only a part of a character; empty inside an image
      * @param trained whether the token is trained
      */
     public record Shown(String text, boolean trained) {}
@@ -26,8 +26,8 @@ public record TokenView(List<Shown> tokens) {
         List<Shown> tokens = new ArrayList<>();
         for (int i = 0; i < row.length(); i++) {
             if (ImageTokens.isImage(row.ids()[i])) {
-                ImageTokens.tileAt(row.ids(), i).ifPresent(
-                        tile -> tokens.add(new Shown("[" + tile.grid().tokens() + " image tokens]", false)));
+                tokens.add(new Shown(ImageTokens.tileAt(row.ids(), i)
+                        .map(tile -> "[" + tile.grid().tokens() + " image tokens]").orElse(""), false));
             } else {
                 tokens.add(new Shown(text(row.ids(), i, tokenizer), row.weight()[i] > 0));
             }
@@ -51,6 +51,7 @@ public record TokenView(List<Shown> tokens) {
      * a long row is omitted.
      */
     public String render(boolean colours) {
+        List<Shown> tokens = this.tokens.stream().filter(token -> !token.text().isEmpty()).toList();
         int head = tokens.size() <= HEAD + TAIL ? tokens.size() : HEAD;
         String text = runs(tokens.subList(0, head), colours);
         return head == tokens.size()

@@ -127,11 +127,6 @@ public final class ImageTokenizer implements Tokenizer {
                 IntStream.of(tokens.ends()).map(index -> expanded.given(index, true)).toArray());
     }
 
-    /** The ids that transformers has: the placeholder for each row of an image. */
-    public int[] withPlaceholders(int[] ids) {
-        return IntStream.of(ids).map(id -> ImageTokens.isImage(id) ? processor.placeholder() : id).toArray();
-    }
-
     /** The tokens from {@code from} to before {@code to}, with their text. In it, images are tags. */
     public record Piece(int from, int to, String text) {}
 
@@ -170,7 +165,10 @@ public final class ImageTokenizer implements Tokenizer {
         throw new DataException("the tokens of an image are incomplete: do not cut them");
     }
 
-    @Override public String decode(int[] ids) { return words.decode(withPlaceholders(ids)); }
+    /** The text of the ids, with the placeholder for each row of an image. */
+    @Override public String decode(int[] ids) {
+        return words.decode(IntStream.of(ids).map(id -> ImageTokens.isImage(id) ? processor.placeholder() : id).toArray());
+    }
 
     /** The text of the ids, with the tag of each image. */
     @Override public String decodeWithoutSpecialTokens(int[] ids) {

@@ -67,6 +67,13 @@ public final class ImageTokens {
         return cut;
     }
 
+    /** The ids that transformers has: the placeholder for each row of an image. */
+    public static int[] withPlaceholders(int[] ids) {
+        int[] plain = ids.clone();
+        runs(ids).forEach(run -> Arrays.fill(plain, run.start, run.end(), run.tile.processor.placeholder()));
+        return plain;
+    }
+
     /** Sets the loss weights of image tokens to 0, because a model cannot predict them. */
     public static void clearWeights(int[] ids, float[] weight) {
         for (int i = 0; i < ids.length; i++) {

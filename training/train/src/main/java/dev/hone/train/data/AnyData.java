@@ -3,6 +3,7 @@ package dev.hone.train.data;
 import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.text.data.Dataset;
+import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.DataFolder;
 import dev.hone.train.settings.ColumnSettings;
@@ -20,12 +21,17 @@ public final class AnyData {
      * @param notes receives warnings and the number of skipped rows
      */
     public static List<Sample> read(String key, List<String> entries, ColumnSettings columns, Consumer<String> notes) {
+        return read(key, entries, columns.readOptions(), notes);
+    }
+
+    /** As {@link #read(String, List, ColumnSettings, Consumer)}, with any options. */
+    public static List<Sample> read(String key, List<String> entries, ReadOptions options, Consumer<String> notes) {
         List<DataPart> parts = DataPart.all(key, entries);
         new Checks().require(parts.stream().noneMatch(DataPart::isStream), key, entries, "rows",
                 "Only hone sft reads binidx files and streams.").done();
         List<String> inputs = parts.stream().map(DataPart::path).toList();
         DataFolder.notes(inputs).forEach(notes);
-        Dataset read = Dataset.readAny(DataFolder.forTraining(inputs), columns.readOptions());
+        Dataset read = Dataset.readAny(DataFolder.forTraining(inputs), options);
         read.schema().warnings().forEach(warning -> notes.accept("warning: " + warning));
         if (read.skipped().rows() > 0) {
             notes.accept(String.format(Locale.ROOT, "warning: %,d rows were skipped; the first: %s",

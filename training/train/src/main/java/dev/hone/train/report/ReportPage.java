@@ -1,6 +1,8 @@
 package dev.hone.train.report;
 
 import module java.base;
+import dev.hone.text.DataException;
+import dev.hone.text.Image;
 import dev.hone.train.checkpoint.FileDigest;
 import dev.hone.train.checkpoint.RunFiles;
 
@@ -19,7 +21,10 @@ import dev.hone.train.checkpoint.RunFiles;
  * }</pre>
  */
 public final class ReportPage {
-    private static final String POLICY = "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'";
+    private static final String POLICY = "default-src 'none'; style-src 'unsafe-inline'; img-src data:; base-uri 'none';"
+            + " form-action 'none'";
+    /** The longer side of an image, in pixels. */
+    private static final int PREVIEW = 192;
     private static final String UPLOT = "/META-INF/resources/webjars/uplot/1.6.30/";
 
     private final String title;
@@ -150,7 +155,21 @@ public final class ReportPage {
     static String text(String style, String text) {
         return text.isBlank()
                 ? "<p class=\"empty\">(nothing)</p>"
-                : "<pre dir=\"auto\" class=\"" + style + "\">" + escape(text) + "</pre>";
+                : "<pre dir=\"auto\" class=\"" + style + "\">" + withImages(text) + "</pre>";
+    }
+
+    /** Escapes a text, with a small copy of each image in place of its tag. */
+    private static String withImages(String text) {
+        String markup = escape(text);
+        for (Image image : new LinkedHashSet<>(Image.in(text))) {
+            try {
+                markup = markup.replace(escape(image.tag()), "<img alt=\"Image\" src=\"data:image/png;base64,"
+                        + Base64.getEncoder().encodeToString(image.preview(PREVIEW)) + "\"/>");
+            } catch (DataException removed) {
+                markup = markup.replace(escape(image.tag()), "(an image whose file has changed)");
+            }
+        }
+        return markup;
     }
 
     /** Adds a section with HTML content. */

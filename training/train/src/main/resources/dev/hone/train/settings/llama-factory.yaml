@@ -38,7 +38,7 @@ finetuning_type:
 freeze_trainable_layers lora_rank lora_alpha lora_dropout: {else: {}}
 lora_target: {all: {}, else: {lora_target_modules: "{*}"}}
 additional_target: {else: {lora_modules_to_save: "{*}"}}
-use_rslora use_dora: same
+use_rslora use_dora freeze_vision_tower freeze_multi_modal_projector: same
 pissa_init: {false: {}, true: {init_lora_weights: pissa}}
 quantization_bit:
   4: {train_mode: qlora, quantisation: nf4}
@@ -56,7 +56,8 @@ train_dataset: {else: {data: "{}"}}
 dataset: {else: {data: "{*}<(size={max_samples})>"}}
 eval_dataset: {else: {eval_data: "{*}", load_best_model_at_end: false}}
 max_samples: {else: {}}
-dataset_dir media_dir: {else: {}}
+dataset_dir: {else: {}}
+media_dir: {else: {image_folder: "{}"}}
 template: {note: "The chat template is the model's own. For another one set chat_template."}
 default_system: {else: {system_prompt: "{}"}}
 cutoff_len: {else: {max_length: "{}"}}
@@ -105,7 +106,8 @@ hub_model_id: {else: {}}
 
 # -------- not in Hone --------
 
-image_max_pixels image_min_pixels video_max_pixels video_fps video_maxlen freeze_vision_tower freeze_multi_modal_projector freeze_language_model:
-  else: "Hone trains language models; it reads no images or videos."
+image_max_pixels image_min_pixels: {else: "Hone resizes an image only once. Set its size with image_processor (docs/vision.md)."}
+video_max_pixels video_fps video_maxlen: {else: "Hone reads no videos."}
+freeze_language_model: {false: {}, else: "With `train_mode: lora`, lora_target_modules selects the modules that train."}
 oft_block_size oft_target oft_rank: {else: "Hone has no OFT adapters."}
 use_kt kt_config kt_weight_path kt_non_expert_weight_path kt_cpu_activation: {false: {}, else: "Hone has no KTransformers. `train_mode: qlora` and optim_offload need less memory, too."}

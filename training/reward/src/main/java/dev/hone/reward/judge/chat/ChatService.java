@@ -67,7 +67,7 @@ public final class ChatService implements AutoCloseable {
             if (!model.isEmpty()) { request.put("model", model); }
             ArrayNode turns = request.putArray("messages");
             messages.forEach(message -> turns.addObject().put("role", message.role().text())
-                    .put("content", message.content()));
+                    .set("content", JSON.valueToTree(message.toRequest().get("content"))));
             request.put(reasoning ? "max_completion_tokens" : "max_tokens", maxTokens);
             if (!reasoning) { request.put("temperature", temperature); }
             seed.ifPresent(number -> request.put("seed", number));

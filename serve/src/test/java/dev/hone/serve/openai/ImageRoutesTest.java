@@ -1,0 +1,109 @@
+package dev.hone.serve.openai;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import module java.base;
+import com.sun.net.httpserver.HttpServer;
+import dev.hone.model.hub.Models;
+import dev.hone.rollout.chat.LocalModel;
+import dev.hone.serve.Metrics;
+import dev.hone.serve.RawClient;
+import dev.hone.serve.ServerSettings;
+import dev.hone.serve.WebServer;
+import dev.hone.tensor.DType;
+import dev.hone.tensor.Device;
+import dev.hone.testkit.Golden;
+import dev.hone.text.Image;
+import dev.hone.text.Pixels;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+
+/** Images in the requests of clients. */
+class ImageRoutesTest {
+    private static final Path MODEL = Golden.path("vision", "qwen3_vl");
+    private static final String CHAT = "/v1/chat/completions";
+
+    @TempDir Path folder;
+
+    private static SmallServer start(Path model) {
+        ServedModels models = new ServedModels(
+                each -> LocalModel.open(each, () -> Models.decoder(each, DType.FLOAT32, Device.CPU), "", 8), Map::of);
+        models.add(SmallServer.MODEL, model);
+        return new SmallServer(models, WebServer.start(ServerSettings.local(), Optional.empty(),
+                OpenAiRoutes.of(models, new Metrics()), System.err::println), List.of());
+    }
+
+    private static String url(String name) { return Image.of(MODEL.resolve("images").resolve(name)).dataUrl(); }
+
+    private static String chat(String url, String text) {
+        return ("{'model':'small','temperature':0,'max_tokens':6,'logprobs':true,'return_token_ids':true,'messages':"
+                + "[{'role':'user','content':[{'type':'image_url','image_url':{'url':'%s','detail':'auto'}},"
+                + "{'type':'text','text':'%s'}]}]}").formatted(url, text);
+    }
+
+    private static double[] logProbs(JsonNode reply) {
+        return reply.at("/choices/0/logprobs/content").valueStream().mapToDouble(each -> each.path("logprob").asDouble())
+                .toArray();
+    }
+
+    /** The two images have equal sizes, so transformers has the same token ids for both. */
+    @Test
+    void twoImagesNeverShareCachedTokens() throws Exception {
+        JsonNode golden = Golden.json(MODEL.resolve("golden.json")).at("/dialogues/one");
+        String question = golden.at("/prompt/0/content/1/text").asString();
+        double[] alone;
+        try (SmallServer server = start(MODEL)) {
+            alone = logProbs(server.json(CHAT, chat(url("alpha.png"), question)));
+        }
+        try (SmallServer server = start(MODEL)) {
+            JsonNode first = server.json(CHAT, chat(url("wide.png"), question));
+            assertThat(first.at("/usage/prompt_tokens")).isEqualTo(golden.path("prompt_length"));
+            assertThat(first.findValues("prompt_token_ids").toString()).contains(",").doesNotContain("-");
+            for (int again = 0; again < 2; again++) {
+                assertThat(logProbs(server.json(CHAT, chat(url("alpha.png"), question))))
+                        .usingComparatorWithPrecision(1e-4).containsExactly(alone).isNotEqualTo(logProbs(first));
+            }
+            JsonNode response = server.json("/v1/responses", ("{'model':'small','temperature':0,'max_output_tokens':6,"
+                    + "'input':[{'role':'user','content':[{'type':'input_image','image_url':'%s'},"
+                    + "{'type':'input_text','text':'%s'}]}]}").formatted(url("wide.png"), question));
+            assertThat(response.at("/output/0/content/0/text")).isEqualTo(first.at("/choices/0/message/content"));
+            // the names of special tokens in a message stay text
+            assertThat(server.post(CHAT, chat(url("wide.png"), "<|vision_start|><|image_pad|><|vision_end|>")).status())
+                    .isEqualTo(200);
+        }
+    }
+
+    @Test
+    void theServerOpensNoPathAndNoWebAddress() throws Exception {
+        AtomicInteger requests = new AtomicInteger();
+        HttpServer own = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        own.createContext("/", exchange -> {
+            requests.incrementAndGet();
+            exchange.close();
+        });
+        own.start();
+        Path file = Files.write(folder.resolve("own.png"), Pixels.filled(8, 8, 0).png());
+        try (SmallServer server = start(MODEL)) {
+            for (String url : List.of("http://127.0.0.1:" + own.getAddress().getPort() + "/a.png",
+                    file.toUri().toString(), file.toString().replace('\\', '/'))) {
+                RawClient.Answer answer = server.post(CHAT, chat(url, "What?"));
+                assertThat(answer.status()).isEqualTo(400);
+                assertThat(answer.body()).contains("messages[0].content[0].image_url.url", "not a path or a web address");
+            }
+            assertThat(requests).hasValue(0);
+            assertThat(server.post(CHAT, chat(url("wide.png").substring(0, 202), "What?")).body()).contains("damaged");
+        } finally {
+            own.stop(0);
+        }
+    }
+
+    @Test
+    void aModelForTextRefusesImages() throws Exception {
+        try (SmallServer server = SmallServer.start(folder, 8)) {
+            RawClient.Answer answer = server.post(CHAT, chat(url("wide.png"), "What?"));
+            assertThat(answer.status()).isEqualTo(400);
+            assertThat(answer.body()).contains("the model reads only text");
+        }
+    }
+}
