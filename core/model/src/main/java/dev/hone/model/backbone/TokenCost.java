@@ -4,6 +4,7 @@ import dev.hone.model.LayerSpec;
 import dev.hone.model.ModelSpec;
 import dev.hone.model.ModelSpec.Architecture.Recurrent;
 import dev.hone.tensor.kernel.Attention;
+import dev.hone.tensor.recurrent.Chunks;
 
 /**
  * The cost of one token in a backbone, for memory estimates.
@@ -89,8 +90,8 @@ public record TokenCost(int layers, int hidden, int heads, long activations, lon
     /** The parts of {@link TokenCost} that belong to mixers. */
     private record MixerCost(long saved, long working, long state) {
         static final MixerCost NONE = new MixerCost(0, 0, 0);
-        /** The tokens of a chunk of the recurrence. */
-        private static final long CHUNK = 64;
+        /** The tokens of a chunk of the recurrence. The larger chunks of a GPU keep fewer states. */
+        private static final long CHUNK = Chunks.CPU_ROWS;
 
         static MixerCost of(ModelSpec spec, LayerSpec.Mixer mixer) {
             long hidden = spec.size().hidden();
