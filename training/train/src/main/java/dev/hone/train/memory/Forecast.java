@@ -454,7 +454,8 @@ public final class Forecast {
     private double matrices(Role role) {
         boolean quantised = (role.trains() || role.name().equals(MASK)) && !role.name().equals(BRANCH)
                 && settings.trainMode() == TrainMode.QLORA;
-        return projected(role) * (quantised ? QUANTISED : bytes);
+        boolean frozen = whole ? role.model() == ModelRole.REWARD && judge.isPresent() : !role.name().equals(BRANCH);
+        return projected(role) * (frozen ? role.census().frozenBytes(quantised ? QUANTISED : bytes) : bytes);
     }
 
     /** Bytes of a model's matrices that are on other devices. */
