@@ -80,7 +80,8 @@ public final class RecipeStandIns {
     public List<String> command(String recipe, Path out) throws IOException {
         String text = DATA.matcher(recipe)
                 .replaceAll(found -> Matcher.quoteReplacement(found.group(1) + rows(found.group(2))));
-        text = withModels(text, (key, name) -> key.equals("reward_model") ? classifier() : model());
+        text = withModels(text, (key, name) -> key.equals("reward_model") ? classifier()
+                : name.contains("VLM") ? Golden.path("vision", "smolvlm") : model());
         List<String> words = new ArrayList<>(List.of("pipeline",
                 Files.writeString(out.resolve("recipe.yaml"), text).toString(), "--out=" + out, "--max_steps=2",
                 "--per_device_train_batch_size=4", "--gradient_accumulation_steps=1", "--max_completion_length=4",

@@ -18,7 +18,8 @@ record RecipeFile(String name, String summary, Optional<String> time, String mem
             .toList();
 
     /** Recipes that make their own data. Each entry fills the folder {@code NAME-data}. */
-    private static final Map<String, Consumer<Path>> DATA = Map.of("arithmetic", Sums::write);
+    private static final Map<String, Consumer<Path>> DATA = Map.of("arithmetic", Sums::write, "pictures",
+            Shapes::write);
 
     enum Size {
         LAPTOP, PAPER
