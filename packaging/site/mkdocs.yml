@@ -36,6 +36,7 @@ nav:
       - Tools and environments: agents.md
       - Distillation: distillation.md
       - Adapters: adapters.md
+      - Models that see: vision.md
       - Memory: memory.md
       - Optimizers and schedules: optimizers.md
       - Checkpoints: checkpoints.md

@@ -3,6 +3,8 @@ package dev.hone.serve.annotate;
 import module java.base;
 import dev.hone.config.io.Sha256;
 import dev.hone.serve.Json;
+import dev.hone.text.DataException;
+import dev.hone.text.Image;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
 import tools.jackson.databind.JsonNode;
@@ -31,6 +33,7 @@ record Item(String id, List<Message> prompt, List<String> answers, String model,
     }
 
     static Item of(JsonNode row) {
+        row.path("images").forEach(source -> reopen(source.asString("")));
         List<Message> prompt = row.path("prompt").valueStream()
                 .map(turn -> new Message(Role.of(turn.path("role").asString("")).orElse(Role.USER),
                         turn.path("content").asString("")))
@@ -41,14 +44,26 @@ record Item(String id, List<Message> prompt, List<String> answers, String model,
                         .mapToObj(answers::get).collect(Collectors.toSet()));
     }
 
+    /** Makes the tag of a stored image known again. Without its file, the page reports the image as missing. */
+    private static Optional<Image> reopen(String source) {
+        try {
+            return Optional.of(Image.isDataUrl(source) ? Image.ofUrl(source) : Image.of(Path.of(source)));
+        } catch (DataException | InvalidPathException missing) {
+            return Optional.empty();
+        }
+    }
+
     static List<Map<String, Object>> turns(List<Message> messages) {
         return messages.stream().map(turn -> Json.object("role", turn.role().text(), "content", turn.content()))
                 .toList();
     }
 
     Map<String, Object> json() {
-        return Json.object("id", id, "prompt", turns(prompt), "answers", answers, "model", model, "truncated",
+        Map<String, Object> json = Json.object("id", id, "prompt", turns(prompt), "answers", answers, "model", model, "truncated",
                 answers.stream().map(truncated::contains).toList());
+        List<String> images = prompt.stream().flatMap(turn -> turn.images().stream()).map(Image::source).toList();
+        if (!images.isEmpty()) { json.put("images", images); }
+        return json;
     }
 
     /** The order in which an annotator sees the answers. It is the same after a reload, and different for others. */

@@ -3,6 +3,7 @@ package dev.hone.serve.annotate;
 import module java.base;
 import dev.hone.text.DataException;
 import dev.hone.text.Message;
+import dev.hone.text.data.ImageOptions;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
 import dev.hone.train.data.AnyData;
@@ -19,7 +20,7 @@ final class ItemReader {
     static List<Item> read(List<String> files, ColumnSettings columns,
             BiConsumer<List<Message>, Map<String, Object>> variables, Consumer<String> notes) {
         Map<List<Message>, Set<String>> records = new LinkedHashMap<>();
-        for (Sample row : AnyData.read("data", files, columns, notes)) {
+        for (Sample row : AnyData.read("data", files, columns.readOptions().withImages(ImageOptions.ANY), notes)) {
             Sample sample = withPrompt(row);
             if (sample.prompt() instanceof Passage.Dialogue dialogue && !dialogue.variables().isEmpty()) {
                 variables.accept(prompt(sample), dialogue.variables());
