@@ -1,7 +1,9 @@
 package dev.hone.cli;
 
 import module java.base;
+import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubConfig;
+import dev.hone.model.HubFolder;
 import dev.hone.model.ModelException;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.Model;
@@ -9,6 +11,7 @@ import dev.hone.model.head.RewardModel;
 import dev.hone.model.hub.Models;
 import dev.hone.rollout.ModelText;
 import dev.hone.tensor.Engine;
+import dev.hone.text.data.ImageOptions;
 import dev.hone.text.encode.EncodeOptions;
 import dev.hone.text.encode.ExampleEncoder;
 import dev.hone.text.encode.PromptEncoder;
@@ -39,25 +42,34 @@ public record LoadedModel<M extends Model>(M model, ModelText text) implements A
     /** @param variables of the template, as the setting {@code chat_template_kwargs} has them */
     public static LoadedModel<Decoder> open(ModelSettings settings, WeightSettings weights, String chatTemplate,
             Map<String, String> variables, Consumer<String> notes) {
-        return open(settings, chatTemplate, variables, notes, () -> weights.open(settings));
+        return open(settings, () -> ModelText.open(settings.model(), chatTemplate, variables, weights.imageProcessor()),
+                notes, () -> weights.open(settings));
     }
 
     public static LoadedModel<RewardModel> reward(ModelSettings settings, String chatTemplate,
             Map<String, String> variables, Consumer<String> notes) {
-        return open(settings, chatTemplate, variables, notes,
+        return open(settings, () -> ModelText.open(settings.model(), chatTemplate, variables), notes,
                 () -> Models.reward(settings.model(), settings.computed(), settings.place()));
     }
 
-    private static <M extends Model> LoadedModel<M> open(ModelSettings settings, String chatTemplate,
-            Map<String, String> variables, Consumer<String> notes, Supplier<M> weights) {
+    private static <M extends Model> LoadedModel<M> open(ModelSettings settings, Supplier<ModelText> texts,
+            Consumer<String> notes, Supplier<M> weights) {
         requireFolder(settings.model());
         HubConfig config = HubConfig.read(settings.model());
-        ModelText text = ModelText.open(settings.model(), chatTemplate, variables);
+        ModelText text = texts.get();
         Decoder.requireFits(text.tokenizer().vocabulary(), config)
                 .ifPresent(warning -> notes.accept("warning: " + warning));
         if (settings.threads() > 0) { Engine.threads(settings.threads()); }
         settings.dtype().note(settings.place()).ifPresent(notes);
         return new LoadedModel<>(weights.get(), text);
+    }
+
+    /** The options for reading the images of rows for a model. The weights are not read. */
+    public static ImageOptions images(Path model, Optional<Path> folder) {
+        return HubFolder.processorFiles().stream().map(AdapterFolder.text(model)::resolve).anyMatch(Files::exists)
+                || AdapterFolder.isAdapter(model)
+                        ? ModelText.open(model, "none").images(ImageOptions.Sources.ANY, folder)
+                        : ImageOptions.NONE;
     }
 
     public Tokenizer tokenizer() { return text.tokenizer(); }

@@ -97,7 +97,7 @@ public final class RemoteChat extends Turns implements AutoCloseable {
     @Override Message reply(BooleanSupplier stopped) {
         Map<String, Object> body = new LinkedHashMap<>(options);
         body.put("model", model);
-        body.put("messages", messages().stream().map(Message::toMap).toList());
+        body.put("messages", messages().stream().map(Message::toRequest).toList());
         body.put("stream", true);
         HttpResponse<Stream<String>> response = send(
                 request("/chat/completions").header("Content-Type", "application/json")

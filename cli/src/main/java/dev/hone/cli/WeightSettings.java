@@ -9,7 +9,7 @@ import dev.hone.model.hub.Models;
 import dev.hone.model.layer.Quantisation;
 import dev.hone.train.settings.ModelSettings;
 
-/** The format of the weights of a model for inference. */
+/** The format of the weights of a model for inference, and that of its images. */
 @SettingGroup("Weights")
 public record WeightSettings(
         @Setting(value = "none", doc = "Format of the layers' weights: none = not quantised, nf4 (4 bits, an"
@@ -17,7 +17,10 @@ public record WeightSettings(
         Codes quantisation,
         @Setting(min = 0, doc = "Layers that stay on the GPU. The others stay in main memory and are copied to the GPU"
                 + " in each pass, which is slow. Default: all.")
-        Optional<Integer> gpuLayers) {
+        Optional<Integer> gpuLayers,
+        @Setting(doc = "Other values for the image processor of a model that sees, such as do_image_splitting=false or"
+                + " max_pixels=200704.")
+        Map<String, String> imageProcessor) {
 
     public WeightSettings {
         new Checks().require(gpuLayers.isEmpty() || quantisation == Codes.NONE, "gpu_layers", gpuLayers.orElse(0),
@@ -25,7 +28,7 @@ public record WeightSettings(
     }
 
     /** Keeps all layers on the device. */
-    public WeightSettings(Codes quantisation) { this(quantisation, Optional.empty()); }
+    public WeightSettings(Codes quantisation) { this(quantisation, Optional.empty(), Map.of()); }
 
     /** Reads the weights of a language model. */
     Decoder open(ModelSettings files) {

@@ -16,9 +16,10 @@ import dev.hone.config.SettingGroup;
 import dev.hone.model.ModelException;
 import dev.hone.model.backbone.PrepackedWeights;
 import dev.hone.text.DataException;
+import dev.hone.text.Image;
 import dev.hone.text.Message;
+import dev.hone.text.data.RowImages;
 import dev.hone.train.settings.ModelSettings;
-import tools.jackson.databind.json.JsonMapper;
 
 /** {@code hone chat}: a conversation with a model. */
 public final class ChatCommand extends Command {
@@ -34,7 +35,9 @@ public final class ChatCommand extends Command {
                     + " text; empty = the model's template.")
             String chatTemplate,
             @Setting(doc = "Variables of the chat template, such as enable_thinking=false.")
-            Map<String, String> chatTemplateKwargs) {}
+            Map<String, String> chatTemplateKwargs,
+            @Setting(doc = "Image files for the first question, for a model that sees. /image adds later ones.")
+            List<String> image) {}
 
     public ChatCommand() {
         super("chat", List.of(ModelSettings.class, WeightSettings.class, Settings.class,
@@ -55,6 +58,7 @@ public final class ChatCommand extends Command {
                         "A chat with a server has different settings.")
                 .done();
         ModelSettings files = call.get(ModelSettings.class);
+        List<Image> images = new ArrayList<>(settings.image().stream().map(Path::of).map(Image::of).toList());
         TextGenerator.Settings sampling = call.get(TextGenerator.Settings.class);
         try (TextGenerator generator = call.get(DraftSettings.class).open(files, sampling,
                 () -> TextGenerator.open(files, call.get(WeightSettings.class), settings.chatTemplate(),
@@ -68,13 +72,16 @@ public final class ChatCommand extends Command {
                 terminal.note(
                         "(no chat template: each line is continued as plain text; choose one with --chat_template)");
             }
-            return new Session(chat, terminal).run();
+            return new Session(chat, terminal, images).run();
         }
     }
 
     /** A chat: lines in, replies out, and a few commands that begin with a slash. */
-    record Session(Dialogue chat, Terminal terminal) {
+    record Session(Dialogue chat, Terminal terminal, List<Image> images) {
+        Session(Dialogue chat, Terminal terminal) { this(chat, terminal, new ArrayList<>()); }
+
         private static final String HELP = """
+                /image FILE     add a picture to the next question, for a model that sees
                 /retry          replace the last reply by another one
                 /temperature T  set the temperature of the next replies
                 /top_p P        set top_p for the next replies
@@ -85,7 +92,7 @@ public final class ChatCommand extends Command {
                 /exit, /quit    leave, as Ctrl-D does; Ctrl-C stops a reply
                 A line that ends with \\ continues on the next line.""";
         private static final List<String> COMMANDS = List.of("/reset", "/retry", "/temperature", "/top_p", "/system",
-                "/save", "/help", "/exit", "/quit");
+                "/image", "/save", "/help", "/exit", "/quit");
         private static final Set<String> LEAVING = Set.of("/exit", "/quit");
 
         int run() {
@@ -95,7 +102,7 @@ public final class ChatCommand extends Command {
                 Optional<Integer> end = Optional.empty();
                 if (line.get().startsWith("/")) {
                     end = command(line.get().strip());
-                } else if (!line.get().isBlank()) { end = answer(() -> chat.answer(line.get())); }
+                } else if (!line.get().isBlank()) { end = answer(() -> chat.answer(withImages(line.get()))); }
                 if (end.isPresent()) { return end.get(); }
             }
         }
@@ -143,6 +150,7 @@ public final class ChatCommand extends Command {
                             ? "(new chat without a system message)"
                             : "(new chat with the system message: " + rest + ")");
                 }
+                case "/image" -> attach(rest);
                 case "/save" -> save(rest);
                 case "/help" -> terminal.note(HELP);
                 default -> terminal.note("(there is no command " + name
@@ -162,6 +170,23 @@ public final class ChatCommand extends Command {
             }
         }
 
+        /** Terminals put quotes around a file that is dropped on them. */
+        private void attach(String name) {
+            try {
+                images.add(Image.of(Path.of(name.replaceFirst("^(['\"])(.*)\\1$", "$2"))));
+                terminal.note("(the next question has this picture of " + images.getLast().width() + " × "
+                        + images.getLast().height() + " pixels)");
+            } catch (DataException | InvalidPathException unusable) {
+                terminal.note(name.isEmpty() ? "(name a file: /image photo.jpg)" : "(" + unusable.getMessage() + ")");
+            }
+        }
+
+        private String withImages(String question) {
+            String content = Message.user(images, question).content();
+            images.clear();
+            return content;
+        }
+
         private void save(String name) {
             if (name.isEmpty() || chat.isEmpty()) {
                 terminal.note(name.isEmpty() ? "(name a file: /save chat.jsonl)" : "(there is nothing to save yet)");
@@ -176,7 +201,7 @@ public final class ChatCommand extends Command {
         }
 
         private String json() {
-            return new JsonMapper().writeValueAsString(
+            return RowImages.line(
                     Map.of("messages", chat.messages().stream().map(Message::toMap).toList()));
         }
     }

@@ -1,6 +1,7 @@
 package dev.hone.cli.command;
 
 import module java.base;
+import dev.hone.cli.LoadedModel;
 import dev.hone.cli.Results;
 import dev.hone.cli.StageCommand;
 import dev.hone.cli.Terminal;
@@ -85,7 +86,8 @@ public final class GateCommand extends StageCommand {
     }
 
     private static RewardData pairs(Settings gate) {
-        RewardData data = RewardData.read(scoring(gate), ConfigReader.record(LabelledSettings.class, Map.of()));
+        RewardData data = RewardData.read(scoring(gate), ConfigReader.record(LabelledSettings.class, Map.of()),
+                LoadedModel.images(gate.rewardModel(), Optional.empty()));
         if (data.kind() != DataKind.PREFERENCES) {
             throw new DataException("found rows of single texts in " + gate.data()
                     + ", expected pairs of a better and a worse answer: name a file of pairs as data");

@@ -3,6 +3,7 @@ package dev.hone.cli.command;
 import module java.base;
 import dev.hone.cli.Command;
 import dev.hone.cli.DraftSettings;
+import dev.hone.cli.LoadedModel;
 import dev.hone.cli.ReplyStream;
 import dev.hone.cli.Results;
 import dev.hone.cli.ScoredCompletions;
@@ -22,6 +23,7 @@ import dev.hone.rollout.PromptTokens;
 import dev.hone.rollout.Request;
 import dev.hone.rollout.Rollout;
 import dev.hone.rollout.RolloutEngine;
+import dev.hone.text.Image;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
 import dev.hone.text.data.Columns;
@@ -41,6 +43,10 @@ public final class GenerateCommand extends Command {
             @Setting(doc = "Prompt: a user message if the model has a chat template, otherwise a text to"
                     + " continue.")
             Optional<String> prompt,
+            @Setting(doc = "Image files before the text of --prompt, for a model that sees.")
+            List<String> image,
+            @Setting(doc = "Folder in which the paths of the data's images begin; empty = the folder of the data file.")
+            Optional<Path> imageFolder,
             @Setting(names = Setting.Names.DATASET, doc = "Files with prompts, instead of --prompt: .txt (one per"
                     + " line), .jsonl, .json, .csv, .parquet, also compressed as .gz or .zst. Final replies in the rows are"
                     + " removed.")
@@ -77,6 +83,8 @@ public final class GenerateCommand extends Command {
             new Checks().require(prompt.isPresent() == data.isEmpty(), "prompt",
                     prompt.isPresent() ? "both prompt and data" : "nothing", "one of prompt and data",
                     "Give --prompt TEXT or --data FILE.")
+                    .require(image.isEmpty() || prompt.isPresent(), "image", image, "no value with data",
+                            "Rows name their images in the column images.")
                     .require(reward.isEmpty() && rewardModel.isEmpty() || numReturnSequences > 1,
                             "num_return_sequences", numReturnSequences,
                             "at least 2 with rewards", "The rewards select the best of several completions.")
@@ -85,17 +93,19 @@ public final class GenerateCommand extends Command {
                     .done();
         }
 
-        List<Sample> prompts() {
-            List<Sample> prompts = prompt.map(text -> List.of(Sample.dialogue(Message.user(text))))
-                    .orElseGet(this::fromFiles);
+        List<Sample> prompts(Path model) {
+            List<Image> images = image.stream().map(Path::of).map(Image::of).toList();
+            List<Sample> prompts = prompt.map(text -> List.of(Sample.dialogue(Message.user(images, text))))
+                    .orElseGet(() -> fromFiles(model));
             return system.map(text -> prompts.stream().map(each -> with(text, each)).toList()).orElse(prompts);
         }
 
-        private List<Sample> fromFiles() {
+        private List<Sample> fromFiles(Path model) {
             Columns columns = promptField.isEmpty()
                     ? Columns.detected()
                     : Columns.ofParts(Map.of("prompt", promptField));
-            return Dataset.read(data, ReadOptions.defaults().withKind(DataKind.PROMPTS).withColumns(columns)).samples();
+            return Dataset.read(data, ReadOptions.defaults().withKind(DataKind.PROMPTS).withColumns(columns)
+                    .withImages(LoadedModel.images(model, imageFolder))).samples();
         }
 
         private static Sample with(String system, Sample sample) {
@@ -120,7 +130,7 @@ public final class GenerateCommand extends Command {
     @Override public int run(Call call, Terminal terminal) {
         Settings settings = call.get(Settings.class);
         List<RewardRules.Chosen> chosen = RewardSettings.chosen(settings.rewardModel(), settings.reward());
-        List<Sample> prompts = settings.prompts();
+        List<Sample> prompts = settings.prompts(call.get(ModelSettings.class).model());
         List<AutoCloseable> opened = new ArrayList<>();
         try {
             List<NamedReward> rewards = chosen.stream().map(each -> each.open(opened)).toList();
@@ -259,7 +269,9 @@ public final class GenerateCommand extends Command {
 
         private String text(Rollout rollout) {
             Message asked = prompts.get(rollout.prompt()).prompt().messages().getLast();
-            return (samples > 1 && rollout.sample() > 0 ? "" : "> " + asked.content().replace("\n", "\n> ") + "\n")
+            String shown = Image.replace(asked.content(),
+                    image -> "[" + image.file().map(Path::getFileName).map(Path::toString).orElse("image") + "] ");
+            return (samples > 1 && rollout.sample() > 0 ? "" : "> " + shown.replace("\n", "\n> ") + "\n")
                     + (samples == 1 ? "" : "[" + (rollout.sample() + 1) + " of " + samples + "] ")
                     + rollout.text().orElse("") + "\n";
         }

@@ -6,6 +6,7 @@ import dev.hone.text.DataException;
 import dev.hone.text.data.AnswerChoice;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
+import dev.hone.text.data.ImageOptions;
 import dev.hone.text.data.Label;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.ReadOptions;
@@ -24,7 +25,7 @@ record RewardData(DataKind kind, Dataset dataset, Map<Origin, Boolean> firstBett
     private static final List<DataKind> ANSWERS = List.of(DataKind.DEMONSTRATIONS, DataKind.PREFERENCES,
             DataKind.GRADED, DataKind.JUDGED);
 
-    static RewardData read(ScoreSettings settings, LabelledSettings labelled) {
+    static RewardData read(ScoreSettings settings, LabelledSettings labelled, ImageOptions images) {
         ReadOptions options = settings.readOptions();
         DataSettings data = settings.asData();
         List<DataKind> kinds = labelled.columns().isEmpty()
@@ -38,7 +39,7 @@ record RewardData(DataKind kind, Dataset dataset, Map<Origin, Boolean> firstBett
                         ? ConfigReader.record(DataSettings.class, Map.of("data", settings.data()))
                         : data);
         Dataset read = Dataset.read(settings.data(),
-                kind == DataKind.DEMONSTRATIONS ? options : labelled.readOptions(data, kind));
+                (kind == DataKind.DEMONSTRATIONS ? options : labelled.readOptions(data, kind)).withImages(images));
         return kind == DataKind.PREFERENCES ? pairs(read, labelled) : texts(read);
     }
 

@@ -61,7 +61,7 @@ public final class ScoreCommand extends Command {
                     .require(weights.gpuLayers().isEmpty(), "gpu_layers", weights.gpuLayers().orElse(0),
                             "no value with reward", "The layers of reward models are not streamed.")
                     .done();
-            RewardData data = RewardData.read(settings, labelled);
+            RewardData data = RewardData.read(settings, labelled, LoadedModel.images(files.model(), Optional.empty()));
             try (Results results = new Results(settings.out(), terminal::result)) {
                 RewardRun.run(data, files, settings, labelled, results, terminal::note);
                 results.complete();
@@ -69,7 +69,8 @@ public final class ScoreCommand extends Command {
             return 0;
         }
         labelled.requireFor(DataKind.DEMONSTRATIONS, settings.asData());
-        Dataset dataset = Dataset.read(settings.data(), settings.readOptions());
+        Dataset dataset = Dataset.read(settings.data(),
+                settings.readOptions().withImages(LoadedModel.images(files.model(), Optional.empty())));
         try (Results results = new Results(settings.out(), terminal::result);
                 LoadedModel<Decoder> model = LoadedModel.open(files, call.get(WeightSettings.class),
                         settings.chatTemplate(), settings.chatTemplateKwargs(), terminal::note)) {

@@ -122,6 +122,7 @@ class DocCommandsTest {
     @MethodSource("pages")
     void theCommandsOfAPageWork(String page) throws IOException {
         prepare(page);
+        if (page.endsWith("vision.md")) { preparePhotos(); }
         List<String> failed = new ArrayList<>();
         for (Line line : lines(page)) {
             String problem = line.run() ? run(line.text()) : unknownFlags(line.text());
@@ -331,6 +332,20 @@ class DocCommandsTest {
                 : Files.newOutputStream(file)) {
             out.write(rows);
         }
+    }
+
+    private void preparePhotos() throws IOException {
+        Path model = Golden.path("vision", "smolvlm");
+        Map<String, byte[]> files = new HashMap<>();
+        try (Stream<Path> all = Files.list(model)) {
+            for (Path file : all.filter(Files::isRegularFile).toList()) {
+                files.put(file.getFileName().toString(), Files.readAllBytes(file));
+            }
+        }
+        hub.put("models/HuggingFaceTB/SmolVLM-256M-Instruct", HubServer.Access.ALL, files);
+        rows("photos/train.jsonl", i -> "\"images\": [\"cat.jpg\"], \"prompt\": \"Say %d.\", \"completion\": \"A cat.\""
+                .formatted(i));
+        Files.copy(model.resolve("images/portrait.jpg"), folder.resolve("photos/cat.jpg"));
     }
 
     private static void copy(Path from, Path to) throws IOException {

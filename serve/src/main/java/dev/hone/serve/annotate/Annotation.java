@@ -8,6 +8,7 @@ import dev.hone.serve.Json;
 import dev.hone.serve.Request;
 import dev.hone.serve.Response;
 import dev.hone.serve.Route;
+import dev.hone.text.Image;
 import dev.hone.text.Message;
 import dev.hone.text.data.Passage;
 import dev.hone.train.settings.ColumnSettings;
@@ -24,6 +25,8 @@ public final class Annotation implements AutoCloseable {
     /** Number of times that a prompt is answered until its answers differ. */
     private static final int TRIES = 4;
     private static final int LATEST = 50;
+    /** The longer side of an image on the page, in pixels. */
+    private static final int PREVIEW = 1280;
     private static final int LONGEST_NAME = 60;
     private static final Duration PAUSE = Duration.ofMillis(500);
 
@@ -258,6 +261,9 @@ public final class Annotation implements AutoCloseable {
                     Fields form = request.json();
                     return Response.json(next(annotator(form.text("annotator")), form.text("queue")));
                 }),
+                Route.get("/annotate/image", "Returns the image of a record by its `?tag=`, as PNG.",
+                        request -> Response.bytes(200, "image/png", request.query("tag").flatMap(Image::find)
+                                .orElseThrow(() -> ApiException.notFound("there is no such image")).preview(PREVIEW))),
                 Route.post("/annotate/judge", "Stores an annotation.", this::judge),
                 Route.post("/annotate/undo", "Takes an annotation back.", request -> {
                     String annotator = annotator(request.json().text("annotator"));

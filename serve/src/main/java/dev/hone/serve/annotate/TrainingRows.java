@@ -5,6 +5,7 @@ import dev.hone.config.io.AtomicFiles;
 import dev.hone.serve.Json;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
+import dev.hone.text.data.RowImages;
 
 /**
  * Writes the judgements as rows for training, and as Open-Assistant's message trees. If several people annotated a
@@ -39,7 +40,7 @@ final class TrainingRows {
             Path file = settings.out().resolve(name + ".jsonl");
             List<Map<String, Object>> own = rows.files.getOrDefault(name, List.of());
             if (!own.isEmpty() || Files.exists(file)) {
-                AtomicFiles.replace(file, own.stream().map(row -> Json.text(row) + "\n").collect(Collectors.joining())
+                AtomicFiles.replace(file, own.stream().map(row -> RowImages.line(row) + "\n").collect(Collectors.joining())
                         .getBytes(StandardCharsets.UTF_8));
                 written.put(file.getFileName().toString(), own.size());
             }

@@ -93,9 +93,17 @@ function idleText({ item, waiting }) {
     : queue ? `There are no ${queue === 'draft' ? 'drafts' : 'skipped records'}.` : 'No open records. All are done, or others have them open.';
 }
 
+const IMAGE = /(<image:[0-9a-f]{32}>)/g;
+
+/** The texts and images of a message. */
+function parts(content) {
+  return content.split(IMAGE).map((part, index) => index % 2 === 0 ? part
+    : make('img', { src: `/annotate/image?tag=${encodeURIComponent(part)}`, alt: 'Image of the prompt' }));
+}
+
 function turn({ role, content }) {
   const who = { user: 'Prompt', assistant: 'Model', system: 'System', tool: 'Tool' }[role] ?? role;
-  return make('div', { className: 'turn' }, make('div', { className: 'who', textContent: who }), make('div', { className: 'text', dir: 'auto', textContent: content }));
+  return make('div', { className: 'turn' }, make('div', { className: 'who', textContent: who }), make('div', { className: 'text', dir: 'auto' }, ...parts(content)));
 }
 
 function question() {
@@ -311,7 +319,7 @@ async function status() {
 async function past() {
   if (!$('past').open) { return; }
   const { latest } = await ask('/annotate/latest?annotator=' + encodeURIComponent(annotator));
-  $('latest').replaceChildren(...latest.map(each => make('li', {}, make('button', { textContent: each.prompt.at(-1)?.content.slice(0, 80) || each.judgement.text.slice(0, 80) || '–',
+  $('latest').replaceChildren(...latest.map(each => make('li', {}, make('button', { textContent: each.prompt.at(-1)?.content.replace(IMAGE, '[image] ').slice(0, 80) || each.judgement.text.slice(0, 80) || '–',
     title: 'Open again', onclick: () => show(each) }), each.judgement.state === 'done' ? '' : ` (${each.judgement.state})`)));
 }
 
