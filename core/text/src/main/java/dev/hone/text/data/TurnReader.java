@@ -153,10 +153,19 @@ final class TurnReader {
             extras.remove("function_call");
             extras.putIfAbsent("tool_calls", List.of(call(turn.path("function_call"), at + ".function_call")));
         }
+        String thinking = CONTENT_KEYS.stream().flatMap(key -> turn.path(key).valueStream())
+                .filter(TurnReader::isThinking).map(part -> part.path("thinking").stringValue())
+                .collect(Collectors.joining("\n"));
+        if (!thinking.isEmpty()) { extras.putIfAbsent(Message.REASONING_FIELDS.getFirst(), thinking); }
         if (isContext(turn, at)) { extras.put("weight", 0); }
         if (speaker == Role.TOOL && !open.isEmpty()) { open.removeFirst().forEach(extras::putIfAbsent); }
         boolean onlyCalls = extras.containsKey("tool_calls") && CONTENT_KEYS.stream().noneMatch(turn::hasNonNull);
         return new Message(speaker, onlyCalls ? "" : content(turn, at), extras);
+    }
+
+    /** Whether a part of a turn's content is its reasoning, as in Mistral's format. */
+    private static boolean isThinking(JsonNode part) {
+        return part.path("type").asString("").equals("thinking") && part.path("thinking").isString();
     }
 
     private static Optional<Role> role(String name) {
@@ -246,7 +255,7 @@ final class TurnReader {
             return value.toString(); // result of a function
         }
         if (!value.isArray()) { return row.text(AnswerText.written(value), at + "." + key); }
-        return value.valueStream().map(part -> {
+        return value.valueStream().filter(part -> !isThinking(part)).map(part -> {
             if (RowImages.isPart(part)) {
                 throw row.bad(at + "." + key, "found an image, expected parts of type text only: images need a model"
                         + " that sees (docs/vision.md)");

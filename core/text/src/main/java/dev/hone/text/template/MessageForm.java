@@ -13,6 +13,7 @@ final class MessageForm {
     private static final List<String> REASONING = Message.REASONING_FIELDS;
 
     private final ChatTemplate template;
+    /** By role, and for parts with reasoning. */
     private final Map<String, Boolean> readsParts = new ConcurrentHashMap<>();
     private final Map<String, Boolean> readsText = new ConcurrentHashMap<>();
     private final Map<String, Boolean> writesImages = new ConcurrentHashMap<>();
@@ -38,6 +39,7 @@ final class MessageForm {
             text(parts).filter(text -> !readsParts(role))
                     .ifPresent(text -> message.put(CONTENT, text));
         }
+        if (reasoning.isPresent() && thinksInParts()) { ThinkingParts.move(message); }
         return message;
     }
 
@@ -58,6 +60,10 @@ final class MessageForm {
             text.add(words);
         }
         return Optional.of(text.toString());
+    }
+
+    private boolean thinksInParts() {
+        return readsParts.computeIfAbsent("thinking", any -> ThinkingParts.areNeeded(template));
     }
 
     private boolean readsParts(String role) {
