@@ -69,7 +69,7 @@ public final class HttpReward implements BatchReward, AutoCloseable {
         }
         if (scores && inputs.stream().anyMatch(input -> !input.messages().isEmpty())) {
             request.set("messages", JSON.valueToTree(
-                    inputs.stream().map(input -> input.messages().stream().map(Message::toMap).toList()).toList()));
+                    inputs.stream().map(input -> input.messages().stream().map(Message::toRequest).toList()).toList()));
         }
         if (scores && inputs.stream().anyMatch(input -> !input.parts().calls().isEmpty())) {
             request.putPOJO("tool_calls", inputs.stream().map(HttpReward::calls).toList());
