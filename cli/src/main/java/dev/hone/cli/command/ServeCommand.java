@@ -130,7 +130,8 @@ public final class ServeCommand extends Command {
         Function<Path, LocalModel> opener = folder -> LocalModel.open(folder,
                 () -> LoadedModel.open(files(call, folder),
                         call.get(WeightSettings.class), settings.chatTemplate(), terminal::note).model(),
-                each -> ModelText.open(each, settings.chatTemplate(), settings.chatTemplateKwargs()),
+                each -> ModelText.open(each, settings.chatTemplate(), settings.chatTemplateKwargs(),
+                        call.get(WeightSettings.class).imageProcessor()),
                 settings.maxQueue());
         try (Interrupts interrupts = Interrupts.listen(signal -> terminal.note("\n" + signal
                 + ": finishing the running replies; press again to stop at once"));
