@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Makes the picture of the jobs tab: trains a small job through hone serve (two minutes), then opens the page in a Chromium.
+# Makes the pictures of the jobs tab and the chat: trains a small job through hone serve (two minutes), then opens the page in a Chromium.
 set -euo pipefail
 root=$(cd "$(dirname "$0")/../.." && pwd)
 run=$(mktemp -d)
@@ -11,5 +11,5 @@ trap 'kill $!; wait; rm -r "$run"' EXIT
 curl -fs --retry 120 --retry-delay 1 --retry-connrefused $url/health
 file=$(curl -fs $url/v1/files -F purpose=fine-tune -F "file=@$run/train.jsonl" | grep -o 'file-[0-9A-Za-z]*' | head -n 1)
 curl -fs $url/v1/fine_tuning/jobs -H 'Content-Type: application/json' \
-  -d '{"model": "gpt-4.1-mini", "training_file": "'"$file"'", "suffix": "support", "hyperparameters": {"n_epochs": 2, "batch_size": 2}}'
+  -d '{"model": "gpt-4.1-mini", "training_file": "'"$file"'", "suffix": "support", "hyperparameters": {"n_epochs": 2, "batch_size": 2, "learning_rate_multiplier": 5}}'
 "$root/mvnw" -f "$root/pom.xml" -pl serve -am test -Dtest=PagePicturesTest -Dsurefire.failIfNoSpecifiedTests=false -Dhone.server=$url

@@ -11,6 +11,7 @@ import dev.hone.serve.ServerSettings;
 import dev.hone.serve.WebServer;
 import dev.hone.serve.annotate.AnnotationServer;
 import dev.hone.serve.board.Board;
+import dev.hone.serve.board.RunStarter;
 import dev.hone.testkit.Clone;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -49,6 +50,19 @@ class PagePicturesTest {
             page.locator(".state:has-text('succeeded')").first().waitFor();
             assertThat(page.locator(".legend").first()).containsText("train");
             shoot(page, "jobs");
+
+            page.reload(); // the list of models now has the trained one
+            page.locator(".welcome").waitFor();
+            page.locator("#compare").check();
+            page.locator("#probabilities").check();
+            page.getByText("Settings").first().click();
+            page.locator("#tokens").fill("40");
+            page.getByText("Settings").first().click();
+            page.locator("#question").fill("Which team answers this customer? My parcel has not arrived.");
+            page.keyboard().press("Enter");
+            page.locator("#verdict").waitFor();
+            page.locator("#status").evaluate("line => line.remove()"); // its time depends on the machine
+            shoot(page, "chat-page");
         }
     }
 
@@ -56,7 +70,8 @@ class PagePicturesTest {
     void board(@TempDir Path empty) throws IOException {
         String quickstart = System.getProperty("hone.quickstart", "");
         assumeTrue(!quickstart.isEmpty(), "-Dhone.quickstart is not set");
-        Board board = new Board(Path.of(quickstart), Optional.empty());
+        Path runs = Path.of(quickstart);
+        Board board = new Board(runs, Optional.of(new RunStarter(runs, "", String::valueOf)));
         try (TestBrowser browser = TestBrowser.open();
                 WebServer server = WebServer.start(ServerSettings.local(), Optional.empty(), Stream.concat(
                         Pages.board().stream(), board.routes().stream()).toList(), System.err::println)) {
