@@ -26,7 +26,7 @@ public record CriticSettings(
                 + " shared critic's head in training; independent of disable_dropout.")
         double valueHeadDropout,
         @Setting(value = "normal", doc = "Initial output layer of a shared critic's head: normal (random) or zero. With"
-                + " large hidden states, as in GPT-2, a random head starts with values near ±5.")
+                + " large hidden states, a random head starts with values far from 0.")
         HeadStart valueHeadInit) {
     private static final String SHARED_HEAD = "A separate critic has the score head of its model; set critic shared.";
     public CriticSettings {
