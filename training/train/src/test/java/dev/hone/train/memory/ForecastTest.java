@@ -83,6 +83,18 @@ class ForecastTest {
         return new Forecast(settings(objective, settings), SPEED, census(), Optional.empty());
     }
 
+    @Test
+    void aQuantisedFolderIsDenseOnlyIfItsMatricesTrain() {
+        ParameterCount codes = ParameterCount.of(HubConfig.read(Golden.path("quantised", "awq")));
+        double dense = 2.0 * codes.parameters();
+        double saved = codes.projected() * (2 - (4 + 32.0 / 32) / 8); // 4 bits, and a scale for 32 weights
+        Forecast lora = new Forecast(settings("sft", "--train_mode", "lora"), SPEED, codes, Optional.empty());
+        assertThat(part(lora, "policy: weights")).isCloseTo(dense - saved, within(1e-6));
+        Forecast full = new Forecast(settings("gkd"), SPEED, codes, Optional.of(codes));
+        assertThat(part(full, "policy: weights")).isEqualTo(dense);
+        assertThat(part(full, "teacher: weights")).isCloseTo(dense - saved, within(1e-6));
+    }
+
     private static double part(Forecast forecast, String name) { return part(forecast.peak().parts(), name); }
 
     private static double part(List<Part> parts, String name) {

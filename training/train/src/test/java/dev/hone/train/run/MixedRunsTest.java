@@ -1,6 +1,7 @@
 package dev.hone.train.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
 import dev.hone.model.HubConfig;
@@ -8,6 +9,8 @@ import dev.hone.model.HubFolder;
 import dev.hone.model.hub.ModelFolder;
 import dev.hone.model.hub.NewModel;
 import dev.hone.model.layer.StoredTensors;
+import dev.hone.objective.registry.Objectives;
+import dev.hone.reward.NamedReward;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.collective.RankThreads;
@@ -16,10 +19,13 @@ import dev.hone.tensor.safetensors.SafetensorsFile;
 import dev.hone.tensor.safetensors.SafetensorsWriter;
 import dev.hone.testkit.Golden;
 import dev.hone.train.loop.RecipeRuns;
+import dev.hone.train.settings.Methods;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Whole runs with mixed stacks, wrappers and quantised folders. */
@@ -36,9 +42,7 @@ class MixedRunsTest {
     @MethodSource("models")
     void resumedEqualsUnbrokenAndTwoRanksEqualOne(Path weights) throws Exception {
         RecipeRuns runs = RecipeRuns.in(folder);
-        Path model = folder.resolve("base");
-        NewModel.resize(weights, HubConfig.read(RecipeRuns.POLICY).count("vocab_size"), model, FLOAT32);
-        HubFolder.copyCompanions(RecipeRuns.POLICY, model);
+        Path model = withTokenizer(weights);
         Path data = runs.data("dpo");
         // the balance of experts is computed for each micro-batch, so it depends on the number of ranks
         String[] settings = {"--max_steps", "2", "--learning_rate", "1e-3", "--router_aux_loss_coef", "0", "--dtype",
@@ -62,6 +66,81 @@ class MixedRunsTest {
         }
     }
 
+    /** Each method runs with one family, in turn. {@code -Dhone.shift=N} pairs them differently. */
+    static Stream<Arguments> methods() {
+        List<Objectives.Entry> all = Objectives.commands();
+        int shift = Integer.getInteger("hone.shift", 0);
+        return IntStream.range(0, all.size())
+                .mapToObj(i -> Arguments.of(all.get(i).name(), models().get((i + shift) % models().size())));
+    }
+
+    @ParameterizedTest
+    @MethodSource("methods")
+    void everyMethodTrains(String method, Path weights) {
+        Path model = withTokenizer(weights);
+        List<String> settings = new ArrayList<>(List.of("--max_steps", "1", "--learning_rate", "1e-3"));
+        settings.addAll(switch (method) {
+            case "sft" -> List.of("--prompt_field", "prompt", "--completion_field", "chosen", "--packing", "true");
+            case "reward-bins" -> List.of("--reward_bins", "2");
+            case "ppo-lag" -> List.of("--cost", "length(target=5)");
+            case "sdpo" -> List.of("--success_reward_threshold", "0.5");
+            case "trpo" -> List.of("--cg_max_steps", "2");
+            default -> List.<String>of();
+        });
+        RecipeRuns runs = RecipeRuns.in(folder);
+        Optional<Objectives.Entry> labelled = Objectives.all().stream().filter(each -> each.name().equals(method))
+                .findFirst();
+        if (labelled.filter(Methods::learnsFromTeacher).isPresent()) {
+            settings.addAll(List.of("--teacher_model", quantised().toString(), "--lmbda", "1", "--max_new_tokens", "4"));
+        }
+        RunSummary summary = labelled.isPresent()
+                ? runs.run(method, "run", model, runs.data(method), settings.toArray(String[]::new))
+                : online(method, model, settings.toArray(String[]::new));
+        assertThat(summary.metrics().get("loss")).isFinite();
+        assertThat(summary.model().resolve("model.safetensors")).exists();
+    }
+
+    /** The second step samples with the changed adapter, from a cache. Training reads shared prompts. */
+    @ParameterizedTest
+    @MethodSource("models")
+    void theSamplerAndTheTrainerAgreeWithAnAdapter(Path weights) {
+        online("grpo", withTokenizer(weights), "--max_steps", "2", "--learning_rate", "1e-2", "--train_mode", "lora",
+                "--num_generations", "4");
+        double[] differences = OnlineRuns.in(folder).history("run").curve("sampling/sampling_logp_difference/mean")
+                .ys();
+        assertThat(DoubleStream.of(differences)).hasSize(2).allMatch(difference -> difference < 1e-3);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"tensor_parallel_size, 2, Mixed stacks", "context_parallel_size, 2, Mixed stacks",
+            "train_mode, prefix_tuning, expected prompt_tuning or lora"})
+    void whatAMixedStackLacksIsRefusedBeforeTheFirstStep(String key, String value, String reason) {
+        OnlineRuns runs = OnlineRuns.in(folder);
+        List<String> words = runs.words("run", runs.prompts(), "--" + key, value);
+        words.set(words.indexOf("--model") + 1, withTokenizer(Golden.path("mixed_models", "lfm2")).toString());
+        assertThatThrownBy(() -> RankThreads.run(2, key.startsWith("context") ? 2 : 1,
+                ranks -> Recipes.job(RecipeRuns.settings("grpo", words),
+                        new TrainingJob.RunContext(words, new PrintStream(runs.told(), true), () -> false, ranks),
+                        List.of(NamedReward.of("own", OnlineRuns.EVEN))).run()))
+                .rootCause().hasMessageContaining(reason);
+        assertThat(folder.resolve("run", "metrics.jsonl")).doesNotExist();
+    }
+
+    private RunSummary online(String method, Path model, String... settings) {
+        OnlineRuns runs = OnlineRuns.in(folder);
+        List<String> words = runs.words("run", runs.prompts(), settings);
+        words.set(words.indexOf("--model") + 1, model.toString());
+        return runs.run(method, () -> false, OnlineRuns.EVEN, words);
+    }
+
+    /** A fixture with the tokenizer of the policy, and as many rows in its tables as that needs. */
+    private Path withTokenizer(Path weights) {
+        Path model = folder.resolve("base");
+        NewModel.resize(weights, HubConfig.read(RecipeRuns.POLICY).count("vocab_size"), model, FLOAT32);
+        HubFolder.copyCompanions(RecipeRuns.POLICY, model);
+        return model;
+    }
+
     @Test
     void fullTrainingConvertsAQuantisedFolderAndAnAdapterDoesNot() {
         RecipeRuns runs = RecipeRuns.in(folder);
@@ -82,7 +161,7 @@ class MixedRunsTest {
     /** The MXFP4 fixture with as many rows in its tables as the tokenizer needs. */
     private Path quantised() {
         Path given = Golden.path("mixed_models", "gpt_oss").resolve("mxfp4");
-        Path model = folder.resolve("base");
+        Path model = folder.resolve("quantised");
         int rows = HubConfig.read(RecipeRuns.POLICY).count("vocab_size");
         NewModel.resize(given, rows, folder.resolve("grown"), FLOAT32);
         HubFolder.copyCompanions(RecipeRuns.POLICY, model);
