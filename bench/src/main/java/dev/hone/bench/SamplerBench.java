@@ -14,7 +14,7 @@ import dev.hone.train.settings.Methods;
  */
 public final class SamplerBench {
     /** Steps before the measurement, in which the queue of generations fills. */
-    private static final int SKIPPED = 5;
+    private static final int SKIPPED = 4;
     private static final int MEASURED = 8;
     private static final Pattern ADDRESS = Pattern.compile(" at (http://\\S+)/v1");
 
@@ -54,8 +54,8 @@ public final class SamplerBench {
         if (args.length < 1 || args.length > 3) { throw new IllegalArgumentException("expected FOLDER [ROUNDS [WAIT_MS]]"); }
         Path folder = Path.of(args[0]).toAbsolutePath();
         int rounds = args.length > 1 ? Integer.parseInt(args[1]) : 2;
-        Duration wait = Duration.ofMillis(args.length > 2 ? Integer.parseInt(args[2]) : 250);
-        StalenessBench.model(folder.resolve("start"), 192, 4);
+        Duration wait = Duration.ofMillis(args.length > 2 ? Integer.parseInt(args[2]) : 100);
+        StalenessBench.model(folder.resolve("start"), 128, 4);
         StalenessBench.tasks(folder.resolve("tasks.jsonl"));
         Process sampler = serve(folder);
         try {
