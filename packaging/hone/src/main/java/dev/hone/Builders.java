@@ -220,8 +220,9 @@ public final class Builders {
     /** The settings of {@code hone ppo}. */
     public static final class Ppo<T> extends OnlineBuilder<Ppo<T>, T> implements ObjectiveOptions.Ppo<Ppo<T>>,
             ObjectiveOptions.Gae<Ppo<T>>, ObjectiveOptions.ValueBins<Ppo<T>>, ObjectiveOptions.RewardShaping<Ppo<T>>,
-            MethodOptions.FrozenReference<Ppo<T>>, MethodOptions.Ptx<Ppo<T>>, MethodOptions.Asynchronous<Ppo<T>>,
-            MethodOptions.Kl<Ppo<T>>, MethodOptions.Critic<Ppo<T>>, MethodOptions.Questions<Ppo<T>> {
+            MethodOptions.Sampler<Ppo<T>>, MethodOptions.FrozenReference<Ppo<T>>, MethodOptions.Ptx<Ppo<T>>,
+            MethodOptions.Asynchronous<Ppo<T>>, MethodOptions.Kl<Ppo<T>>, MethodOptions.Critic<Ppo<T>>,
+            MethodOptions.Questions<Ppo<T>> {
         Ppo() { super("ppo"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> Ppo<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -243,7 +244,7 @@ public final class Builders {
     public static final class PpoLag<T> extends OnlineBuilder<PpoLag<T>, T> implements
             ObjectiveOptions.Ppo<PpoLag<T>>, ObjectiveOptions.Gae<PpoLag<T>>, ObjectiveOptions.ValueBins<PpoLag<T>>,
             ObjectiveOptions.RewardShaping<PpoLag<T>>, ObjectiveOptions.Lagrangian<PpoLag<T>>,
-            MethodOptions.FrozenReference<PpoLag<T>>, MethodOptions.Ptx<PpoLag<T>>,
+            MethodOptions.Sampler<PpoLag<T>>, MethodOptions.FrozenReference<PpoLag<T>>, MethodOptions.Ptx<PpoLag<T>>,
             MethodOptions.Asynchronous<PpoLag<T>>, MethodOptions.Kl<PpoLag<T>>, MethodOptions.Critic<PpoLag<T>>,
             MethodOptions.Cost<PpoLag<T>>, MethodOptions.Questions<PpoLag<T>> {
         PpoLag() { super("ppo-lag"); }
@@ -268,7 +269,7 @@ public final class Builders {
     /** The settings of {@code hone nlpo}. */
     public static final class Nlpo<T> extends OnlineBuilder<Nlpo<T>, T> implements
             ObjectiveOptions.Ppo<Nlpo<T>>, ObjectiveOptions.Gae<Nlpo<T>>, ObjectiveOptions.ValueBins<Nlpo<T>>,
-            ObjectiveOptions.RewardShaping<Nlpo<T>>, ObjectiveOptions.TopMask<Nlpo<T>>,
+            ObjectiveOptions.RewardShaping<Nlpo<T>>, ObjectiveOptions.TopMask<Nlpo<T>>, MethodOptions.Sampler<Nlpo<T>>,
             MethodOptions.FrozenReference<Nlpo<T>>, MethodOptions.Ptx<Nlpo<T>>, MethodOptions.Asynchronous<Nlpo<T>>,
             MethodOptions.Kl<Nlpo<T>>, MethodOptions.Critic<Nlpo<T>>, MethodOptions.Questions<Nlpo<T>> {
         Nlpo() { super("nlpo"); }
@@ -290,7 +291,7 @@ public final class Builders {
 
     /** The settings of {@code hone grpo}. */
     public static final class Grpo<T> extends OnlineBuilder<Grpo<T>, T> implements
-            ObjectiveOptions.Grpo<Grpo<T>>, ObjectiveOptions.GroupRelative<Grpo<T>>,
+            ObjectiveOptions.Grpo<Grpo<T>>, ObjectiveOptions.GroupRelative<Grpo<T>>, MethodOptions.Sampler<Grpo<T>>,
             MethodOptions.FrozenReference<Grpo<T>>, MethodOptions.Ptx<Grpo<T>>, MethodOptions.Asynchronous<Grpo<T>>,
             MethodOptions.Questions<Grpo<T>> {
         Grpo() { super("grpo"); }
@@ -313,8 +314,9 @@ public final class Builders {
     /** The settings of {@code hone sdpo}. */
     public static final class Sdpo<T> extends OnlineBuilder<Sdpo<T>, T> implements
             ObjectiveOptions.Sdpo<Sdpo<T>>, ObjectiveOptions.GroupRelative<Sdpo<T>>,
-            ObjectiveOptions.SolutionHint<Sdpo<T>>, MethodOptions.FrozenReference<Sdpo<T>>, MethodOptions.Ptx<Sdpo<T>>,
-            MethodOptions.Asynchronous<Sdpo<T>>, MethodOptions.Questions<Sdpo<T>> {
+            ObjectiveOptions.SolutionHint<Sdpo<T>>, MethodOptions.Sampler<Sdpo<T>>,
+            MethodOptions.FrozenReference<Sdpo<T>>, MethodOptions.Ptx<Sdpo<T>>, MethodOptions.Asynchronous<Sdpo<T>>,
+            MethodOptions.Questions<Sdpo<T>> {
         Sdpo() { super("sdpo"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> Sdpo<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -332,8 +334,9 @@ public final class Builders {
     /** The settings of {@code hone target-po}. */
     public static final class TargetPo<T> extends OnlineBuilder<TargetPo<T>, T> implements
             ObjectiveOptions.TargetPo<TargetPo<T>>, ObjectiveOptions.GroupRelative<TargetPo<T>>,
-            MethodOptions.FrozenReference<TargetPo<T>>, MethodOptions.Ptx<TargetPo<T>>,
-            MethodOptions.Asynchronous<TargetPo<T>>, MethodOptions.Questions<TargetPo<T>> {
+            MethodOptions.Sampler<TargetPo<T>>, MethodOptions.FrozenReference<TargetPo<T>>,
+            MethodOptions.Ptx<TargetPo<T>>, MethodOptions.Asynchronous<TargetPo<T>>,
+            MethodOptions.Questions<TargetPo<T>> {
         TargetPo() { super("target-po"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> TargetPo<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -354,7 +357,7 @@ public final class Builders {
     /** The settings of {@code hone flowrl}. */
     public static final class Flowrl<T> extends OnlineBuilder<Flowrl<T>, T> implements
             ObjectiveOptions.FlowRl<Flowrl<T>>, ObjectiveOptions.GroupRelative<Flowrl<T>>,
-            MethodOptions.FrozenReference<Flowrl<T>>, MethodOptions.Ptx<Flowrl<T>>,
+            MethodOptions.Sampler<Flowrl<T>>, MethodOptions.FrozenReference<Flowrl<T>>, MethodOptions.Ptx<Flowrl<T>>,
             MethodOptions.Asynchronous<Flowrl<T>>, MethodOptions.Critic<Flowrl<T>>, MethodOptions.Questions<Flowrl<T>> {
         Flowrl() { super("flowrl"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
@@ -375,7 +378,7 @@ public final class Builders {
 
     /** The settings of {@code hone a2po}. */
     public static final class A2po<T> extends OnlineBuilder<A2po<T>, T> implements
-            ObjectiveOptions.A2po<A2po<T>>, ObjectiveOptions.OptimalValue<A2po<T>>,
+            ObjectiveOptions.A2po<A2po<T>>, ObjectiveOptions.OptimalValue<A2po<T>>, MethodOptions.Sampler<A2po<T>>,
             MethodOptions.FrozenReference<A2po<T>>, MethodOptions.Ptx<A2po<T>>, MethodOptions.Asynchronous<A2po<T>>,
             MethodOptions.Questions<A2po<T>> {
         A2po() { super("a2po"); }
@@ -397,7 +400,7 @@ public final class Builders {
 
     /** The settings of {@code hone gmpo}. */
     public static final class Gmpo<T> extends OnlineBuilder<Gmpo<T>, T> implements
-            ObjectiveOptions.Gmpo<Gmpo<T>>, ObjectiveOptions.GroupRelative<Gmpo<T>>,
+            ObjectiveOptions.Gmpo<Gmpo<T>>, ObjectiveOptions.GroupRelative<Gmpo<T>>, MethodOptions.Sampler<Gmpo<T>>,
             MethodOptions.FrozenReference<Gmpo<T>>, MethodOptions.Ptx<Gmpo<T>>, MethodOptions.Asynchronous<Gmpo<T>>,
             MethodOptions.Questions<Gmpo<T>> {
         Gmpo() { super("gmpo"); }
@@ -420,8 +423,9 @@ public final class Builders {
     /** The settings of {@code hone rloo}. */
     public static final class Rloo<T> extends OnlineBuilder<Rloo<T>, T> implements
             ObjectiveOptions.Rloo<Rloo<T>>, ObjectiveOptions.LeaveOneOut<Rloo<T>>,
-            ObjectiveOptions.RewardShaping<Rloo<T>>, MethodOptions.FrozenReference<Rloo<T>>, MethodOptions.Ptx<Rloo<T>>,
-            MethodOptions.Asynchronous<Rloo<T>>, MethodOptions.Kl<Rloo<T>>, MethodOptions.Questions<Rloo<T>> {
+            ObjectiveOptions.RewardShaping<Rloo<T>>, MethodOptions.Sampler<Rloo<T>>,
+            MethodOptions.FrozenReference<Rloo<T>>, MethodOptions.Ptx<Rloo<T>>, MethodOptions.Asynchronous<Rloo<T>>,
+            MethodOptions.Kl<Rloo<T>>, MethodOptions.Questions<Rloo<T>> {
         Rloo() { super("rloo"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> Rloo<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -442,8 +446,8 @@ public final class Builders {
     /** The settings of {@code hone reinforce}. */
     public static final class Reinforce<T> extends OnlineBuilder<Reinforce<T>, T> implements
             ObjectiveOptions.Reinforce<Reinforce<T>>, ObjectiveOptions.RewardShaping<Reinforce<T>>,
-            MethodOptions.FrozenReference<Reinforce<T>>, MethodOptions.Ptx<Reinforce<T>>,
-            MethodOptions.Asynchronous<Reinforce<T>>, MethodOptions.Kl<Reinforce<T>>,
+            MethodOptions.Sampler<Reinforce<T>>, MethodOptions.FrozenReference<Reinforce<T>>,
+            MethodOptions.Ptx<Reinforce<T>>, MethodOptions.Asynchronous<Reinforce<T>>, MethodOptions.Kl<Reinforce<T>>,
             MethodOptions.Questions<Reinforce<T>> {
         Reinforce() { super("reinforce"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
@@ -466,9 +470,10 @@ public final class Builders {
     public static final class ReinforcePlusPlus<T> extends OnlineBuilder<ReinforcePlusPlus<T>, T> implements
             ObjectiveOptions.ReinforcePlusPlus<ReinforcePlusPlus<T>>,
             ObjectiveOptions.BatchNormalized<ReinforcePlusPlus<T>>,
-            ObjectiveOptions.RewardShaping<ReinforcePlusPlus<T>>, MethodOptions.FrozenReference<ReinforcePlusPlus<T>>,
-            MethodOptions.Ptx<ReinforcePlusPlus<T>>, MethodOptions.Asynchronous<ReinforcePlusPlus<T>>,
-            MethodOptions.Kl<ReinforcePlusPlus<T>>, MethodOptions.Questions<ReinforcePlusPlus<T>> {
+            ObjectiveOptions.RewardShaping<ReinforcePlusPlus<T>>, MethodOptions.Sampler<ReinforcePlusPlus<T>>,
+            MethodOptions.FrozenReference<ReinforcePlusPlus<T>>, MethodOptions.Ptx<ReinforcePlusPlus<T>>,
+            MethodOptions.Asynchronous<ReinforcePlusPlus<T>>, MethodOptions.Kl<ReinforcePlusPlus<T>>,
+            MethodOptions.Questions<ReinforcePlusPlus<T>> {
         ReinforcePlusPlus() { super("reinforce++"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> ReinforcePlusPlus<U> prompts(Collection<? extends U> rows, Function<? super U, String>
@@ -492,8 +497,9 @@ public final class Builders {
     /** The settings of {@code hone a2c}. */
     public static final class A2c<T> extends OnlineBuilder<A2c<T>, T> implements ObjectiveOptions.A2c<A2c<T>>,
             ObjectiveOptions.Gae<A2c<T>>, ObjectiveOptions.ValueBins<A2c<T>>, ObjectiveOptions.RewardShaping<A2c<T>>,
-            MethodOptions.FrozenReference<A2c<T>>, MethodOptions.Ptx<A2c<T>>, MethodOptions.Asynchronous<A2c<T>>,
-            MethodOptions.Kl<A2c<T>>, MethodOptions.Critic<A2c<T>>, MethodOptions.Questions<A2c<T>> {
+            MethodOptions.Sampler<A2c<T>>, MethodOptions.FrozenReference<A2c<T>>, MethodOptions.Ptx<A2c<T>>,
+            MethodOptions.Asynchronous<A2c<T>>, MethodOptions.Kl<A2c<T>>, MethodOptions.Critic<A2c<T>>,
+            MethodOptions.Questions<A2c<T>> {
         A2c() { super("a2c"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> A2c<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -514,9 +520,9 @@ public final class Builders {
     /** The settings of {@code hone trpo}. */
     public static final class Trpo<T> extends OnlineBuilder<Trpo<T>, T> implements
             ObjectiveOptions.Trpo<Trpo<T>>, ObjectiveOptions.Gae<Trpo<T>>, ObjectiveOptions.ValueBins<Trpo<T>>,
-            ObjectiveOptions.RewardShaping<Trpo<T>>, MethodOptions.FrozenReference<Trpo<T>>, MethodOptions.Ptx<Trpo<T>>,
-            MethodOptions.Asynchronous<Trpo<T>>, MethodOptions.Kl<Trpo<T>>, MethodOptions.Critic<Trpo<T>>,
-            MethodOptions.Questions<Trpo<T>> {
+            ObjectiveOptions.RewardShaping<Trpo<T>>, MethodOptions.Sampler<Trpo<T>>,
+            MethodOptions.FrozenReference<Trpo<T>>, MethodOptions.Ptx<Trpo<T>>, MethodOptions.Asynchronous<Trpo<T>>,
+            MethodOptions.Kl<Trpo<T>>, MethodOptions.Critic<Trpo<T>>, MethodOptions.Questions<Trpo<T>> {
         Trpo() { super("trpo"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> Trpo<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -536,7 +542,8 @@ public final class Builders {
 
     /** The settings of {@code hone raft}. */
     public static final class Raft<T> extends OnlineBuilder<Raft<T>, T> implements
-            ObjectiveOptions.Sft<Raft<T>>, ObjectiveOptions.BestOfN<Raft<T>>, MethodOptions.Questions<Raft<T>> {
+            ObjectiveOptions.Sft<Raft<T>>, ObjectiveOptions.BestOfN<Raft<T>>, MethodOptions.Sampler<Raft<T>>,
+            MethodOptions.Questions<Raft<T>> {
         Raft() { super("raft"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> Raft<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -550,7 +557,7 @@ public final class Builders {
 
     /** The settings of {@code hone rft}. */
     public static final class Rft<T> extends OnlineBuilder<Rft<T>, T> implements ObjectiveOptions.Sft<Rft<T>>,
-            ObjectiveOptions.RisingQuantile<Rft<T>>, MethodOptions.Questions<Rft<T>> {
+            ObjectiveOptions.RisingQuantile<Rft<T>>, MethodOptions.Sampler<Rft<T>>, MethodOptions.Questions<Rft<T>> {
         Rft() { super("rft"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> Rft<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -565,7 +572,8 @@ public final class Builders {
     /** The settings of {@code hone online-dpo}. */
     public static final class OnlineDpo<T> extends OnlineBuilder<OnlineDpo<T>, T> implements
             ObjectiveOptions.Dpo<OnlineDpo<T>>, ObjectiveOptions.MissingEosPenalty<OnlineDpo<T>>,
-            MethodOptions.FrozenReference<OnlineDpo<T>>, MethodOptions.Questions<OnlineDpo<T>> {
+            MethodOptions.Sampler<OnlineDpo<T>>, MethodOptions.FrozenReference<OnlineDpo<T>>,
+            MethodOptions.Questions<OnlineDpo<T>> {
         OnlineDpo() { super("online-dpo"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> OnlineDpo<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -585,8 +593,8 @@ public final class Builders {
 
     /** The settings of {@code hone xpo}. */
     public static final class Xpo<T> extends OnlineBuilder<Xpo<T>, T> implements ObjectiveOptions.Xpo<Xpo<T>>,
-            ObjectiveOptions.MissingEosPenalty<Xpo<T>>, MethodOptions.FrozenReference<Xpo<T>>,
-            MethodOptions.Questions<Xpo<T>> {
+            ObjectiveOptions.MissingEosPenalty<Xpo<T>>, MethodOptions.Sampler<Xpo<T>>,
+            MethodOptions.FrozenReference<Xpo<T>>, MethodOptions.Questions<Xpo<T>> {
         Xpo() { super("xpo"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> Xpo<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -607,8 +615,9 @@ public final class Builders {
     /** The settings of {@code hone nash-md}. */
     public static final class NashMd<T> extends OnlineBuilder<NashMd<T>, T> implements
             ObjectiveOptions.NashMd<NashMd<T>>, ObjectiveOptions.MissingEosPenalty<NashMd<T>>,
-            ObjectiveOptions.MixturePolicy<NashMd<T>>, MethodOptions.FrozenReference<NashMd<T>>,
-            MethodOptions.Ptx<NashMd<T>>, MethodOptions.Asynchronous<NashMd<T>>, MethodOptions.Questions<NashMd<T>> {
+            ObjectiveOptions.MixturePolicy<NashMd<T>>, MethodOptions.Sampler<NashMd<T>>,
+            MethodOptions.FrozenReference<NashMd<T>>, MethodOptions.Ptx<NashMd<T>>,
+            MethodOptions.Asynchronous<NashMd<T>>, MethodOptions.Questions<NashMd<T>> {
         NashMd() { super("nash-md"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> NashMd<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {

@@ -104,6 +104,16 @@ public final class CommonOptions {
         /** Probability of leaving out a property. A number of at least 0 and below 1. Default: 0.5. Key:
             {@code property_dropout}. */
         default B propertyDropout(double value) { return with("property_dropout", value); }
+        /** Folder in which the relative paths of images begin; empty = the folder of the data file. Optional. Key:
+            {@code image_folder}. */
+        default B imageFolder(Path value) { return with("image_folder", value); }
+        /** Images that rows may have, for a model that sees: any = files, web addresses and embedded data; embedded
+            = only data in the rows; none = columns with images are not used. One of any, embedded or none. Default:
+            any. Key: {@code image_sources}. */
+        default B imageSources(dev.hone.text.data.ImageOptions.Sources value) { return with("image_sources", value); }
+        /** Other values for the model's image processor, such as do_image_splitting=false or max_pixels=200704. They
+            are saved with the model. Default: empty. Key: {@code image_processor}. */
+        default B imageProcessor(Map<String, ?> value) { return with("image_processor", new LinkedHashMap<>(value)); }
     }
 
     /** The settings of {@link dev.hone.train.settings.TrainingSettings}. */
@@ -130,6 +140,10 @@ public final class CommonOptions {
         /** Turn off the model's dropout and lora_dropout. Default: true, except for sft. Optional. Key:
             {@code disable_dropout}. */
         default B disableDropout(boolean value) { return with("disable_dropout", value); }
+        /** Dropout on the output of each attention and feed-forward block. A value above 0 turns dropout on for
+            every method. Default: the model's value. A number of at least 0 and below 1. Optional. Key:
+            {@code residual_dropout}. */
+        default B residualDropout(double value) { return with("residual_dropout", value); }
         /** Seed of row order, dropout and noise. Default: 42. Key: {@code seed}. */
         default B seed(long value) { return with("seed", value); }
         /** Tokens per forward pass; 0 = chosen to fit the memory. Changes memory and speed, not the result. A whole
@@ -174,8 +188,8 @@ public final class CommonOptions {
             and 1000. Default: 2e-5. Key: {@code learning_rate}. */
         default B learningRate(double value) { return with("learning_rate", value); }
         /** Optimizer: adamw (also adamw_torch, adamw_torch_fused), adamw_8bit (also adamw_bnb_8bit,
-            paged_adamw_8bit), schedule_free_adamw, muon, adam, sgd, adafactor, lion, rmsprop or adagrad. Default:
-            adamw. Key: {@code optim}. */
+            paged_adamw_8bit), schedule_free_adamw, muon, adam, sgd, adafactor, lion, rmsprop, adagrad or
+            adopt_atan2. Default: adamw. Key: {@code optim}. */
         default B optim(String value) { return with("optim", value); }
         /** Keep the optimizer state in a memory-mapped file in --out, which can exceed RAM (CPU), or in page-locked
             host memory, where the CPU updates it (CUDA). Slower, same result. Default: false. Key:
@@ -184,11 +198,11 @@ public final class CommonOptions {
         /** Weight decay of matrices and embeddings, not of biases and norms. A number of at least 0. Default: 0.
             Key: {@code weight_decay}. */
         default B weightDecay(double value) { return with("weight_decay", value); }
-        /** Decay rate of the first moment (adamw, adam, lion). A number of at least 0 and below 1. Default: 0.9.
-            Key: {@code adam_beta1}. */
+        /** Decay rate of the first moment (adamw, adam, lion, adopt_atan2). A number of at least 0 and below 1.
+            Default: 0.9. Key: {@code adam_beta1}. */
         default B adamBeta1(double value) { return with("adam_beta1", value); }
-        /** Decay rate of the second moment (adamw, adam, lion). A number of at least 0 and below 1. Default: 0.999.
-            Key: {@code adam_beta2}. */
+        /** Decay rate of the second moment (adamw, adam, lion, adopt_atan2). A number of at least 0 and below 1.
+            Default: 0.999. Key: {@code adam_beta2}. */
         default B adamBeta2(double value) { return with("adam_beta2", value); }
         /** Added to the square root of the second moment. A number above 0. Default: 1e-8. Key:
             {@code adam_epsilon}. */
@@ -228,13 +242,42 @@ public final class CommonOptions {
         /** Steps after which LISA selects new layers. A whole number of at least 1. Default: 20. Key:
             {@code lisa_interval_steps}. */
         default B lisaIntervalSteps(int value) { return with("lisa_interval_steps", value); }
+        /** Also save an average of the weights, as model-averaged/: ema, or bema (with bias correction, arXiv
+            2508.00180). One of none, ema or bema. Default: none. Key: {@code weight_averaging}. */
+        default B weightAveraging(dev.hone.train.optim.LearningSettings.Averaging value) {
+            return with("weight_averaging", value);
+        }
+        /** Step at which the average starts. A whole number of at least 0. Default: 0. Key:
+            {@code ema_update_after}. */
+        default B emaUpdateAfter(int value) { return with("ema_update_after", value); }
+        /** Steps between two updates of the average. A whole number of at least 1. Default: 1. Key:
+            {@code ema_update_freq}. */
+        default B emaUpdateFreq(int value) { return with("ema_update_freq", value); }
+        /** ema: share of the old average in each update. A number of at least 0 and below 1. Default: 0.99. Key:
+            {@code ema_decay}. */
+        default B emaDecay(double value) { return with("ema_decay", value); }
+        /** bema: the weights of step t get the share (bema_lag + bema_multiplier·t) to the power of −ema_power. A
+            number of at least 0. Default: 0.5. Key: {@code ema_power}. */
+        default B emaPower(double value) { return with("ema_power", value); }
+        /** bema: the same power for the factor of the bias correction. A number of at least 0. Default: 0.2. Key:
+            {@code bias_power}. */
+        default B biasPower(double value) { return with("bias_power", value); }
+        /** bema: offset of the step in both powers. A number of at least 1. Default: 10. Key: {@code bema_lag}. */
+        default B bemaLag(double value) { return with("bema_lag", value); }
+        /** bema: factor of the step in both powers. A number of at least 0. Default: 1. Key:
+            {@code bema_multiplier}. */
+        default B bemaMultiplier(double value) { return with("bema_multiplier", value); }
+        /** bema: least share of the new weights in an update. A number between 0 and 1. Default: 0. Key:
+            {@code min_ema_multiplier}. */
+        default B minEmaMultiplier(double value) { return with("min_ema_multiplier", value); }
     }
 
     /** The settings of {@link dev.hone.train.settings.AdapterSettings}. */
     public interface Adapter<B> extends Configurable<B> {
         /** Weights to train: full = all; lora = a LoRA adapter; qlora = the same on quantised weights; prompt_tuning
-            = tokens before every sequence; prefix_tuning = their keys and values in each layer. One of full, lora,
-            qlora, prompt_tuning or prefix_tuning. Default: full. Key: {@code train_mode}. */
+            = tokens before every sequence; prefix_tuning = their keys and values in each layer; state_tuning = the
+            initial states of RWKV. One of full, lora, qlora, prompt_tuning, prefix_tuning or state_tuning. Default:
+            full. Key: {@code train_mode}. */
         default B trainMode(dev.hone.train.settings.TrainMode value) { return with("train_mode", value); }
         /** Rank of the adapter matrices. A whole number of at least 1. Default: 16. Key: {@code lora_r}. */
         default B loraR(int value) { return with("lora_r", value); }
@@ -315,6 +358,12 @@ public final class CommonOptions {
         default B quantBlockSize(int value) { return with("quant_block_size", value); }
         /** Merge the adapter and save a complete model. Default: false. Key: {@code merge_adapter}. */
         default B mergeAdapter(boolean value) { return with("merge_adapter", value); }
+        /** Do not train the vision tower of a model that sees. With false, it trains like the text layers:
+            completely, or with an adapter. Default: true. Key: {@code freeze_vision_tower}. */
+        default B freezeVisionTower(boolean value) { return with("freeze_vision_tower", value); }
+        /** The same for the projector between the tower and the text layers. Default: true. Key:
+            {@code freeze_multi_modal_projector}. */
+        default B freezeMultiModalProjector(boolean value) { return with("freeze_multi_modal_projector", value); }
     }
 
     /** The settings of {@link dev.hone.train.settings.RunSettings}. */

@@ -311,6 +311,38 @@ public final class MethodOptions {
         default B maxEnvironments(int value) { return with("max_environments", value); }
     }
 
+    /** The settings of {@link dev.hone.train.settings.SamplerSettings}. */
+    public interface Sampler<B> extends Configurable<B> {
+        /** Addresses of vLLM, SGLang or hone serve, such as http://host:8000. They generate the completions for
+            training and get the new weights. docs/cluster.md says how to start them. Default: empty. Key:
+            {@code samplers}. */
+        default B samplers(String... value) { return with("samplers", List.of(value)); }
+        /** Folder through which new weights reach the samplers. They must see it under the same path. Default:
+            sampler-weights in out. Optional. Key: {@code sampler_weights}. */
+        default B samplerWeights(Path value) { return with("sampler_weights", value); }
+        /** Send new weights as an adapter, or as a model into which an adapter is merged. Default: adapter with
+            train_mode lora, otherwise model. One of adapter or model. Optional. Key: {@code sampler_format}. */
+        default B samplerFormat(dev.hone.train.settings.SamplerSettings.Format value) {
+            return with("sampler_format", value);
+        }
+        /** Environment variable with the samplers' API key (bearer token); empty = no key. Default: empty. Key:
+            {@code sampler_token_env}. */
+        default B samplerTokenEnv(String value) { return with("sampler_token_env", value); }
+        /** Seconds to wait if no sampler answers. Then the run ends with a checkpoint. A number above 0. Default:
+            300. Key: {@code sampler_timeout}. */
+        default B samplerTimeout(Duration value) { return with("sampler_timeout", value); }
+        /** Maximum seconds for one completion, or for loading weights. A number above 0. Default: 1800. Key:
+            {@code sampler_request_timeout}. */
+        default B samplerRequestTimeout(Duration value) { return with("sampler_request_timeout", value); }
+        /** Maximum number of parallel requests to each sampler. A whole number of at least 1. Default: 128. Key:
+            {@code sampler_concurrency}. */
+        default B samplerConcurrency(int value) { return with("sampler_concurrency", value); }
+        /** Largest mean difference between the log-probs of a sampler and the trainer with the same weights, in nats
+            per token. Default: 0.2, or less if the model's log-probs hardly vary. A number above 0. Optional. Key:
+            {@code sampler_tolerance}. */
+        default B samplerTolerance(double value) { return with("sampler_tolerance", value); }
+    }
+
     /** The settings of {@link dev.hone.train.settings.FrozenReference}. */
     public interface FrozenReference<B> extends Configurable<B> {
         /** Reference model. Default: the model before the first step. Also accepts a hub name (org/name). Optional.
@@ -346,7 +378,7 @@ public final class MethodOptions {
         default B maxStaleness(int value) { return with("max_staleness", value); }
         /** Weight each token's gradient by the ratio of its probabilities under the policy before the step and under
             the sampler. Sequence modes use the product over all tokens. Weights above importance_sampling_cap are
-            truncated or masked. Default: token_truncate with max_staleness, otherwise none. One of none,
+            truncated or masked. Default: token_truncate with max_staleness or samplers, otherwise none. One of none,
             token_truncate, token_mask, sequence_truncate or sequence_mask. Optional. Key:
             {@code importance_sampling_mode}. */
         default B importanceSamplingMode(dev.hone.train.settings.RolloutSettings.Asynchronous.Correction value)
@@ -390,6 +422,18 @@ public final class MethodOptions {
         /** Top layers of the policy that a shared critic copies and trains separately. A whole number of at least 0.
             Default: 0. Key: {@code num_value_layers_unfrozen}. */
         default B numValueLayersUnfrozen(int value) { return with("num_value_layers_unfrozen", value); }
+        /** Layers of a shared critic's head; 2 adds a ReLU layer of twice the hidden size, as in trlX. A whole
+            number between 1 and 2. Default: 1. Key: {@code value_head_layers}. */
+        default B valueHeadLayers(int value) { return with("value_head_layers", value); }
+        /** Dropout on the input of a shared critic's head in training; independent of disable_dropout. A number of
+            at least 0 and below 1. Default: 0. Key: {@code value_head_dropout}. */
+        default B valueHeadDropout(double value) { return with("value_head_dropout", value); }
+        /** Initial output layer of a shared critic's head: normal (random) or zero. With large hidden states, a
+            random head starts with values far from 0. One of normal or zero. Default: normal. Key:
+            {@code value_head_init}. */
+        default B valueHeadInit(dev.hone.train.settings.CriticSettings.HeadStart value) {
+            return with("value_head_init", value);
+        }
     }
 
     /** The settings of {@link dev.hone.train.settings.CostSettings}. */
