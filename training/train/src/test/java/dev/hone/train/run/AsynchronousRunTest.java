@@ -141,8 +141,9 @@ class AsynchronousRunTest {
             assertThatThrownBy(() -> run(line + " --max_staleness 1", "run", () -> false, OnlineRuns.EVEN))
                     .isInstanceOf(ConfigException.class).hasMessageContaining("max_staleness: found 1, expected 0");
         }
-        assertThatThrownBy(() -> run("grpo --max_staleness 1 --tensor_parallel_size 2", "run", () -> false,
-                OnlineRuns.EVEN)).isInstanceOf(ConfigException.class).hasMessageContaining("1 with max_staleness");
+        List<String> split = runs.words("run", runs.prompts(), "--max_staleness", "1", "--tensor_parallel_size", "2");
+        assertThatThrownBy(() -> Recipes.require(RecipeRuns.settings("grpo", split)))
+                .isInstanceOf(ConfigException.class).hasMessageContaining("1 with max_staleness");
     }
 
     /** Half of the groups have equal rewards, so that dynamic sampling needs further attempts. */
