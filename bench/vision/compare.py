@@ -31,10 +31,7 @@ def rows(task: str, data: Path, count: int) -> list[dict[str, Any]]:
     def turn(role: str, text: str) -> list[dict[str, str]]:
         return [{"role": role, "content": text}]
 
-    by_image = {
-        row["image"]: row
-        for row in map(json.loads, (data / "train.jsonl").read_text().splitlines())
-    }
+    by_image = {row["image"]: row for row in map(json.loads, (data / "train.jsonl").read_text().splitlines())}
     made = []
     for image, row in list(by_image.items())[:count]:
         good, bad = turn("assistant", row["answer"]), turn("assistant", "in the middle")
@@ -56,11 +53,7 @@ def rows(task: str, data: Path, count: int) -> list[dict[str, Any]]:
 def run_hone(given: argparse.Namespace, out: Path) -> list[float]:
     """The time at the start, and after each step."""
     file = out / "rows.jsonl"
-    file.write_text(
-        "".join(
-            json.dumps(row) + "\n" for row in rows(given.task, given.data, given.rows)
-        )
-    )
+    file.write_text("".join(json.dumps(row) + "\n" for row in rows(given.task, given.data, given.rows)))
     flags = {
         "model": given.model,
         "data": file,
@@ -95,9 +88,7 @@ def run_hone(given: argparse.Namespace, out: Path) -> list[float]:
         given.task,
         *(f"--{key}={value}" for key, value in flags.items()),
     ]
-    with subprocess.Popen(
-        command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True
-    ) as process:
+    with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as process:
         lines = [(time.perf_counter(), line) for line in process.stdout or []]
     assert process.returncode == 0, "".join(line for _, line in lines)
     return [at for at, line in lines if re.match(r"memory plan|step \d+/", line)]
@@ -112,9 +103,7 @@ def run_trl(given: argparse.Namespace, out: Path) -> list[float]:
 
     times: list[float] = []
     clock = hf.TrainerCallback()
-    clock.on_train_begin = clock.on_step_end = lambda *args, **kwargs: times.append(
-        time.perf_counter()
-    )
+    clock.on_train_begin = clock.on_step_end = lambda *args, **kwargs: times.append(time.perf_counter())
     data = datasets.Dataset.from_list(rows(given.task, given.data, given.rows))
     settings = {
         "output_dir": out,
@@ -137,17 +126,11 @@ def run_trl(given: argparse.Namespace, out: Path) -> list[float]:
             "beta": 0,
         }
         settings |= {"max_completion_length": NEW_TOKENS}
-        more = {
-            "reward_funcs": lambda completions, **_: [
-                len(each[0]["content"]) / 200 for each in completions
-            ]
-        }
+        more = {"reward_funcs": lambda completions, **_: [len(each[0]["content"]) / 200 for each in completions]}
     processor = hf.AutoProcessor.from_pretrained(given.model)
     processor.image_processor.do_image_splitting = False
     trainer = getattr(trl, f"{given.task.upper()}Trainer")(
-        model=hf.AutoModelForImageTextToText.from_pretrained(
-            given.model, dtype=torch.float32
-        ),
+        model=hf.AutoModelForImageTextToText.from_pretrained(given.model, dtype=torch.float32),
         args=getattr(trl, f"{given.task.upper()}Config")(**settings),
         train_dataset=data.cast_column("images", datasets.List(datasets.Image())),
         processing_class=processor,
@@ -172,12 +155,8 @@ def main() -> None:
     with tempfile.TemporaryDirectory() as out:
         times = (run_hone if given.side == "hone" else run_trl)(given, Path(out))
     ends = times[:: given.rows // rows_per_step(given.task)]
-    seconds = [
-        round((end - start) / given.rows, 2) for start, end in itertools.pairwise(ends)
-    ]
-    peak = resource.getrusage(
-        resource.RUSAGE_CHILDREN if given.side == "hone" else resource.RUSAGE_SELF
-    ).ru_maxrss
+    seconds = [round((end - start) / given.rows, 2) for start, end in itertools.pairwise(ends)]
+    peak = resource.getrusage(resource.RUSAGE_CHILDREN if given.side == "hone" else resource.RUSAGE_SELF).ru_maxrss
     print(
         json.dumps(
             {

@@ -17,14 +17,8 @@ def difference(run: Path) -> float:
     folder = run / "model"
     expected = json.loads((run / "expected.json").read_text())
     adapter = (folder / "adapter_config.json").exists()
-    base = (
-        peft.PeftConfig.from_pretrained(folder).base_model_name_or_path
-        if adapter
-        else folder
-    )
-    model, report = hf.AutoModelForImageTextToText.from_pretrained(
-        base, dtype=torch.float32, output_loading_info=True
-    )
+    base = peft.PeftConfig.from_pretrained(folder).base_model_name_or_path if adapter else folder
+    model, report = hf.AutoModelForImageTextToText.from_pretrained(base, dtype=torch.float32, output_loading_info=True)
     assert not report["missing_keys"] and not report["unexpected_keys"], report
     if adapter:
         model = peft.PeftModel.from_pretrained(model, folder)
@@ -47,17 +41,12 @@ def difference(run: Path) -> float:
     )
     with torch.no_grad():
         scores = model.eval()(**given).logits[0, :-1].log_softmax(-1)
-    found = scores.gather(1, given["input_ids"][0, 1:, None])[:, 0][
-        expected["positions"]
-    ]
+    found = scores.gather(1, given["input_ids"][0, 1:, None])[:, 0][expected["positions"]]
     return float((found - torch.tensor(expected["logprobs"])).abs().max())
 
 
 def main(root: Path) -> int:
-    differences = {
-        file.parent.name: difference(file.parent)
-        for file in sorted(root.glob("*/expected.json"))
-    }
+    differences = {file.parent.name: difference(file.parent) for file in sorted(root.glob("*/expected.json"))}
     for name, value in differences.items():
         print(f"{name}: {value:.1e}")
     return 0 if differences and max(differences.values()) < 1e-4 else 1

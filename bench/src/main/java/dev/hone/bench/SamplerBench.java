@@ -44,14 +44,17 @@ public final class SamplerBench {
         String line(int staleness) {
             String place = staleness == 0 ? "time/" : "background/";
             return String.format(Locale.ROOT,
-                    "{\"max_staleness\": %d, \"step_s\": %.3f, \"generation_s\": %.3f, \"training_s\": %.3f}", staleness,
+                    "{\"max_staleness\": %d, \"step_s\": %.3f, \"generation_s\": %.3f, \"training_s\": %.3f}",
+                    staleness,
                     (ended - begun) / 1e9 / MEASURED, mean(place + "rollout", place + "reward"),
                     mean("step_seconds", "time/experience", "time/weights"));
         }
     }
 
     public static void main(String[] args) throws IOException {
-        if (args.length < 1 || args.length > 3) { throw new IllegalArgumentException("expected FOLDER [ROUNDS [WAIT_MS]]"); }
+        if (args.length < 1 || args.length > 3) {
+            throw new IllegalArgumentException("expected FOLDER [ROUNDS [WAIT_MS]]");
+        }
         Path folder = Path.of(args[0]).toAbsolutePath();
         int rounds = args.length > 1 ? Integer.parseInt(args[1]) : 2;
         Duration wait = Duration.ofMillis(args.length > 2 ? Integer.parseInt(args[2]) : 100);
@@ -72,7 +75,8 @@ public final class SamplerBench {
     }
 
     private static Process serve(Path folder) throws IOException {
-        return new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:+UseSerialGC",
+        return new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:+UseSerialGC",
                 "--enable-native-access=ALL-UNNAMED", "--add-modules=jdk.incubator.vector", "-cp",
                 System.getProperty("java.class.path"), "dev.hone.cli.main.Main", "serve", "--model",
                 folder.resolve("start").toString(), "--port", "0", "--dtype", "fp32", "--threads", "1",
@@ -81,10 +85,12 @@ public final class SamplerBench {
 
     private static String run(Path folder, String url, int staleness, Duration wait) {
         List<String> words = List.of("--model", folder.resolve("start").toString(), "--data",
-                folder.resolve("tasks.jsonl").toString(), "--out", folder.resolve("run").toString(), "--overwrite", "true",
+                folder.resolve("tasks.jsonl").toString(), "--out", folder.resolve("run").toString(), "--overwrite",
+                "true",
                 "--samplers", url, "--sampler_token_env", "HONE_API_KEY", "--max_staleness", String.valueOf(staleness),
                 "--max_steps", "100", "--per_device_train_batch_size", "64", "--num_generations", "8",
-                "--max_completion_length", "48", "--stop_strings", "e,o,t", "--learning_rate", "1e-5", "--save_steps", "0",
+                "--max_completion_length", "48", "--stop_strings", "e,o,t", "--learning_rate", "1e-5", "--save_steps",
+                "0",
                 "--samples", "0", "--dtype", "fp32", "--threads", "1");
         Times times = new Times();
         Recipes.job(Methods.settings("grpo", words),

@@ -46,7 +46,8 @@ public final class SpeculationBench {
                         StoppingCriteria.NEVER), model, draft, tokens));
             }
             for (double temperature : List.of(0.0, 0.7)) {
-                GenerationConfig plain = new GenerationConfig(length, 1, Sampling.of(temperature, 1), StoppingCriteria.NEVER);
+                GenerationConfig plain = new GenerationConfig(length, 1, Sampling.of(temperature, 1),
+                        StoppingCriteria.NEVER);
                 for (int tokens : List.of(0, 2, 4)) {
                     System.out.printf(Locale.ROOT, "temperature %.1f, %d proposals: %s%n", temperature, tokens,
                             measure(engine, prompt, drafted(plain, model, draft, tokens)));
@@ -58,13 +59,17 @@ public final class SpeculationBench {
     private static GenerationConfig drafted(GenerationConfig plain, Decoder model, Decoder draft, int tokens) {
         return tokens == 0
                 ? plain
-                : plain.with(AllowedTokens.WHOLE.withConstraint(new DraftModel(model, draft, tokens, LogitsProcessor.NONE)));
+                : plain.with(
+                        AllowedTokens.WHOLE.withConstraint(new DraftModel(model, draft, tokens, LogitsProcessor.NONE)));
     }
 
     /** Times the tokens after the first one. Equal hashes show equal texts. */
     private static String measure(RolloutEngine engine, List<PromptTokens> prompt, GenerationConfig config) {
         List<Long> times = new ArrayList<>();
-        Rollout rollout = engine.generate(prompt, config, (_, _, _) -> times.add(ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime())).getFirst();
+        Rollout rollout = engine
+                .generate(prompt, config,
+                        (_, _, _) -> times.add(ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime()))
+                .getFirst();
         double accepted = config.support().constraint() instanceof DraftModel draft ? draft.acceptance().orElse(0) : 0;
         return String.format(Locale.ROOT, "%.1f tokens/s, %.0f %% accepted, hash %08x",
                 (times.size() - 1) * 1e9 / (times.getLast() - times.getFirst()), 100 * accepted,

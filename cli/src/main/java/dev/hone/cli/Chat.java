@@ -33,9 +33,8 @@ public final class Chat extends Turns implements AutoCloseable {
         this.config = generator.config();
     }
 
-    @Override public void temperature(double value) {
-        config = config.withSampling(config.sampling().withTemperature(value));
-    }
+    @Override
+    public void temperature(double value) { config = config.withSampling(config.sampling().withTemperature(value)); }
 
     @Override public void topP(double value) { config = config.withSampling(config.sampling().withTopP(value)); }
 

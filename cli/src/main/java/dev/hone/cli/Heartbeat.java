@@ -74,13 +74,16 @@ public final class Heartbeat implements AutoCloseable {
 
         Watched(Heartbeat heartbeat, PrintStream stream) {
             super(new OutputStream() {
-                @Override public void write(int b) { write(new byte[]{(byte) b}, 0, 1); }
+                @Override
+                public void write(int b) { write(new byte[]{(byte) b}, 0, 1); }
 
-                @Override public void write(byte[] bytes, int offset, int length) {
+                @Override
+                public void write(byte[] bytes, int offset, int length) {
                     heartbeat.print(stream, bytes, offset, length);
                 }
 
-                @Override public void flush() { stream.flush(); }
+                @Override
+                public void flush() { stream.flush(); }
             }, true, StandardCharsets.UTF_8);
             this.heartbeat = heartbeat;
         }

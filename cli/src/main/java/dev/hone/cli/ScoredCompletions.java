@@ -44,7 +44,9 @@ public record ScoredCompletions(List<Sample> prompts, List<List<Scored>> groups,
         if (!scores.unusable().isEmpty()) { notes.accept("unusable rewards: " + scores.unusable()); }
         List<List<Scored>> groups = prompts.stream().<List<Scored>>map(_ -> new ArrayList<>()).toList();
         List<Score> totals = scores.totals();
-        for (int i = 0; i < all.size(); i++) { groups.get(all.get(i).prompt()).add(new Scored(all.get(i), totals.get(i))); }
+        for (int i = 0; i < all.size(); i++) {
+            groups.get(all.get(i).prompt()).add(new Scored(all.get(i), totals.get(i)));
+        }
         groups.forEach(group -> group.sort(Comparator.comparingDouble(Scored::reward).reversed()));
         return new ScoredCompletions(prompts, groups, text);
     }
@@ -69,7 +71,8 @@ public record ScoredCompletions(List<Sample> prompts, List<List<Scored>> groups,
         List<Map<String, Object>> rows = new ArrayList<>();
         int truncated = 0;
         for (List<Scored> group : groups) {
-            List<Scored> usable = group.stream().filter(each -> each.score.usable() && !each.words().isEmpty()).toList();
+            List<Scored> usable = group.stream().filter(each -> each.score.usable() && !each.words().isEmpty())
+                    .toList();
             if (usable.isEmpty()) { continue; }
             Scored best = usable.getFirst();
             Scored worst = usable.getLast();
@@ -108,6 +111,7 @@ public record ScoredCompletions(List<Sample> prompts, List<List<Scored>> groups,
     private Object answer(Rollout rollout, ReplyDecoder replies) {
         if (text.template().isEmpty()) { return rollout.text().orElse(""); }
         ReplyParts parts = replies.read(rollout);
-        return List.of((parts.isMalformed() ? Message.assistant(rollout.text().orElse("")) : parts.toMessage(0)).toMap());
+        return List
+                .of((parts.isMalformed() ? Message.assistant(rollout.text().orElse("")) : parts.toMessage(0)).toMap());
     }
 }

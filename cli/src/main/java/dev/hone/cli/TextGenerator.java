@@ -142,7 +142,8 @@ public record TextGenerator(LoadedModel<Decoder> model, PromptEncoder prompts, G
     public GenerationConfig config(double ilqlBeta) {
         return config.support().constraint() instanceof Perturbed old
                 ? config.with(config.support()
-                        .withConstraint(ilqlBeta == 0 ? old.inner() : new Perturbed(old.heads(), ilqlBeta, old.inner())))
+                        .withConstraint(
+                                ilqlBeta == 0 ? old.inner() : new Perturbed(old.heads(), ilqlBeta, old.inner())))
                 : config;
     }
 

@@ -21,7 +21,6 @@ public record WeightSettings(
         @Setting(doc = "Other values for the image processor of a model that sees, such as do_image_splitting=false or"
                 + " max_pixels=200704.")
         Map<String, String> imageProcessor) {
-
     public WeightSettings {
         new Checks().require(gpuLayers.isEmpty() || quantisation == Codes.NONE, "gpu_layers", gpuLayers.orElse(0),
                 "no value together with quantisation", "Only dense layers are streamed.").done();
@@ -39,6 +38,7 @@ public record WeightSettings(
                 "Remove it, or set device cuda.").done();
         return Models.streamed(files.model(), files.computed(), files.place(), gpuLayers.get());
     }
+
     /** Formats of matrices. */
     public enum Codes {
         NONE(Quantisation.NONE),

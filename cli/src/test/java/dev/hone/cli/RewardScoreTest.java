@@ -185,7 +185,8 @@ class RewardScoreTest {
         List<String> order = answers.stream().sorted(Comparator
                 .comparingDouble(answer -> -scores.get(answers.indexOf(answer)).get("score").doubleValue())).toList();
         String row = "{\"prompt\": \"One?\", \"answers\": [\"%s\", \"%s\", \"%s\"]}\n";
-        assertThat(score(rows(row.formatted(order.toArray()) + row.formatted(order.get(1), order.get(0), order.get(2)))).err())
+        assertThat(score(rows(row.formatted(order.toArray()) + row.formatted(order.get(1), order.get(0), order.get(2))))
+                .err())
                 .contains("exactly ordered 50.0 % of 2 lists, Kendall's tau 0.667, Spearman's rho 0.750");
     }
 }

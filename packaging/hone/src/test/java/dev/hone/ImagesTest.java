@@ -20,7 +20,8 @@ class ImagesTest {
         Map<String, Image> images = new TreeMap<>(Map.of("red", Image.of(Pixels.filled(8, 8, 0xFF0000).png()), "blue",
                 Image.of(Pixels.filled(8, 8, 0x0000FF).png())));
         Trained run = Hone.sft(Golden.path("vision", "llava"))
-                .data(images.entrySet().stream().map(each -> Demonstration.of(each.getValue() + "Which?", each.getKey())))
+                .data(images.entrySet().stream()
+                        .map(each -> Demonstration.of(each.getValue() + "Which?", each.getKey())))
                 .epochs(60).learningRate(1e-2).out(folder).run();
         try (LocalModel model = Hone.open(run)) {
             images.forEach((colour, image) -> assertThat(model.answer(ChatRequest.of(image + "Which?")).text())

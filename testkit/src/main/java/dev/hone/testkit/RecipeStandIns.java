@@ -4,7 +4,8 @@ import module java.base;
 
 /** Lets a recipe file run in seconds: a tiny model, and rows of our own with the columns of each data set. */
 public final class RecipeStandIns {
-    private static final Pattern DATA = Pattern.compile("(?m)((?:data: |^ +- ))(?!\\w+-data/)([\\w-]+/[\\w.-]+)(?::[\\w/.-]+)?");
+    private static final Pattern DATA = Pattern
+            .compile("(?m)((?:data: |^ +- ))(?!\\w+-data/)([\\w-]+/[\\w.-]+)(?::[\\w/.-]+)?");
     private static final Pattern MODEL = Pattern.compile("(?m)^( *(\\w*model): )([\\w-]+/[\\w.-]+)");
     private static final Map<String, String> ROWS = Map.of(
             "stanfordnlp/imdb", """
@@ -80,7 +81,8 @@ public final class RecipeStandIns {
     public List<String> command(String recipe, Path out) throws IOException {
         String text = DATA.matcher(recipe)
                 .replaceAll(found -> Matcher.quoteReplacement(found.group(1) + rows(found.group(2))));
-        text = withModels(text, (key, name) -> key.equals("reward_model") ? classifier()
+        text = withModels(text, (key, name) -> key.equals("reward_model")
+                ? classifier()
                 : name.contains("VLM") ? Golden.path("vision", "smolvlm") : model());
         List<String> words = new ArrayList<>(List.of("pipeline",
                 Files.writeString(out.resolve("recipe.yaml"), text).toString(), "--out=" + out, "--max_steps=2",

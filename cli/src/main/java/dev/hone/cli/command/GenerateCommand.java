@@ -219,7 +219,8 @@ public final class GenerateCommand extends Command {
                 scored.pairs(terminal::note).forEach(sink);
             } else {
                 CompletionWriter writer = new CompletionWriter(prompts, 1, rows, terminal);
-                scored.best().forEach(best -> writer.write(best.rollout(), Optional.of(best.score()).filter(Score::usable)));
+                scored.best()
+                        .forEach(best -> writer.write(best.rollout(), Optional.of(best.score()).filter(Score::usable)));
             }
         }
     }

@@ -73,7 +73,8 @@ public final class AnnotateCommand extends Command {
         Settings settings = call.get(Settings.class);
         AnnotationSettings annotated = call.get(AnnotationSettings.class);
         boolean tree = annotated.newPrompts() > 0 || annotated.task().equals(Optional.of(Task.TREE));
-        new Checks().require(!tree || settings.model().isEmpty(), "model", settings.model(), "no value with the task tree",
+        new Checks().require(!tree || settings.model().isEmpty(), "model", settings.model(),
+                "no value with the task tree",
                 "People write all turns. To let a model answer their prompts, rank written-prompts.jsonl afterwards.")
                 .done();
         settings.model().ifPresent(LoadedModel::requireFolder);

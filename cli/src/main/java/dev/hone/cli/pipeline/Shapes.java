@@ -76,7 +76,9 @@ final class Shapes {
         int top = quarter / 2 * SIDE / 2 + SIDE / 4 + random.nextInt(-SIDE / 20, SIDE / 20);
         for (int y = -radius; y <= radius; y++) {
             for (int x = -radius; x <= radius; x++) {
-                if (form.covers((double) x / radius, (double) y / radius)) { pixels.set(left + x, top + y, colour.rgb); }
+                if (form.covers((double) x / radius, (double) y / radius)) {
+                    pixels.set(left + x, top + y, colour.rgb);
+                }
             }
         }
     }

@@ -209,11 +209,13 @@ class GenerateCommandTest {
         Cli made = Cli.model("generate", with(args, "--reward", "length(target=20,unit=characters)", "--pairs", "--out",
                 pairs.toString()));
         assertThat(made.code()).as(made.err()).isZero();
-        List<Sample> read = Dataset.read(List.of(pairs.toString()), ReadOptions.defaults().withKind(DataKind.PREFERENCES))
+        List<Sample> read = Dataset
+                .read(List.of(pairs.toString()), ReadOptions.defaults().withKind(DataKind.PREFERENCES))
                 .samples();
         assertThat(read).isNotEmpty().allSatisfy(pair -> {
             List<String> own = all.stream().filter(row -> row.get("prompt").stringValue().equals(pair.prompt().text()))
-                    .map(row -> row.get("completion").stringValue()).sorted(Comparator.comparingInt(String::length)).toList();
+                    .map(row -> row.get("completion").stringValue()).sorted(Comparator.comparingInt(String::length))
+                    .toList();
             assertThat(pair.answers()).extracting(Passage::text).containsExactly(own.getLast(), own.getFirst());
         });
         Cli trained = Cli.model("dpo", "--data", pairs.toString(), "--out", folder.resolve("run").toString(),
@@ -223,7 +225,8 @@ class GenerateCommandTest {
 
     @Test
     void emptyCompletionsAreInNoPair() {
-        List<JsonNode> rows = json(Cli.model("generate", "--prompt", "One", "--num_return_sequences", "40", "--temperature",
+        List<JsonNode> rows = json(Cli.model("generate", "--prompt", "One", "--num_return_sequences", "40",
+                "--temperature",
                 "1", "--max_new_tokens", "4", "--stop", "a,e,i,o,u,n,s,t", "--chat_template", "none", "--reward",
                 "length(target=20,unit=characters)", "--pairs"));
         assertThat(rows.getFirst().get("rejected").stringValue()).isNotBlank();
@@ -247,7 +250,8 @@ class GenerateCommandTest {
         assertThat(drafted.out()).isEqualTo(Cli.model("generate", args).out());
         assertThat(drafted.err()).contains("100 % of the draft model's tokens were accepted");
         // this folder has no weights, so the message comes before any are read
-        Cli other = Cli.model("generate", with(args, "--draft_model", Golden.path("tokenizers", "t5_unigram").toString()));
+        Cli other = Cli.model("generate",
+                with(args, "--draft_model", Golden.path("tokenizers", "t5_unigram").toString()));
         assertThat(other.code()).isEqualTo(2);
         assertThat(other.err()).contains("draft_model", "a model with the tokenizer of", "Token 0 is");
         assertThat(Cli.model("generate", with(args, "--gpu_layers", "1", "--device", "cpu")).err())

@@ -17,7 +17,8 @@ class ImageCommandsTest {
     private static final String QUESTION = DIALOGUE.at("/prompt/0/content/1/text").asString();
     private static final String IMAGE = MODEL.resolve("images").resolve(DIALOGUE.at("/images/0").asString()).toString();
 
-    @TempDir Path folder;
+    @TempDir
+    Path folder;
 
     private static Cli run(String input, String command, String... more) {
         Cli cli = Cli.withInput(input, Stream.concat(Stream.of(command, "--model", MODEL.toString(), "--dtype", "fp32"),

@@ -111,9 +111,11 @@ class NewCommandTest {
         int size = HubConfig.read(merged).count("vocab_size");
         assertThat(made.err()).contains(size - 513 + " new tokens from");
         assertThat(tokenizer.encode("<tool>")).containsExactly(size - 1);
-        assertThat(tokenizer.encode("Zwetschge").length).isLessThan(Tokenizer.load(Cli.MODEL).encode("Zwetschge").length);
+        assertThat(tokenizer.encode("Zwetschge").length)
+                .isLessThan(Tokenizer.load(Cli.MODEL).encode("Zwetschge").length);
         assertThat(tokenizer.encode("2024")).hasSize(4);
-        assertThat(Cli.run("generate", merged.toString(), "--prompt", "Zwetschge", "--max_new_tokens", "2").code()).isZero();
+        assertThat(Cli.run("generate", merged.toString(), "--prompt", "Zwetschge", "--max_new_tokens", "2").code())
+                .isZero();
     }
 
     @Test
@@ -122,9 +124,11 @@ class NewCommandTest {
         Cli made = Cli.run("new", "--out", base.toString(), "--like", Golden.path("models", "rwkv7").toString(),
                 "--tokenizer", Cli.MODEL.toString(), "--config", "initializer_range=0.5");
         assertThat(made.code()).as(made.err()).isZero();
-        Path rows = Files.writeString(folder.resolve("rows.jsonl"), "{\"prompt\": \"a\", \"completion\": \" the the\"}\n");
+        Path rows = Files.writeString(folder.resolve("rows.jsonl"),
+                "{\"prompt\": \"a\", \"completion\": \" the the\"}\n");
         Path run = folder.resolve("run");
-        String[] words = {"sft", "--model", base.toString(), "--data", rows.toString(), "--out", run.toString(), "--dtype",
+        String[] words = {"sft", "--model", base.toString(), "--data", rows.toString(), "--out", run.toString(),
+                "--dtype",
                 "fp32", "--max_steps", "30", "--train_mode", "state_tuning", "--learning_rate", "0.3", "--samples", "0",
                 "--gradient_checkpointing", "on", "--stop_at", "15"};
         Cli.run(words);
@@ -133,10 +137,13 @@ class NewCommandTest {
         Cli trained = Cli.run(words);
         assertThat(trained.code()).as(trained.err()).isZero();
         double[] logProbs = Stream.of(base, run.resolve("model")).mapToDouble(model -> JsonMapper.shared()
-                .readTree(Cli.run("score", "--model", model.toString(), "--data", rows.toString()).out()).get("logprob").asDouble())
+                .readTree(Cli.run("score", "--model", model.toString(), "--data", rows.toString()).out()).get("logprob")
+                .asDouble())
                 .toArray();
         assertThat(logProbs[1]).isGreaterThan(logProbs[0] + 1);
-        assertThat(Cli.run("merge", "--model", run.resolve("model").toString(), "--out", folder.resolve("no").toString()).err())
+        assertThat(
+                Cli.run("merge", "--model", run.resolve("model").toString(), "--out", folder.resolve("no").toString())
+                        .err())
                 .contains("state tuning cannot be merged");
     }
 }

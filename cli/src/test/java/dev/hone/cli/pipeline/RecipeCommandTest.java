@@ -113,7 +113,8 @@ class RecipeCommandTest {
         String reviews = standIns.rows("stanfordnlp/imdb").toString();
         return Cli.run(Stream.concat(Stream.of("recipe", "sentiment", "--file", folder.resolve("own.yaml").toString(),
                 "--out", folder.resolve("out").toString(), "--ppo.data", reviews, "--evaluate.data", reviews,
-                "--reward_model", standIns.classifier().toString(), "--max_steps", "1", "--dtype", "fp32"), Stream.of(more))
+                "--reward_model", standIns.classifier().toString(), "--max_steps", "1", "--dtype", "fp32"),
+                Stream.of(more))
                 .toArray(String[]::new));
     }
 

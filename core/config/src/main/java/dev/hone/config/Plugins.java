@@ -71,9 +71,7 @@ public final class Plugins {
      * the middle of a run. Libraries in the same jar are not followed, because they may have optional dependencies.
      */
     private static void requireLinked(Class<?> plugin) throws IOException, ClassNotFoundException {
-        for (PoolEntry entry : constants(plugin)) {
-            if (entry instanceof ClassEntry used) { load(used, plugin); }
-        }
+        for (PoolEntry entry : constants(plugin)) { if (entry instanceof ClassEntry used) { load(used, plugin); } }
         Set<Class<?>> seen = new HashSet<>(Set.of(plugin));
         Deque<Class<?>> open = new ArrayDeque<>(seen);
         while (!open.isEmpty()) {

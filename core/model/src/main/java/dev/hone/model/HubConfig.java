@@ -73,7 +73,9 @@ public final class HubConfig {
     public static HubConfig of(ObjectNode json, String where) { return of(json, where, Optional.empty()); }
 
     private static HubConfig of(JsonNode json, String where, Optional<Path> folder) {
-        if (json instanceof ObjectNode object) { return new HubConfig(object, DefaultConfigs.text(object), where, folder); }
+        if (json instanceof ObjectNode object) {
+            return new HubConfig(object, DefaultConfigs.text(object), where, folder);
+        }
         throw new ModelException(where + " holds no JSON object");
     }
 

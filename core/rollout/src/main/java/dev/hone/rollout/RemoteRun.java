@@ -44,9 +44,7 @@ final class RemoteRun implements AutoCloseable {
         } else if (ImageTokens.any(row.prompt(), 0, row.prompt().length)) {
             row.result().completeExceptionally(new IllegalArgumentException(
                     "remote samplers get only token ids: leave out images, or train without samplers"));
-        } else if (!row.result().isDone()) {
-            send(row);
-        }
+        } else if (!row.result().isDone()) { send(row); }
     }
 
     private void send(ActiveRow row) {

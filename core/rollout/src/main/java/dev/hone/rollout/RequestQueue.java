@@ -64,7 +64,9 @@ final class RequestQueue {
     }
 
     /** Like {@link #awaitArrival}. A thread that ends the condition and then calls {@link #wake} is not missed. */
-    synchronized void awaitArrivalIf(BooleanSupplier idle) { if (idle.getAsBoolean()) { awaitArrival(); } }
+    synchronized void awaitArrivalIf(BooleanSupplier idle) {
+        if (idle.getAsBoolean()) { awaitArrival(); }
+    }
 
     /** Sleeps until a request arrives or the driver leaves, but only for a short time. Keeps the interrupt flag. */
     synchronized void awaitChange() {

@@ -25,7 +25,9 @@ final class SlotModels implements AutoCloseable {
     /** @param split whether the model is only a part for this rank, which is closed with the caches */
     private record Part(Decoder model, DecodeCache cache, Optional<PrepackedWeights> layout, boolean split) {
         /** Replaces the tokens that the model lacks. A draft model can have fewer unused rows than the policy. */
-        int[] known(int[] tokens) { return Arrays.stream(tokens).map(id -> id < model.vocabulary() ? id : 0).toArray(); }
+        int[] known(int[] tokens) {
+            return Arrays.stream(tokens).map(id -> id < model.vocabulary() ? id : 0).toArray();
+        }
 
         void close() {
             layout.ifPresent(PrepackedWeights::close);

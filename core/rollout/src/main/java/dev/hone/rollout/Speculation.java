@@ -41,7 +41,8 @@ record Speculation(DraftModel draft, ActiveRow row, SlotModels models, int propo
         int chosen = 0;
         do {
             Tensor guide = chosen < proposals ? drafted.get(chosen) : models.decodeGuide(tokens[proposals]);
-            chooser.choose(List.of(row), new Scores(scores.narrow(0, chosen, 1), Optional.of(guide)), models.choosers());
+            chooser.choose(List.of(row), new Scores(scores.narrow(0, chosen, 1), Optional.of(guide)),
+                    models.choosers());
             chosen++;
         } while (chosen <= proposals && !row.isOver() && row.lastToken() == tokens[chosen]);
         models.shorten(0, cached + chosen);

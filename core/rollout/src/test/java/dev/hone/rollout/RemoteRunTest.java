@@ -20,9 +20,11 @@ class RemoteRunTest {
 
     private Decoder model;
 
-    @BeforeEach void open() { model = Decoder.load(Golden.path("runs", "init"), DType.FLOAT32, Device.CPU); }
+    @BeforeEach
+    void open() { model = Decoder.load(Golden.path("runs", "init"), DType.FLOAT32, Device.CPU); }
 
-    @AfterEach void close() { model.close(); }
+    @AfterEach
+    void close() { model.close(); }
 
     private RolloutEngine engine(RemoteSampler sampler) {
         return RolloutEngine.remote(model, ids -> new String(ids, 0, ids.length), sampler);
@@ -32,7 +34,8 @@ class RemoteRunTest {
         return new GenerationConfig(10, 1, Sampling.of(1, 0), new StoppingCriteria(Set.of(), List.of(strings)));
     }
 
-    @Test void theEngineDecidesWhereACompletionEnds() {
+    @Test
+    void theEngineDecidesWhereACompletionEnds() {
         List<Request> requests = new CopyOnWriteArrayList<>();
         Rollout rollout = engine(request -> { // the next three letters
             requests.add(request);
@@ -48,14 +51,17 @@ class RemoteRunTest {
         assertThat(requests.getLast().key().drawn()).isEqualTo(3);
     }
 
-    @Test void aFailureOfTheSamplerIsThrownOnTheDrivingThread() {
+    @Test
+    void aFailureOfTheSamplerIsThrownOnTheDrivingThread() {
         RolloutEngine engine = engine(request -> { throw new IllegalStateException("gone"); });
-        CompletableFuture<Rollout> reply = engine.converse(new int[]{1}, DrawKey.of(0)).reply(until(), TokenListener.NONE);
+        CompletableFuture<Rollout> reply = engine.converse(new int[]{1}, DrawKey.of(0)).reply(until(),
+                TokenListener.NONE);
         assertThatThrownBy(() -> engine.drive(() -> false)).hasMessage("gone");
         assertThat(reply).isCompletedExceptionally();
     }
 
-    @Test void anInterruptCancelsTheRequests() throws InterruptedException {
+    @Test
+    void anInterruptCancelsTheRequests() throws InterruptedException {
         Thread caller = Thread.currentThread();
         CountDownLatch cancelled = new CountDownLatch(1);
         RolloutEngine engine = engine(request -> {
@@ -72,7 +78,8 @@ class RemoteRunTest {
         cancelled.await();
     }
 
-    @Test void constraintsAreRefused() {
+    @Test
+    void constraintsAreRefused() {
         GenerationConfig constrained = until().with(AllowedTokens.WHOLE.withConstraint(written -> TokenSet.of(1)));
         assertThatThrownBy(() -> engine(request -> { throw new AssertionError(); }).generate(PROMPT, constrained))
                 .hasMessageContaining("leave out schemas");

@@ -53,8 +53,10 @@ class SpeculationTest {
             Map<int[], Double> longer = new HashMap<>();
             for (Map.Entry<int[], Double> before : known.entrySet()) {
                 int[] ids = Arrays.copyOf(before.getKey(), position + 1);
-                double[] logProbs = SmallModel.logProbs(model, new Rollout(0, 0, PROMPT, ids, new float[0], new float[0],
-                        List.of(), StopReason.LENGTH, Optional.empty()), temperature)[position];
+                double[] logProbs = SmallModel.logProbs(model,
+                        new Rollout(0, 0, PROMPT, ids, new float[0], new float[0],
+                                List.of(), StopReason.LENGTH, Optional.empty()),
+                        temperature)[position];
                 List<Integer> best = IntStream.range(0, logProbs.length).boxed()
                         .sorted(Comparator.comparingDouble(id -> -logProbs[id])).limit(k).toList();
                 double total = best.stream().mapToDouble(id -> Math.exp(logProbs[id])).sum();
@@ -95,7 +97,8 @@ class SpeculationTest {
     void completionsHaveTheDistributionOfThePolicyAndNotThatOfTheDraft() {
         try (Decoder policy = SmallModel.make(1); Decoder draft = similar()) {
             GenerationConfig config = drafted(
-                    new GenerationConfig(4, 1000, Sampling.of(1.5, 7).withTopK(3), StoppingCriteria.NEVER), policy, draft, 2);
+                    new GenerationConfig(4, 1000, Sampling.of(1.5, 7).withTopK(3), StoppingCriteria.NEVER), policy,
+                    draft, 2);
             List<Rollout> rollouts = SmallModel.engine(policy, 1).generate(ONE, config);
             Map<String, Double> exact = exact(policy, 4, 1.5, 3);
             assertThat(texts(rollouts)).isSubsetOf(exact.keySet());
@@ -132,10 +135,12 @@ class SpeculationTest {
     @Test
     void samplesDependNeitherOnTheNumberOfProposalsNorOnOtherRequests() {
         try (Decoder policy = SmallModel.make(1); Decoder draft = similar()) {
-            GenerationConfig plain = new GenerationConfig(20, 2, Sampling.of(1, 5).withTopP(0.9).withRepetitionPenalty(1.2),
+            GenerationConfig plain = new GenerationConfig(20, 2,
+                    Sampling.of(1, 5).withTopP(0.9).withRepetitionPenalty(1.2),
                     StoppingCriteria.at(2));
             List<PromptTokens> prompts = SmallModel.prompts(3);
-            List<String> together = texts(SmallModel.engine(policy, 8).generate(prompts, drafted(plain, policy, draft, 3)));
+            List<String> together = texts(
+                    SmallModel.engine(policy, 8).generate(prompts, drafted(plain, policy, draft, 3)));
             for (int tokens : List.of(1, 6)) {
                 assertThat(texts(SmallModel.engine(policy, 1).generate(prompts, drafted(plain, policy, draft, tokens))))
                         .isEqualTo(together);
@@ -147,7 +152,8 @@ class SpeculationTest {
     @ValueSource(ints = {20, 32})
     void theDraftMayHaveAnotherNumberOfRows(int rows) {
         try (Decoder policy = SmallModel.make(1);
-                Decoder draft = Decoder.random(HubConfig.parse(policy.config().json().put("vocab_size", rows).toString()),
+                Decoder draft = Decoder.random(
+                        HubConfig.parse(policy.config().json().put("vocab_size", rows).toString()),
                         1, DType.FLOAT32, Device.CPU)) {
             GenerationConfig plain = new GenerationConfig(12, 1, Sampling.GREEDY, StoppingCriteria.NEVER);
             List<PromptTokens> prompts = SmallModel.prompts(4);

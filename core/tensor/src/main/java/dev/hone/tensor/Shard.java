@@ -24,7 +24,8 @@ final class Shard {
                     ? Tensors.empty(tensor.dtype(), Device.CPU, tensor.shape())
                     : Tensors.pinned(tensor.dtype(), tensor.shape());
             host.copyFrom(tensor.here());
-            Shard shard = new Shard(tensor, (place, axis, start, length) -> place.copyFrom(host.narrow(axis, start, length)));
+            Shard shard = new Shard(tensor,
+                    (place, axis, start, length) -> place.copyFrom(host.narrow(axis, start, length)));
             shard.host = Scope.release(host);
             return shard;
         }

@@ -221,7 +221,8 @@ public final class Image {
     public boolean isTemporary() { return store.equals(TEMPORARY); }
 
     private Optional<byte[]> content() {
-        return (file.isPresent() ? file.filter(Files::isRegularFile).map(Image::read)
+        return (file.isPresent()
+                ? file.filter(Files::isRegularFile).map(Image::read)
                 : store.contents.get(Store.key(digest))).filter(bytes -> digest(bytes).equals(digest));
     }
 
@@ -255,7 +256,8 @@ public final class Image {
                 Pixels.Filter.BICUBIC).png();
     }
 
-    @Override public boolean equals(Object other) { return other instanceof Image that && digest.equals(that.digest); }
+    @Override
+    public boolean equals(Object other) { return other instanceof Image that && digest.equals(that.digest); }
 
     @Override public int hashCode() { return digest.hashCode(); }
 

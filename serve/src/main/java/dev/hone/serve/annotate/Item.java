@@ -59,7 +59,8 @@ record Item(String id, List<Message> prompt, List<String> answers, String model,
     }
 
     Map<String, Object> json() {
-        Map<String, Object> json = Json.object("id", id, "prompt", turns(prompt), "answers", answers, "model", model, "truncated",
+        Map<String, Object> json = Json.object("id", id, "prompt", turns(prompt), "answers", answers, "model", model,
+                "truncated",
                 answers.stream().map(truncated::contains).toList());
         List<String> images = prompt.stream().flatMap(turn -> turn.images().stream()).map(Image::source).toList();
         if (!images.isEmpty()) { json.put("images", images); }

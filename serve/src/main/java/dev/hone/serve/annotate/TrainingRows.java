@@ -36,12 +36,14 @@ final class TrainingRows {
             }
         }
         Map<String, Integer> written = new LinkedHashMap<>();
-        for (String name : List.of("pairs", "rankings", "labels", "scores", "demonstrations", "written-prompts", "trees")) {
+        for (String name : List.of("pairs", "rankings", "labels", "scores", "demonstrations", "written-prompts",
+                "trees")) {
             Path file = settings.out().resolve(name + ".jsonl");
             List<Map<String, Object>> own = rows.files.getOrDefault(name, List.of());
             if (!own.isEmpty() || Files.exists(file)) {
-                AtomicFiles.replace(file, own.stream().map(row -> RowImages.line(row) + "\n").collect(Collectors.joining())
-                        .getBytes(StandardCharsets.UTF_8));
+                AtomicFiles.replace(file,
+                        own.stream().map(row -> RowImages.line(row) + "\n").collect(Collectors.joining())
+                                .getBytes(StandardCharsets.UTF_8));
                 written.put(file.getFileName().toString(), own.size());
             }
         }

@@ -76,10 +76,13 @@ final class Trees {
         }
         Node forest = new Node(new LinkedHashMap<>());
         written.forEach(turns -> forest.add(spoken(turns)));
-        return Map.of("demonstrations", dialogues.stream().map(turns -> Json.object("messages", Item.turns(turns))).toList(),
-                "written-prompts", ending(written, Role.USER).stream().map(turns -> Json.object("prompt", Item.turns(turns))).toList(),
+        return Map.of("demonstrations",
+                dialogues.stream().map(turns -> Json.object("messages", Item.turns(turns))).toList(),
+                "written-prompts",
+                ending(written, Role.USER).stream().map(turns -> Json.object("prompt", Item.turns(turns))).toList(),
                 "trees", forest.messages("").stream().map(root -> Json.object("message_tree_id",
-                        Objects.requireNonNull(root.get("message_id")), "tree_state", "ready_for_export", "prompt", root))
+                        Objects.requireNonNull(root.get("message_id")), "tree_state", "ready_for_export", "prompt",
+                        root))
                         .toList());
     }
 

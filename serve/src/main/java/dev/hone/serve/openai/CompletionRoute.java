@@ -97,7 +97,8 @@ final class CompletionRoute {
             extra.requireOnly(Set.of("hone_draw"), Map.of());
             if (!extra.has("hone_draw")) { return Optional.empty(); }
             List<JsonNode> all = extra.items("hone_draw");
-            if (all.size() != 4 || !all.getFirst().canConvertToLong() || !all.stream().skip(1).allMatch(JsonNode::isInt)) {
+            if (all.size() != 4 || !all.getFirst().canConvertToLong()
+                    || !all.stream().skip(1).allMatch(JsonNode::isInt)) {
                 throw extra.wrong("hone_draw", "four whole numbers: seed, prompt, sample and tokens drawn so far");
             }
             return Optional.of(new Draw(all.getFirst().longValue(),

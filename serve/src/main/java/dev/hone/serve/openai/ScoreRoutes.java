@@ -142,7 +142,8 @@ record ScoreRoutes(ServedModels models) {
                 call.body.has("answers") && !call.model.judgesSteps() ? "answers" : "completions");
         List<JsonNode> dialogues = call.body.items("messages");
         List<JsonNode> calls = call.body.items("tool_calls");
-        if (Stream.of(prompts, dialogues, calls).anyMatch(list -> !list.isEmpty() && list.size() != completions.size())) {
+        if (Stream.of(prompts, dialogues, calls)
+                .anyMatch(list -> !list.isEmpty() && list.size() != completions.size())) {
             throw call.body.wrong("completions", "as many texts as prompts, messages and tool_calls have");
         }
         ToDoubleFunction<double[]> number = call.number();

@@ -49,7 +49,8 @@ public final class WeightRoutes {
                     return Response.json(Map.of("success", true));
                 }),
                 Route.post("/update_weight_version",
-                        "Labels the weights with `new_version`. Completions return it in `weight_versions`.", own::label),
+                        "Labels the weights with `new_version`. Completions return it in `weight_versions`.",
+                        own::label),
                 Route.get("/weight_info", "Returns the label of the weights.",
                         _ -> Response.json(Map.of("weight_version", own.model().label(own.model().load().version())))));
     }
@@ -63,7 +64,8 @@ public final class WeightRoutes {
         new Checks()
                 .require(key.isPresent(), "sampler_weights", root, "no value unless the server has a key",
                         "Any program could replace the weights. Set the environment variable "
-                                + (keyVariable.isEmpty() ? "that api_key_env names" : keyVariable) + " to a random key.")
+                                + (keyVariable.isEmpty() ? "that api_key_env names" : keyVariable)
+                                + " to a random key.")
                 .require(Files.isDirectory(root) || !Files.exists(root), "sampler_weights", root, "a folder").done();
     }
 

@@ -271,7 +271,8 @@ class AnnotationTest {
             write(server, "Bob", "B1", "Q1");
         }
         assertThat(rows("demonstrations.jsonl", DataKind.DEMONSTRATIONS).samples())
-                .extracting(row -> row.messages().stream().map(turn -> turn.role().text().charAt(0) + turn.content()).toList())
+                .extracting(row -> row.messages().stream().map(turn -> turn.role().text().charAt(0) + turn.content())
+                        .toList())
                 .containsExactlyInAnyOrder(List.of("uQ1", "aA1", "uQ2", "aA2"), List.of("uQ1", "aB1"));
         assertThat(rows("written-prompts.jsonl", DataKind.PROMPTS).samples()).extracting(row -> row.prompt().text())
                 .containsExactly("Q1", "Q1\nA1\nQ2");

@@ -24,7 +24,8 @@ class ImageRoutesTest {
     private static final Path MODEL = Golden.path("vision", "qwen3_vl");
     private static final String CHAT = "/v1/chat/completions";
 
-    @TempDir Path folder;
+    @TempDir
+    Path folder;
 
     private static SmallServer start(Path model) {
         ServedModels models = new ServedModels(
@@ -43,7 +44,8 @@ class ImageRoutesTest {
     }
 
     private static double[] logProbs(JsonNode reply) {
-        return reply.at("/choices/0/logprobs/content").valueStream().mapToDouble(each -> each.path("logprob").asDouble())
+        return reply.at("/choices/0/logprobs/content").valueStream()
+                .mapToDouble(each -> each.path("logprob").asDouble())
                 .toArray();
     }
 
@@ -89,7 +91,8 @@ class ImageRoutesTest {
                     file.toUri().toString(), file.toString().replace('\\', '/'))) {
                 RawClient.Answer answer = server.post(CHAT, chat(url, "What?"));
                 assertThat(answer.status()).isEqualTo(400);
-                assertThat(answer.body()).contains("messages[0].content[0].image_url.url", "not a path or a web address");
+                assertThat(answer.body()).contains("messages[0].content[0].image_url.url",
+                        "not a path or a web address");
             }
             assertThat(requests).hasValue(0);
             assertThat(server.post(CHAT, chat(url("wide.png").substring(0, 202), "What?")).body()).contains("damaged");

@@ -57,12 +57,14 @@ class SamplerRunTest {
     private Path folder;
     private final List<TestSampler> samplers = new ArrayList<>();
 
-    @BeforeEach void prompts() throws IOException {
+    @BeforeEach
+    void prompts() throws IOException {
         Files.write(folder.resolve("prompts.jsonl"), IntStream.range(0, 32)
                 .mapToObj(i -> "{\"prompt\": \"What is %d plus %d?\"}".formatted(i % 3, i)).toList());
     }
 
-    @AfterEach void stopSamplers() { samplers.forEach(TestSampler::close); }
+    @AfterEach
+    void stopSamplers() { samplers.forEach(TestSampler::close); }
 
     private TestSampler start(String kind, Path model, DType dtype, int port) {
         try {
@@ -90,7 +92,8 @@ class SamplerRunTest {
                     if (!words.contains("--" + key)) { words.addAll(List.of("--" + key, value.toString())); }
                 });
         words.addAll(List.of("--logging_steps", "1", "--samples", "0", "--tensorboard", "false"));
-        RunContext context = new RunContext(words, new PrintStream(OutputStream.nullOutputStream()), () -> false, ranks);
+        RunContext context = new RunContext(words, new PrintStream(OutputStream.nullOutputStream()), () -> false,
+                ranks);
         Recipes.job(Methods.settings(method, words), more.apply(context), List.of(NamedReward.of("even", EVEN))).run();
     }
 
@@ -137,7 +140,8 @@ class SamplerRunTest {
         assertThat(one.models()).containsExactly("base");
     }
 
-    @Test void withoutImportanceWeightsTheModelIsTheSameBitForBit() throws IOException {
+    @Test
+    void withoutImportanceWeightsTheModelIsTheSameBitForBit() throws IOException {
         run("local", GRPO);
         run("remote", GRPO + " --importance_sampling_mode none" + on(start("hone")));
         assertThat(folder.resolve("remote/model/model.safetensors"))
@@ -151,12 +155,12 @@ class SamplerRunTest {
 
         @Override public Observation call(ToolCall call) { throw new IllegalStateException("there are no tools"); }
 
-        @Override public Observation reply(String text) {
-            return ++replies == 2 ? Observation.end() : Observation.of("more");
-        }
+        @Override
+        public Observation reply(String text) { return ++replies == 2 ? Observation.end() : Observation.of("more"); }
     }
 
-    @Test void episodesAreThoseOfTheLocalRunAndStayOnOneSampler() throws IOException {
+    @Test
+    void episodesAreThoseOfTheLocalRunAndStayOnOneSampler() throws IOException {
         TestSampler one = start("hone");
         TestSampler two = start("hone");
         String line = GRPO + " --max_completion_length 48 --stop_strings e,o,t --max_steps 2";
@@ -171,7 +175,8 @@ class SamplerRunTest {
         assertThat(groups.apply(one)).hasSize(2).doesNotContainAnyElementsOf(groups.apply(two));
     }
 
-    @Test void everyMethodOnRewardsUsesTheSamplers() {
+    @Test
+    void everyMethodOnRewardsUsesTheSamplers() {
         TestSampler sampler = start("hone");
         for (String method : List.of("gmpo --train_mode qlora", "rloo --kl_coef 0.1", "reinforce", "reinforce++", "ppo",
                 "ppo-lag --cost length(target=5)", "a2c", "a2po --num_value_samples 2", "flowrl", "target-po", "trpo",
@@ -195,7 +200,8 @@ class SamplerRunTest {
         assertThat(sampler.models()).containsExactly("base");
     }
 
-    @Test void importanceWeightsAndTheReportShowASamplerWithAnotherNumberType() {
+    @Test
+    void importanceWeightsAndTheReportShowASamplerWithAnotherNumberType() {
         run("run", GRPO + on(start("hone", MODEL, DType.BFLOAT16, 0)));
         for (String metric : List.of("samplers/logp_difference", "sampling/sampling_logp_difference/mean")) {
             assertThat(Arrays.stream(curve("run", metric))).hasSize(3).allMatch(gap -> gap > 1e-4 && gap < 0.05);
@@ -204,7 +210,8 @@ class SamplerRunTest {
         assertThat(curve("run", "sampling/importance_sampling_ratio/max")[0]).isGreaterThan(1.0001);
     }
 
-    @Test void noCompletionIsOlderThanMaxStaleness() throws IOException {
+    @Test
+    void noCompletionIsOlderThanMaxStaleness() throws IOException {
         run("run", GRPO + " --max_staleness 3 --max_steps 7 --train_mode lora" + on(start("hone"), start("hone")));
         assertThat(rollouts("run")).hasSize(7 * 8).extracting(row -> row.get("step").intValue() - 1
                 - row.get("version").intValue()).allMatch(age -> age >= 0 && age <= 3).anyMatch(age -> age > 0);
@@ -280,7 +287,8 @@ class SamplerRunTest {
         assertRefused(start("hone", other, DType.FLOAT32, 0), " --train_mode " + mode, 0, message);
     }
 
-    @Test void anotherTokenizerIsFound() throws IOException {
+    @Test
+    void anotherTokenizerIsFound() throws IOException {
         Path other = changed("tokenizer.json", text -> {
             JsonNode all = JsonMapper.shared().readTree(text);
             ObjectNode ids = all.at("/model/vocab").asObject();
@@ -291,7 +299,8 @@ class SamplerRunTest {
         assertRefused(start("hone", other, DType.FLOAT32, 0), "", 0, "has another tokenizer");
     }
 
-    @Test void aServerWithoutLogProbsIsFound() throws IOException {
+    @Test
+    void aServerWithoutLogProbsIsFound() throws IOException {
         TestSampler sampler = start("vllm");
         sampler.fault = (path, request, server) -> {
             request.remove("logprobs");
@@ -335,16 +344,20 @@ class SamplerRunTest {
         assertRefused(sampler, "", 0, remedy);
     }
 
-    @Test void promptsWithImagesAreRefused() throws IOException {
-        ImageIO.write(new BufferedImage(32, 32, BufferedImage.TYPE_INT_RGB), "png", folder.resolve("black.png").toFile());
+    @Test
+    void promptsWithImagesAreRefused() throws IOException {
+        ImageIO.write(new BufferedImage(32, 32, BufferedImage.TYPE_INT_RGB), "png",
+                folder.resolve("black.png").toFile());
         Files.writeString(folder.resolve("prompts.jsonl"), "{\"prompt\": \"What is this?\", \"image\": \"black.png\"}");
         Path model = Golden.path("vision", "smolvlm");
-        assertThatThrownBy(() -> run("run", GRPO + " --samplers http://127.0.0.1:1 --model " + model + " --chat_template "
-                + model.resolve("chat_template.jinja")))
+        assertThatThrownBy(() -> run("run",
+                GRPO + " --samplers http://127.0.0.1:1 --model " + model + " --chat_template "
+                        + model.resolve("chat_template.jinja")))
                 .isInstanceOf(ConfigException.class).hasMessageContaining("no value if prompts have images");
     }
 
-    @Test void busyAndEarlyAnswersAreAskedAgain() throws IOException {
+    @Test
+    void busyAndEarlyAnswersAreAskedAgain() throws IOException {
         TestSampler sampler = start("hone");
         AtomicBoolean busy = new AtomicBoolean(true);
         sampler.fault = (path, request, server) -> {

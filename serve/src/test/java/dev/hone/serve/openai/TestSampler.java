@@ -60,7 +60,8 @@ final class TestSampler implements AutoCloseable {
     TestSampler(String kind, Path model, DType dtype, Path weights, int port) throws IOException {
         this.kind = kind;
         this.models = new ServedModels(
-                folder -> LocalModel.open(folder, () -> Models.decoder(folder, dtype, Device.CPU), "chatml", 256), Map::of);
+                folder -> LocalModel.open(folder, () -> Models.decoder(folder, dtype, Device.CPU), "chatml", 256),
+                Map::of);
         models.add(MODEL, model);
         List<Route> routes = new ArrayList<>(OpenAiRoutes.of(models, new Metrics()));
         routes.addAll(WeightRoutes.of(models, weights));
@@ -130,7 +131,8 @@ final class TestSampler implements AutoCloseable {
                     _ -> Map.of("success", true, "error_message", "", "loaded_adapters", Map.of()));
             case "/update_weights_from_disk" -> {
                 Answer loaded = post("/collective_rpc",
-                        Map.of("method", "reload_weights", "kwargs", Map.of("weights_path", request.get("model_path"))));
+                        Map.of("method", "reload_weights", "kwargs",
+                                Map.of("weights_path", request.get("model_path"))));
                 post("/update_weight_version", Map.of("new_version", request.get("weight_version")));
                 yield then(loaded, _ -> Map.of("success", true, "message", "", "num_paused_requests", 0));
             }
@@ -150,7 +152,8 @@ final class TestSampler implements AutoCloseable {
         body.put("model", request.path("lora_path").asString(MODEL)).put("logprobs", 0).put("return_token_ids", true)
                 .put("return_weight_versions", true).set("prompt", request.get("input_ids"));
         if (request.get("logprob_start_len").intValue() == 0) { body.put("prompt_logprobs", 0); }
-        return then(post("/v1/completions", body), reply -> generated(request.get("input_ids"), reply.at("/choices/0")));
+        return then(post("/v1/completions", body),
+                reply -> generated(request.get("input_ids"), reply.at("/choices/0")));
     }
 
     private static Map<String, ?> generated(JsonNode prompt, JsonNode choice) {

@@ -29,14 +29,16 @@ class WeightRoutesTest {
     private SmallServer small;
     private WebServer weights;
 
-    @BeforeEach void start() throws IOException {
+    @BeforeEach
+    void start() throws IOException {
         shared = Files.createDirectory(folder.resolve("shared"));
         small = SmallServer.start(Files.createDirectory(folder.resolve("model")), 8);
         weights = WebServer.start(ServerSettings.local(), Optional.of(KEY), WeightRoutes.of(small.models(), shared),
                 small.log()::add);
     }
 
-    @AfterEach void stop() {
+    @AfterEach
+    void stop() {
         weights.close();
         small.close();
         assertThat(small.log()).isEmpty();
@@ -64,7 +66,8 @@ class WeightRoutesTest {
         return place;
     }
 
-    @Test void completionsHaveTheNewWeightsAndTheirLabel() throws IOException {
+    @Test
+    void completionsHaveTheNewWeightsAndTheirLabel() throws IOException {
         JsonNode before = completion();
         assertThat(before.at("/weight_versions/0/version").stringValue()).isEqualTo("default");
         assertThat(reload(otherWeights(shared.resolve("one"))).status()).isEqualTo(200);
@@ -76,7 +79,8 @@ class WeightRoutesTest {
                 .isEqualTo("{\"weight_version\":\"one\"}");
     }
 
-    @Test void theRoutesAreOffByDefaultAndNeedTheKey() throws IOException {
+    @Test
+    void theRoutesAreOffByDefaultAndNeedTheKey() throws IOException {
         for (String path : List.of("/collective_rpc", "/v1/load_lora_adapter", "/v1/unload_lora_adapter",
                 "/update_weight_version", "/reset_prefix_cache")) {
             assertThat(small.post(path, "{}").status()).as(path).isEqualTo(404);
@@ -87,7 +91,8 @@ class WeightRoutesTest {
                 .isInstanceOf(ConfigException.class).hasMessageContaining("HONE_API_KEY");
     }
 
-    @Test void onlyFoldersBelowTheChosenOneAreOpened() throws IOException {
+    @Test
+    void onlyFoldersBelowTheChosenOneAreOpened() throws IOException {
         JsonNode before = completion().get("logprobs");
         Path outside = otherWeights(folder.resolve("shared-too"));
         Path linkedFile = otherWeights(shared.resolve("files"));
@@ -109,7 +114,8 @@ class WeightRoutesTest {
         assertThat(completion().get("logprobs")).isEqualTo(before);
     }
 
-    @Test void badRequestsChangeNothing() throws IOException {
+    @Test
+    void badRequestsChangeNothing() throws IOException {
         JsonNode before = completion().get("logprobs");
         Path cut = otherWeights(shared.resolve("cut")).resolve("model.safetensors");
         Files.write(cut, Arrays.copyOf(Files.readAllBytes(cut), 5000));

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Pictures on the chat page and on the annotation page. */
 @Tag("slow")
 class PicturesPageTest {
-    @TempDir Path folder;
+    @TempDir
+    Path folder;
 
     @Test
     void picturesAreSentAndShown() throws IOException {

@@ -119,7 +119,8 @@ class CommandsTest {
         succeeds("generate --model %s --prompt Hello --max_new_tokens 4",
                 Golden.path("gguf", "llama_bpe", "model.gguf"));
         succeeds("chat --model %s --max_new_tokens 4", MODEL);
-        succeeds("generate --model %s --prompt Hello --max_new_tokens 6 --temperature 1 --draft_model %s", MODEL, MODEL);
+        succeeds("generate --model %s --prompt Hello --max_new_tokens 6 --temperature 1 --draft_model %s", MODEL,
+                MODEL);
         succeeds("generate --model %s --prompt Hello --max_new_tokens 4 --gpu_layers 1", MODEL);
         succeeds("score --model %s --data %s", MODEL, rows(ANSWERED));
         succeeds("score --reward %s %s", rewardModel(), rows(PAIR));

@@ -71,7 +71,7 @@ public record AdapterConfig(AdapterSpec spec, ObjectNode json) {
         ObjectNode json = switch (spec) {
             case LoraSpec lora -> lora(model, lora, matcher);
             case StateSpec _ -> JSON.createObjectNode().put("peft_type", type(spec));
-            case PromptSpec _, PrefixSpec _ -> virtual(AdapterBuilder.decoder(model, spec).spec(), spec);
+            case PromptSpec _,PrefixSpec _ -> virtual(AdapterBuilder.decoder(model, spec).spec(), spec);
         };
         Optional<HubName> name = Hub.nameOf(Path.of(base));
         json.put("base_model_name_or_path", name.map(HubName::repository)

@@ -23,7 +23,8 @@ record InitialStates(Decoder decoder, List<Parameter> states) implements Adapter
         }
         long size = spec.attention().headSize();
         return new InitialStates(decoder, IntStream.range(0, spec.size().layers()).mapToObj(
-                layer -> builder.makeWide("initial_states." + layer, Start.constant(0), model.width() / size, size, size))
+                layer -> builder.makeWide("initial_states." + layer, Start.constant(0), model.width() / size, size,
+                        size))
                 .toList());
     }
 

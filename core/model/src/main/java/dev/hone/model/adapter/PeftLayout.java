@@ -184,7 +184,8 @@ record PeftLayout(String prefix, StoredNames names, HubConfig model, int experts
             String current = inTower(name);
             String module = FACTOR.matcher(current).replaceFirst("$1").replace(prefix, "");
             // a tower lacks the layers after its last output
-            boolean unread = StoredNames.isOtherPart(module) && modules.contains(module.replaceFirst("\\.\\d+\\.", ".0."));
+            boolean unread = StoredNames.isOtherPart(module)
+                    && modules.contains(module.replaceFirst("\\.\\d+\\.", ".0."));
             if (!modules.contains(module) && (unread || isIdle(file, name))) {
                 all.hide(name);
             } else if (!current.equals(name)) {

@@ -182,7 +182,8 @@ record CacheReader(Decoder model) {
         }
         if (cache instanceof KvCache own && replays(own)) {
             model.layerStack().reserve(own.room()); // a replay reads positions up to the end of the room
-            Tensor result = own.graphs().run(new StepShape(model, model.modules().active(), output, both.length, batch), both,
+            Tensor result = own.graphs().run(new StepShape(model, model.modules().active(), output, both.length, batch),
+                    both,
                     input -> step(input, cache, output));
             own.graphs().failure().ifPresent(CacheReader::warn);
             return result;

@@ -41,11 +41,16 @@ final class ImageRows {
         this.shifts = new int[spec.axes().isEmpty() ? 0 : given.tokens()];
         this.rows = given.with(new TokenBatch.ImageLayout(spec.bidirectional() ? ahead(given.tokens()) : new int[0],
                 spec.axes().isEmpty() ? new int[0] : positions(given, shift), spec.axes()));
-        this.index = runs.isEmpty() ? Optional.empty() : Optional.of(TokenBatch.index(
-                runs.stream().flatMapToInt(run -> IntStream.range(run.start(), run.end())).toArray(), model.device()));
-        this.features = runs.isEmpty() ? List.of() : RowOps.split(tape,
-                stacked(tape, model.vision().features(tape, runs.stream().map(Run::tile).toList())),
-                spec.projectors().stream().mapToLong(projector -> model.width()).toArray());
+        this.index = runs.isEmpty()
+                ? Optional.empty()
+                : Optional.of(TokenBatch.index(
+                        runs.stream().flatMapToInt(run -> IntStream.range(run.start(), run.end())).toArray(),
+                        model.device()));
+        this.features = runs.isEmpty()
+                ? List.of()
+                : RowOps.split(tape,
+                        stacked(tape, model.vision().features(tape, runs.stream().map(Run::tile).toList())),
+                        spec.projectors().stream().mapToLong(projector -> model.width()).toArray());
     }
 
     private int[] ahead(int tokens) {

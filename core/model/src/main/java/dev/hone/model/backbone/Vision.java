@@ -186,7 +186,5 @@ public final class Vision {
         }
     }
 
-    synchronized void close() {
-        if (weights != null) { weights.all().forEach(Parameter::close); }
-    }
+    synchronized void close() { if (weights != null) { weights.all().forEach(Parameter::close); } }
 }

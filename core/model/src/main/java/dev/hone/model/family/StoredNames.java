@@ -23,8 +23,9 @@ public record StoredNames(String root, List<String> foreign, List<String> ignore
     /** The root in Nemotron's files. */
     private static final String BACKBONE = "backbone.";
     /** The parts for images and sound in multimodal models, and the layers for multi-token prediction. */
-    private static final Pattern OTHER_PARTS = Pattern.compile("(model\\.)?(vision_tower|vision_model|connector|visual|vision_embedder"
-            + "|multi_modal_projector|embed_vision|audio_tower|embed_audio|mtp)\\..*");
+    private static final Pattern OTHER_PARTS = Pattern
+            .compile("(model\\.)?(vision_tower|vision_model|connector|visual|vision_embedder"
+                    + "|multi_modal_projector|embed_vision|audio_tower|embed_audio|mtp)\\..*");
 
     public StoredNames(String root, List<String> foreign, List<String> ignored, Map<String, String> older) {
         this(root, foreign, ignored, older, List.of(), ExpertLayout.SEPARATE);
@@ -43,9 +44,10 @@ public record StoredNames(String root, List<String> foreign, List<String> ignore
 
     private Stream<String> spellings(String name) {
         return Stream.of(name, bare(name), TEXT + name, "model." + TEXT + bare(name), BACKBONE + bare(name),
-                TEXT_MODEL + bare(name)).flatMap(spelled -> spelled.contains(TOWER)
-                        ? Stream.of(spelled, spelled.replace(TOWER, TOWER + "vision_model."))
-                        : Stream.of(spelled));
+                TEXT_MODEL + bare(name)).flatMap(
+                        spelled -> spelled.contains(TOWER)
+                                ? Stream.of(spelled, spelled.replace(TOWER, TOWER + "vision_model."))
+                                : Stream.of(spelled));
     }
 
     private String bare(String name) { return name.startsWith(root) ? name.substring(root.length()) : name; }

@@ -157,9 +157,10 @@ public final class Models {
         OptionalInt tokens = OptionalInt.empty();
         if (!scores) {
             TensorNames names = Families.decoder(HubConfig.read(base)).names();
-            tokens = Adapter.tokens(adapter, List.of(names.words(), names.stored().inWrapper(names.words(), HubConfig.read(base)),
-                   
-                    names.head().orElse(names.words())));
+            tokens = Adapter.tokens(adapter,
+                    List.of(names.words(), names.stored().inWrapper(names.words(), HubConfig.read(base)),
+
+                            names.head().orElse(names.words())));
         }
         if (tokens.isPresent() && tokens.getAsInt() > HubConfig.read(base).count("vocab_size")) {
             Path grown = out.resolveSibling(out.getFileName() + ".base");

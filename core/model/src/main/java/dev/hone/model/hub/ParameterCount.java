@@ -72,8 +72,9 @@ public record ParameterCount(long tables, long head, List<Projection> projection
      * @throws ModelException if the family is not supported or its configuration is incomplete
      */
     public static ParameterCount of(HubConfig config) {
-        Counting counting = new Counting(QuantisedFormat.of(config), Families.of(config).spec().apply(config).feedForward().experts()
-                .map(experts -> (double) experts.chosen() / experts.count()).orElse(1.0));
+        Counting counting = new Counting(QuantisedFormat.of(config),
+                Families.of(config).spec().apply(config).feedForward().experts()
+                        .map(experts -> (double) experts.chosen() / experts.count()).orElse(1.0));
         try (Backbone backbone = Backbone.make(config, counting, DType.BFLOAT16, Device.CPU)) {
             return switch (backbone) {
                 case Decoder decoder ->

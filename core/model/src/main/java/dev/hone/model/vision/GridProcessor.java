@@ -24,7 +24,8 @@ record GridProcessor(String begin, String token, String end, int placeholder, in
         if (least > Image.MOST_PIXELS) {
             throw config.values().wrong("min_pixels", least, "at most " + Image.MOST_PIXELS);
         }
-        return new GridProcessor(config.token(151_652, "vision_start_token_id"), config.token(151_655, "image_token_id"),
+        return new GridProcessor(config.token(151_652, "vision_start_token_id"),
+                config.token(151_655, "image_token_id"),
                 config.token(151_653, "vision_end_token_id"), config.id(151_655, "image_token_id"),
                 spec.patches().size() * spec.patches().block(), least, most, config.filter(Filter.BICUBIC),
                 config.mean(ProcessorConfig.CLIP_MEAN), config.deviation(ProcessorConfig.CLIP_DEVIATION));

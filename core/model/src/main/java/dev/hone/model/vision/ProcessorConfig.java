@@ -37,7 +37,8 @@ public record ProcessorConfig(HubConfig values, HubConfig model, Vocabulary voca
     public static Optional<ImageProcessor> open(Path model, Path folder, Vocabulary vocabulary,
             Map<String, String> changes) {
         Optional<HubConfig> config = namesProcessor(folder) ? seeing(model) : Optional.empty();
-        Optional<Path> found = config.flatMap(own -> file(folder).or(() -> own.folder().flatMap(ProcessorConfig::file)));
+        Optional<Path> found = config
+                .flatMap(own -> file(folder).or(() -> own.folder().flatMap(ProcessorConfig::file)));
         if (config.isEmpty() || found.isEmpty()) {
             if (changes.isEmpty()) { return Optional.empty(); }
             throw new ModelException("image_processor is " + changes + ", but the model reads only text: remove it");
@@ -61,8 +62,10 @@ public record ProcessorConfig(HubConfig values, HubConfig model, Vocabulary voca
      * that it sees images as in its training.
      */
     public static Map<String, byte[]> changedFiles(Path folder, Map<String, String> changes) {
-        return changes.isEmpty() ? Map.of() : file(folder).stream().collect(Collectors
-                .toMap(file -> file.getFileName().toString(), file -> HubFolder.json(changed(file, changes))));
+        return changes.isEmpty()
+                ? Map.of()
+                : file(folder).stream().collect(Collectors
+                        .toMap(file -> file.getFileName().toString(), file -> HubFolder.json(changed(file, changes))));
     }
 
     /** An adapter may have a tokenizer that names a processor, while only its base has the processor's files. */

@@ -119,7 +119,8 @@ public final class VisionFamilies {
         Encoder tower = new Encoder(vision(text), "model.vision_model.", false, new Size(1152, 16, 3072), 32);
         return new VisionSpec(tower.patches(whole(text).count("scale_factor", 2)), tower.layers(),
                 List.of(new Projector(1, List.of(new Step.Concatenate(),
-                        new Step.Project("model.connector.modality_projection.proj", text.count("hidden_size"), false)))),
+                        new Step.Project("model.connector.modality_projection.proj", text.count("hidden_size"),
+                                false)))),
                 false, List.of());
     }
 
@@ -128,7 +129,8 @@ public final class VisionFamilies {
         int tokens = (int) Math.sqrt(whole(text).count("mm_tokens_per_image", 256));
         return new VisionSpec(tower.patches(tower.side() / tokens), tower.layers(),
                 List.of(new Projector(1, List.of(new Step.Average(),
-                        new Step.Normalise(PROJECTOR + "mm_soft_emb_norm", new Norm(true, false, tower.epsilon(), 1, true)),
+                        new Step.Normalise(PROJECTOR + "mm_soft_emb_norm",
+                                new Norm(true, false, tower.epsilon(), 1, true)),
                         new Step.Multiply(PROJECTOR + "mm_input_projection_weight", text.count("hidden_size"))))),
                 true, List.of());
     }

@@ -40,7 +40,8 @@ class StateTuningTest {
     }
 
     private static Tensor waves(Tensor like, double scale) {
-        double[] values = IntStream.range(0, (int) like.count()).mapToDouble(i -> scale * Math.sin(1.0 + i * i)).toArray();
+        double[] values = IntStream.range(0, (int) like.count()).mapToDouble(i -> scale * Math.sin(1.0 + i * i))
+                .toArray();
         return Tensors.of(values, like.shape()).to(like.dtype());
     }
 
@@ -88,7 +89,8 @@ class StateTuningTest {
 
     @Test
     void aNewAdapterChangesNothingAndASavedOneGeneratesAsItTrained(@TempDir Path folder) {
-        try (Scope scope = Scope.open(); Decoder model = open("rwkv7", DType.FLOAT32);
+        try (Scope scope = Scope.open();
+                Decoder model = open("rwkv7", DType.FLOAT32);
                 Decoder other = open("rwkv7", DType.FLOAT32)) {
             double base = loss(model, PLAIN);
             try (Adapter _ = Adapter.fresh(model, new StateSpec(), "base", 0)) {
@@ -112,7 +114,8 @@ class StateTuningTest {
     @ValueSource(strings = {"llama", "rwkv"})
     void modelsWithoutMatrixStatesAreRefused(String family) {
         try (Decoder model = open(family, DType.FLOAT32)) {
-            assertThatThrownBy(() -> Adapter.fresh(model, new StateSpec(), "base", 0)).isInstanceOf(ModelException.class)
+            assertThatThrownBy(() -> Adapter.fresh(model, new StateSpec(), "base", 0))
+                    .isInstanceOf(ModelException.class)
                     .hasMessageContainingAll("RWKV 5, 6 and 7", "lora");
         }
     }

@@ -49,7 +49,8 @@ import tools.jackson.databind.json.JsonMapper;
 class VisionGoldenTest {
     private static final String ALL = "dev.hone.model.vision.VisionFixture#all";
 
-    @TempDir Path temp;
+    @TempDir
+    Path temp;
 
     /** A row in which the tokens from {@code first} on are trained, except for those of images. */
     private static Encoded trained(int[] ids, int first) {
@@ -121,7 +122,8 @@ class VisionGoldenTest {
         assertThat(older).isNotEmpty();
         for (VisionFixture fixture : older) {
             Path copy = copy(fixture, fixture.toString());
-            Files.write(copy.resolve("config.json"), Files.readAllBytes(fixture.folder().resolve("config_legacy.json")));
+            Files.write(copy.resolve("config.json"),
+                    Files.readAllBytes(fixture.folder().resolve("config_legacy.json")));
             requireLogProbs(fixture, copy);
         }
     }

@@ -32,10 +32,12 @@ class CriticTest {
 
     @Test
     void twoLayersAreThoseOfTrlX() {
-        try (Scope scope = Scope.open(); Decoder policy = policy();
+        try (Scope scope = Scope.open();
+                Decoder policy = policy();
                 Critic critic = Critic.shared("critic", policy, 1, 0, 3, true, 0)) {
             int width = policy.width();
-            assertThat(critic.parameters()).extracting(Parameter::toString).containsExactly("value_head.0.weight[64, 32]",
+            assertThat(critic.parameters()).extracting(Parameter::toString).containsExactly(
+                    "value_head.0.weight[64, 32]",
                     "value_head.0.bias[64]", "value_head.2.weight[1, 64]", "value_head.2.bias[1]");
             List<float[]> weights = critic.parameters().stream().map(each -> each.value().toFloats()).toList();
             float[] x = new float[width];
@@ -46,14 +48,16 @@ class CriticTest {
                 for (int i = 0; i < width; i++) { inner += weights.get(0)[unit * width + i] * x[i]; }
                 expected += weights.get(2)[unit] * Math.max(0, inner);
             }
-            assertThat(values(critic, Tape.inference(), Tensors.of(x, 1, width)).item()).isCloseTo(expected, within(1e-5));
+            assertThat(values(critic, Tape.inference(), Tensors.of(x, 1, width)).item()).isCloseTo(expected,
+                    within(1e-5));
         }
     }
 
     /** Each row has a single 1, so its value is either 0 or the first weight divided by the share that is kept. */
     @Test
     void dropoutAppliesOnlyInTrainingEvenIfThePolicyHasNone() {
-        try (Scope scope = Scope.open(); Decoder policy = policy();
+        try (Scope scope = Scope.open();
+                Decoder policy = policy();
                 Critic critic = Critic.shared("critic", policy, 1, 0, 3, false, 0.25)) {
             float weight = critic.parameters().getFirst().value().toFloats()[0];
             Tensor hidden = Tensors.zeros(DType.FLOAT32, ROWS, policy.width());

@@ -59,7 +59,8 @@ public record VisionFixture(Path folder) {
         try {
             Path file = Files.createTempFile("pairs", ".jsonl");
             Files.write(file, dialogues.valueStream()
-                    .map(row -> ((ObjectNode) row).retain("prompt", "images", "chosen", "rejected").toString()).toList());
+                    .map(row -> ((ObjectNode) row).retain("prompt", "images", "chosen", "rejected").toString())
+                    .toList());
             Dataset rows = Dataset.read(List.of(file.toString()), ReadOptions.defaults().withKind(DataKind.PREFERENCES)
                     .withImages(new ImageOptions(ImageOptions.Sources.ANY, Optional.of(folder.resolve("images")),
                             processor().marker())));

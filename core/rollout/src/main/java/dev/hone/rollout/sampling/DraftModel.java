@@ -57,7 +57,9 @@ public final class DraftModel implements LogitsProcessor {
 
     /** The share of proposals that the policy has accepted so far; empty before the first token. */
     public OptionalDouble acceptance() {
-        return proposed.sum() == 0 ? OptionalDouble.empty() : OptionalDouble.of(accepted.doubleValue() / proposed.sum());
+        return proposed.sum() == 0
+                ? OptionalDouble.empty()
+                : OptionalDouble.of(accepted.doubleValue() / proposed.sum());
     }
 
     /**

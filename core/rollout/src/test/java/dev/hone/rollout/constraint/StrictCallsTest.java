@@ -47,7 +47,8 @@ class StrictCallsTest {
     /** @param ending follows the arguments that the model has chosen at random */
     private Reply reply(String wanted, String ending) {
         ChatRequest chat = ChatRequest.of("Hi").with(
-                List.of(tool("weather", SCHEMA, true), tool("weather_any", SCHEMA, false)), ChatRequest.ToolChoice.AUTO);
+                List.of(tool("weather", SCHEMA, true), tool("weather_any", SCHEMA, false)),
+                ChatRequest.ToolChoice.AUTO);
         return protocol.ask(protocol.prompt(chat), chat.options(), (request, listener) -> {
             int[] ids = write(request.generation().support().constraint(), wanted, ending);
             for (int id : ids) { listener.onToken(new Token(id, -1, -1, new int[0], new float[0], 0)); }

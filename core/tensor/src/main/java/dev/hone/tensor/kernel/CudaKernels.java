@@ -108,7 +108,8 @@ final class CudaKernels extends ReferenceKernels {
     }
 
     @Override public Attention attention(Attention.Plan plan) {
-        return paths.contains(FastPath.FLASH_ATTENTION) && fitsFlash(plan.shape(), plan.dtype()) && plan.isStrictlyCausal()
+        return paths.contains(FastPath.FLASH_ATTENTION) && fitsFlash(plan.shape(), plan.dtype())
+                && plan.isStrictlyCausal()
                 && plan.dropout() == 0 ? flash(plan) : super.attention(plan);
     }
 

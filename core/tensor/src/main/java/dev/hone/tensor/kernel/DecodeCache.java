@@ -70,8 +70,8 @@ public abstract class DecodeCache implements AutoCloseable {
      * @param tensors state of all layers, in the order of the cache that created them
      * @param shifts as {@link DecodeCache#shift(int, int, int)} has set them, by length
      */
-    public record Parked(int length, int prompt, List<Tensor> tensors, NavigableMap<Integer, Integer> shifts)
-            implements AutoCloseable {
+    public record Parked(int length, int prompt, List<Tensor> tensors,
+            NavigableMap<Integer, Integer> shifts) implements AutoCloseable {
         public Parked(int length, int prompt, List<Tensor> tensors) {
             this(length, prompt, tensors, Collections.emptyNavigableMap());
         }
@@ -165,7 +165,9 @@ public abstract class DecodeCache implements AutoCloseable {
      * Returns the rotary position of a slot's next token minus its index. It is negative after an image that takes
      * fewer positions than tokens, and 0 for an idle slot.
      */
-    public int shift(int slot) { return slot >= live || shifts(slot).isEmpty() ? 0 : shifts(slot).lastEntry().getValue(); }
+    public int shift(int slot) {
+        return slot >= live || shifts(slot).isEmpty() ? 0 : shifts(slot).lastEntry().getValue();
+    }
 
     /** Sets the {@linkplain #shift(int) shift} of a slot after a number of tokens, virtual ones included. */
     public void shift(int slot, int length, int shift) {

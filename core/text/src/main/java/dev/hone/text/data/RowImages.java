@@ -186,7 +186,8 @@ public final class RowImages {
             return open(cell.path(key), key.equals("bytes") || key.equals("base64"));
         }
         if (!cell.isString()) {
-            throw new DataException("found " + Row.describe(cell) + ", expected a path, a URL or the bytes of an image");
+            throw new DataException(
+                    "found " + Row.describe(cell) + ", expected a path, a URL or the bytes of an image");
         }
         String text = cell.stringValue();
         if (Image.isDataUrl(text)) { return Image.ofUrl(text); }
@@ -239,7 +240,8 @@ public final class RowImages {
         }
         return sample.prompt().isBlank()
                 ? sample.withAnswers(
-                        sample.answers().stream().<Passage>map(text -> new Passage.Plain(leading + text.text())).toList())
+                        sample.answers().stream().<Passage>map(text -> new Passage.Plain(leading + text.text()))
+                                .toList())
                 : sample.withPrompt(new Passage.Plain(leading + sample.prompt().text()));
     }
 

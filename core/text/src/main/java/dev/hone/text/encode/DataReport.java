@@ -162,8 +162,8 @@ public record DataReport(Schema schema, Map<String, String> facts, Map<String, D
             warn(counts.equal() > 0, number(counts.equal()) + " pairs have two equal answers and are skipped");
             warn(counts.tooLong() > 0, number(counts.tooLong())
                     + " samples do not fit max_length and are skipped; raise it or shorten them"
-                            + counts.problems().stream().limit(1).map("; the first: "::concat)
-                                    .collect(Collectors.joining()));
+                    + counts.problems().stream().limit(1).map("; the first: "::concat)
+                            .collect(Collectors.joining()));
             warn(bad > 0, number(bad) + " bad rows were skipped; the first: "
                     + String.join("", dataset.skipped().examples().stream().limit(1).toList()));
         }

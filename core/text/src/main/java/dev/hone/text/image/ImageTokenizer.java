@@ -73,7 +73,8 @@ public final class ImageTokenizer implements Tokenizer {
         for (Span tag : Image.tags(text)) {
             String name = text.substring(tag.start(), tag.end());
             Image image = Image.find(name).orElseThrow(
-                    () -> new DataException("the text refers to the unknown image " + name + ": give the image itself"));
+                    () -> new DataException(
+                            "the text refers to the unknown image " + name + ": give the image itself"));
             Expansion expansion = processor.expand(image.width(), image.height());
             int[] ids = IntStream.range(0, expansion.tiles().size())
                     .flatMap(i -> IntStream.of(ImageTokens.of(new Tile(image, processor, i, expansion.tiles().get(i)))))
@@ -102,9 +103,8 @@ public final class ImageTokenizer implements Tokenizer {
         return ids;
     }
 
-    @Override public int[] encode(String text) {
-        return Image.occursIn(text) ? encodeWithSpans(text).ids() : words.encode(text);
-    }
+    @Override
+    public int[] encode(String text) { return Image.occursIn(text) ? encodeWithSpans(text).ids() : words.encode(text); }
 
     @Override public int[] encodeWithSpecialTokens(String text) {
         if (!Image.occursIn(text)) { return words.encodeWithSpecialTokens(text); }
@@ -167,7 +167,8 @@ public final class ImageTokenizer implements Tokenizer {
 
     /** The text of the ids, with the placeholder for each row of an image. */
     @Override public String decode(int[] ids) {
-        return words.decode(IntStream.of(ids).map(id -> ImageTokens.isImage(id) ? processor.placeholder() : id).toArray());
+        return words
+                .decode(IntStream.of(ids).map(id -> ImageTokens.isImage(id) ? processor.placeholder() : id).toArray());
     }
 
     /** The text of the ids, with the tag of each image. */

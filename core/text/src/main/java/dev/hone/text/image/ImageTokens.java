@@ -52,9 +52,7 @@ public final class ImageTokens {
 
     /** Whether there is an image token from {@code from} to before {@code to}. */
     public static boolean any(int[] ids, int from, int to) {
-        for (int i = from; i < to; i++) {
-            if (isImage(ids[i])) { return true; }
-        }
+        for (int i = from; i < to; i++) { if (isImage(ids[i])) { return true; } }
         return false;
     }
 
@@ -76,9 +74,7 @@ public final class ImageTokens {
 
     /** Sets the loss weights of image tokens to 0, because a model cannot predict them. */
     public static void clearWeights(int[] ids, float[] weight) {
-        for (int i = 0; i < ids.length; i++) {
-            if (isImage(ids[i])) { weight[i] = 0; }
-        }
+        for (int i = 0; i < ids.length; i++) { if (isImage(ids[i])) { weight[i] = 0; } }
     }
 
     /** Returns the ids of a tile, and remembers the tile. */

@@ -94,7 +94,8 @@ public final class ChatTemplate {
             try {
                 ChatTemplate one = parse(source);
                 return new ChatTemplate(source, one.parsed, Map.of(), one.clock,
-                        files.toolSource().map(ChatTemplate::parse), Map.of(), "").withSpecialTokens(files.specialTokens());
+                        files.toolSource().map(ChatTemplate::parse), Map.of(), "")
+                        .withSpecialTokens(files.specialTokens());
             } catch (TemplateException e) {
                 throw new TemplateException(folder + ": " + e.getMessage(), e);
             }

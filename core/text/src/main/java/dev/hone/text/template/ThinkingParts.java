@@ -40,7 +40,8 @@ final class ThinkingParts {
     private static String written(ChatTemplate template, Map<String, Object> reply) {
         try {
             return template.renderVariables(Map.of("messages",
-                    List.of(Map.of("role", "user", CONTENT, "Question"), reply), "add_generation_prompt", false)).text();
+                    List.of(Map.of("role", "user", CONTENT, "Question"), reply), "add_generation_prompt", false))
+                    .text();
         } catch (TemplateException refused) {
             return "";
         }

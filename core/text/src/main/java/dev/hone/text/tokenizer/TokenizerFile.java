@@ -57,10 +57,12 @@ public final class TokenizerFile {
                     + " like that in " + folder + ": their tokens spell texts differently. Merge one of the same kind");
         }
         Map<String, Integer> ids = ids();
-        Set<String> added = other.json.path("added_tokens").valueStream().map(token -> token.path("content").asString(""))
+        Set<String> added = other.json.path("added_tokens").valueStream()
+                .map(token -> token.path("content").asString(""))
                 .collect(Collectors.toSet());
         List<Integer> fresh = IntStream.range(0, other.vocabulary.size()).filter(id -> !other.vocabulary.isSpecial(id)
-                && other.vocabulary.token(id).filter(token -> !ids.containsKey(token) && !added.contains(token)).isPresent())
+                && other.vocabulary.token(id).filter(token -> !ids.containsKey(token) && !added.contains(token))
+                        .isPresent())
                 .boxed().toList();
         if (fresh.isEmpty()) {
             throw new DataException("the tokenizer in " + other.folder + " has no token that the one in " + folder
@@ -82,8 +84,11 @@ public final class TokenizerFile {
         Map<String, Integer> ids = new LinkedHashMap<>();
         JsonNode tokens = model.path("vocab");
         tokens.forEachEntry((token, id) -> ids.put(token, id.asInt()));
-        for (int id = 0; tokens.isArray() && id < tokens.size(); id++) { ids.put(tokens.get(id).path(0).asString(""), id); }
-        json.path("added_tokens").forEach(token -> ids.putIfAbsent(token.path("content").asString(""), token.path("id").asInt()));
+        for (int id = 0; tokens.isArray() && id < tokens.size(); id++) {
+            ids.put(tokens.get(id).path(0).asString(""), id);
+        }
+        json.path("added_tokens")
+                .forEach(token -> ids.putIfAbsent(token.path("content").asString(""), token.path("id").asInt()));
         return ids;
     }
 
@@ -134,7 +139,8 @@ public final class TokenizerFile {
         AddedTokens.change(out.resolve("tokenizer_config.json"), config -> {
             // the class of a family in transformers would rebuild its own steps instead of reading the file's
             config.put("tokenizer_class", "PreTrainedTokenizerFast");
-            new TreeMap<>(vocabulary.roles()).forEach((role, id) -> config.put(role, vocabulary.token(id).orElseThrow()));
+            new TreeMap<>(vocabulary.roles())
+                    .forEach((role, id) -> config.put(role, vocabulary.token(id).orElseThrow()));
         });
     }
 }

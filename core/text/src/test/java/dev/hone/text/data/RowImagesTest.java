@@ -26,7 +26,8 @@ class RowImagesTest {
     private static final byte[] BLUE = Pixels.filled(3, 5, 0x0000FF).png();
     private static final ImageOptions FOR_MODEL = new ImageOptions(ImageOptions.Sources.ANY, Optional.empty(), "<pic>");
 
-    @TempDir Path folder;
+    @TempDir
+    Path folder;
 
     @BeforeEach
     void files() throws IOException {
@@ -128,7 +129,9 @@ class RowImagesTest {
         server.createContext("/", exchange -> {
             requests.incrementAndGet();
             exchange.sendResponseHeaders(200, BLUE.length);
-            try (OutputStream body = exchange.getResponseBody()) { body.write(BLUE); }
+            try (OutputStream body = exchange.getResponseBody()) {
+                body.write(BLUE);
+            }
         });
         server.start();
         try {

@@ -102,14 +102,18 @@ class NamedTemplatesTest {
     void templatesOfPublishedModels(String name, String trained, String expected) {
         String text = expected.replaceAll("\\[([a-z]+)]", "<|start_header_id|>$1<|end_header_id|>⏎⏎")
                 .replace("{", "<start_of_turn>").replace("}", "<end_of_turn>").replace('⏎', '\n');
-        ChatTemplate template = ChatTemplate.named(name).withSpecialTokens(Map.of("bos_token", "<s>", "eos_token", "</s>"));
-        RenderedText found = template.render(Stream.concat(Stream.of(Message.system("S")), TALK.stream().limit(3)).toList(),
+        ChatTemplate template = ChatTemplate.named(name)
+                .withSpecialTokens(Map.of("bos_token", "<s>", "eos_token", "</s>"));
+        RenderedText found = template.render(
+                Stream.concat(Stream.of(Message.system("S")), TALK.stream().limit(3)).toList(),
                 ChatTemplate.Options.PROMPT);
         assertThat(found.text()).isEqualTo(text);
-        assertThat(found.generated()).extracting(span -> text.substring(span.start(), span.end())).containsExactly(trained);
+        assertThat(found.generated()).extracting(span -> text.substring(span.start(), span.end()))
+                .containsExactly(trained);
         String standard = "A chat between a curious user and an artificial intelligence assistant. The assistant gives"
                 + " helpful, detailed, and polite answers to the user's questions. ";
         assertThat(template.render(TALK.subList(0, 3), ChatTemplate.Options.PROMPT).text()).isEqualTo(text
-                .replace("<s>S ", "<s>" + standard).replace("S\n\nQ1", "Q1").replaceFirst("<\\|\\w+\\|>system[^S]*S<\\|eot_id\\|>", ""));
+                .replace("<s>S ", "<s>" + standard).replace("S\n\nQ1", "Q1")
+                .replaceFirst("<\\|\\w+\\|>system[^S]*S<\\|eot_id\\|>", ""));
     }
 }

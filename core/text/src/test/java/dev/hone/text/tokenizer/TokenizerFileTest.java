@@ -47,7 +47,8 @@ class TokenizerFileTest {
 
     @Test
     void unigramPiecesKeepTheirScores() throws IOException {
-        Path base = tokenizer("base", "'type': 'Unigram', 'unk_id': 0, 'vocab': [['?', 0], ['a', -1], ['b', -1]]", "<end>", 3);
+        Path base = tokenizer("base", "'type': 'Unigram', 'unk_id': 0, 'vocab': [['?', 0], ['a', -1], ['b', -1]]",
+                "<end>", 3);
         Path other = tokenizer("other", "'type': 'Unigram', 'unk_id': 0, 'vocab': [['?', 0], ['ab', -1.5], ['ba', -9]]",
                 "<end>", 3);
         assertThat(merged(base, other, 2).encode("ab ba <end>")).containsExactly(4, 2, 1, 3);
@@ -58,7 +59,8 @@ class TokenizerFileTest {
         String model = "'type': 'WordPiece', 'unk_token': '?', 'continuing_subword_prefix': '##',"
                 + " 'max_input_chars_per_word': 9, 'vocab': {'?': 0, %s}";
         assertThat(merged(tokenizer("base", model.formatted("'a': 1"), "<end>", 2),
-                tokenizer("other", model.formatted("'##b': 1"), "<end>", 2), 1).encode("ab <end>")).containsExactly(1, 3, 2);
+                tokenizer("other", model.formatted("'##b': 1"), "<end>", 2), 1).encode("ab <end>"))
+                .containsExactly(1, 3, 2);
     }
 
     @ParameterizedTest

@@ -8,10 +8,14 @@ public final class Rankings {
     private Rankings() {}
 
     /** Kendall's τ-b, which accounts for ties; empty if one side is constant. */
-    public static OptionalDouble kendall(double[] one, double[] other) { return RankingQuality.kendall(one, other); }
+    public static OptionalDouble kendall(double[] one, double[] other) {
+        return RankingQuality.kendall(one, other);
+    }
 
     /** Spearman's ρ, the correlation of ranks. Equal values have their mean rank. Empty if one side is constant. */
-    public static OptionalDouble spearman(double[] one, double[] other) { return RankingQuality.spearman(one, other); }
+    public static OptionalDouble spearman(double[] one, double[] other) {
+        return RankingQuality.spearman(one, other);
+    }
 
     /** The share of lists whose scores decrease strictly from the best to the worst. */
     public static double exactLists(List<double[]> bestFirst) {

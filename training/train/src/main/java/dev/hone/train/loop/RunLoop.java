@@ -187,7 +187,9 @@ public final class RunLoop {
         if (savedAt != trainer.stepsDone()) { save(trainer.stepsDone(), OptionalDouble.empty(), true); }
         settle();
         watch.checkpointing().meet();
-        if (unsaved.isPresent()) { return new UnavailableException(away.getMessage() + ". " + unsaved.get().getMessage()); }
+        if (unsaved.isPresent()) {
+            return new UnavailableException(away.getMessage() + ". " + unsaved.get().getMessage());
+        }
         return new UnavailableException(away.getMessage() + ". The progress of " + trainer.stepsDone()
                 + " steps is saved: continue with --resume true");
     }

@@ -64,7 +64,8 @@ public record SamplerDivision(ForecastSettings settings, ForecastSpeed speed, Pa
 
     /** The divisions with this trainer, the fastest first; none if the trainer does not fit. */
     private Stream<Split> splits(int trainer, Sharding sharding) {
-        Map<String, Object> values = new LinkedHashMap<>(ConfigWriter.toMap(settings.on(trainer, sharding, 1, List.of())));
+        Map<String, Object> values = new LinkedHashMap<>(
+                ConfigWriter.toMap(settings.on(trainer, sharding, 1, List.of())));
         values.put("max_staleness", 0); // the trainer needs no copies of the policy
         Forecast forecast = forecasts.apply(ConfigReader.record(ForecastSettings.class, values));
         double memory = forecast.moments().stream().filter(moment -> !moment.name().contains("generated"))

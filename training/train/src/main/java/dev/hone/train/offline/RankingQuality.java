@@ -98,7 +98,8 @@ public record RankingQuality(int lists, double exact, double kendall, double spe
     }
 
     public String render() {
-        return String.format(Locale.ROOT, "exactly ordered %.1f %% of %,d lists, Kendall's tau %.3f, Spearman's rho %.3f",
+        return String.format(Locale.ROOT,
+                "exactly ordered %.1f %% of %,d lists, Kendall's tau %.3f, Spearman's rho %.3f",
                 100 * exact, lists, kendall, spearman);
     }
 }

@@ -166,7 +166,8 @@ final class RolloutBatches implements BatchSource, AutoCloseable {
         if (samplers.isPresent()) {
             generationMetrics.putAll(samplers.get().metrics());
             generationMetrics.put(STALENESS, (double) generation - collected.groups().stream()
-                    .flatMap(group -> group.rollouts().stream()).flatMapToInt(rollout -> IntStream.of(rollout.versions()))
+                    .flatMap(group -> group.rollouts().stream())
+                    .flatMapToInt(rollout -> IntStream.of(rollout.versions()))
                     .min().orElseThrow());
         }
         listener.answers(step + 1, answers(step + 1, collected.groups(), made));

@@ -78,11 +78,11 @@ public record LearningSettings(
         double bemaMultiplier,
         @Setting(value = "0", min = 0, max = 1, doc = "bema: least share of the new weights in an update.")
         double minEmaMultiplier) {
-
     /** Kinds of averaged weights. */
     public enum Averaging {
         NONE, EMA, BEMA
     }
+
     private static final double MUON_MOMENTUM = 0.95;
 
     public LearningSettings {

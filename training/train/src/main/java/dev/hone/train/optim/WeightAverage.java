@@ -24,7 +24,8 @@ record WeightAverage(LongToDoubleFunction share, Optional<LongToDoubleFunction> 
             case EMA -> Optional.of(new WeightAverage(_ -> 1 - settings.emaDecay(), Optional.empty(),
                     settings.emaUpdateAfter(), settings.emaUpdateFreq()));
             case BEMA -> Optional.of(new WeightAverage(
-                    step -> Math.max(Math.pow(age.applyAsDouble(step), -settings.emaPower()), settings.minEmaMultiplier()),
+                    step -> Math.max(Math.pow(age.applyAsDouble(step), -settings.emaPower()),
+                            settings.minEmaMultiplier()),
                     Optional.of(step -> Math.pow(age.applyAsDouble(step), -settings.biasPower())),
                     settings.emaUpdateAfter(), settings.emaUpdateFreq()));
         };

@@ -106,7 +106,8 @@ record SavedModel(JobSettings settings, Function<Parameter, Tensor> weights) {
     /** Returns the size of a model in bytes before it is saved. */
     static long bytes(JobSettings settings, Model policy) {
         boolean averages = settings.learning().weightAveraging() != LearningSettings.Averaging.NONE;
-        Stream<Model.Part> parts = Stream.concat(policy.parts().stream(), policy.parts().stream().limit(averages ? 1 : 0));
+        Stream<Model.Part> parts = Stream.concat(policy.parts().stream(),
+                policy.parts().stream().limit(averages ? 1 : 0));
         return parts.map(Model.Part::model).mapToLong(model -> {
             boolean alone = model.adapter().isPresent() && !settings.adapter().mergeAdapter();
             long dense = Adapter.of(model).filter(adapter -> alone).map(Adapter::parameters)

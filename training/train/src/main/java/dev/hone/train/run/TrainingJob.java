@@ -200,7 +200,9 @@ public final class TrainingJob<M extends Model> {
                 RunStart.requireContext(policy.backbone(), settings.training(), context.ranks());
                 RunStart.requireSplit(policy.backbone(), settings);
                 // the memory plan must count the tower
-                if (ImageTokenizer.hasEncodedImages(recipe.reading().tokenizer())) { policy.backbone().vision().load(); }
+                if (ImageTokenizer.hasEncodedImages(recipe.reading().tokenizer())) {
+                    policy.backbone().vision().load();
+                }
                 return train(recipe, policy, models, store, resumption);
             }
         }

@@ -87,6 +87,7 @@ public record AdapterSettings(
         boolean freezeMultiModalProjector) {
     /** These settings apply with and without an adapter. */
     static final List<String> OF_VISION = List.of("freeze_vision_tower", "freeze_multi_modal_projector");
+
     /** Formats of frozen matrices. */
     public enum Codes {
         NF4, INT8, STORED

@@ -29,6 +29,7 @@ public record CriticSettings(
                 + " large hidden states, a random head starts with values far from 0.")
         HeadStart valueHeadInit) {
     private static final String SHARED_HEAD = "A separate critic has the score head of its model; set critic shared.";
+
     public CriticSettings {
         new Checks().require(critic == Kind.SHARED || numValueLayersUnfrozen == 0, "num_value_layers_unfrozen",
                 numValueLayersUnfrozen, "0 with a separate critic", "A separate critic shares no layers with the"

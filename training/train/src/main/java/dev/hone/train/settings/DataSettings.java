@@ -128,7 +128,9 @@ public record DataSettings(
     }
 
     /** Opens the tokenizer, the chat template and the image processor of a model, with the changes in these settings. */
-    public ModelText text(Path model) { return ModelText.open(model, chatTemplate, chatTemplateKwargs, imageProcessor); }
+    public ModelText text(Path model) {
+        return ModelText.open(model, chatTemplate, chatTemplateKwargs, imageProcessor);
+    }
 
     /** Adapts options for reading to a model's chat template and to its ability to see. */
     public ReadOptions forModel(ReadOptions options, ModelText text) {

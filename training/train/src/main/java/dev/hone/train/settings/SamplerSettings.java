@@ -32,7 +32,9 @@ public record SamplerSettings(
                 + " the same weights, in nats per token. Default: 0.2, or less if the model's log-probs hardly vary.")
         Optional<Double> samplerTolerance) {
     /** The form in which samplers get new weights. */
-    public enum Format { ADAPTER, MODEL }
+    public enum Format {
+        ADAPTER, MODEL
+    }
 
     public SamplerSettings {
         samplers = List.copyOf(samplers);

@@ -50,7 +50,8 @@ class BackgroundForecastTest {
         assertThat(bytes(lora, COPIES)).isEqualTo(2.0 * 2 * census().adapter(16));
     }
 
-    @Test void eachOfSeveralDevicesHasWholeCopies() {
+    @Test
+    void eachOfSeveralDevicesHasWholeCopies() {
         Forecast.Moment two = forecast("--max_staleness", "1", "--devices", "2", "--sharding", "zero3").moments()
                 .getFirst();
         assertThat(bytes(two, COPIES)).isEqualTo(2.0 * census().parameters());
@@ -58,7 +59,8 @@ class BackgroundForecastTest {
                 .hasMessageContaining("tensor_parallel_size: found 2, expected at most 1");
     }
 
-    @Test void onlyMethodsWithRewardsCanGenerateInTheBackground() {
+    @Test
+    void onlyMethodsWithRewardsCanGenerateInTheBackground() {
         assertThatThrownBy(() -> forecast("--max_staleness", "1", "--objective", "dpo"))
                 .hasMessageContaining("max_staleness: found 1, expected 0");
     }

@@ -32,7 +32,8 @@ class SamplerDivisionTest {
         return Integer.parseInt(division.table().getLast().get("trainer devices"));
     }
 
-    @Test void everyDivisionUsesAllDevicesAndFits() {
+    @Test
+    void everyDivisionUsesAllDevicesAndFits() {
         List<Split> splits = division(Map.of()).splits();
         assertThat(splits).isNotEmpty().allMatch(split -> split.samplers() * split.each() + split.trainer() == 8)
                 .allMatch(split -> split.memory() <= 80e9);
@@ -40,19 +41,22 @@ class SamplerDivisionTest {
     }
 
     /** 6.74e9 weights and 1024 × 2 × 32 × 4096 cached numbers per sequence, of 2 bytes each, read at 2 TB/s. */
-    @Test void generationReadsWeightsAndCacheForEachToken() {
+    @Test
+    void generationReadsWeightsAndCacheForEachToken() {
         Split one = division(Map.of("rows", 64)).splits().getLast();
         assertThat(one.samplers() * one.each()).isEqualTo(1);
         assertThat(one.generation()).isCloseTo(13.48 / 2 + 512 * (13.48e9 + 64 * 536.9e6) / 2e12, withinPercentage(1));
     }
 
-    @Test void longerCompletionsNeedMoreSamplers() {
+    @Test
+    void longerCompletionsNeedMoreSamplers() {
         assertThat(trainer(division(Map.of("train_mode", "lora", "num_generations", 2, "max_completion_length", 1000))))
                 .isLessThan(trainer(
                         division(Map.of("train_mode", "lora", "num_generations", 2, "max_completion_length", 16))));
     }
 
-    @Test void theTableHasTheFastestDivisions() {
+    @Test
+    void theTableHasTheFastestDivisions() {
         SamplerDivision division = division(Map.of());
         assertThat(division.table()).extracting(row -> row.get("max_staleness")).containsExactly("0", "1");
         Split proposed = division.splits().stream().filter(split -> split.trainer() == trainer(division)).findFirst()
@@ -60,14 +64,16 @@ class SamplerDivisionTest {
         assertThat(division.splits()).allMatch(split -> split.step(true) >= proposed.step(true));
     }
 
-    @Test void smallDevicesShareASamplerOrDoNotFit() {
+    @Test
+    void smallDevicesShareASamplerOrDoNotFit() {
         assertThat(division(Map.of("device", "rtx4090", "devices", 2)).table()).isEmpty();
         assertThat(division(Map.of("device", "rtx4090", "train_mode", "qlora", "dtype", "fp32", "max_length", 128,
                 "max_completion_length", 16, "num_generations", 2))
                 .splits()).isNotEmpty().allMatch(split -> split.each() >= 2);
     }
 
-    @Test void itNeedsRewardsAndSeveralDevices() {
+    @Test
+    void itNeedsRewardsAndSeveralDevices() {
         assertThat(division(Map.of()).applies()).isTrue();
         assertThat(division(Map.of("devices", 1)).applies()).isFalse();
         assertThat(division(Map.of("objective", "dpo")).applies()).isFalse();

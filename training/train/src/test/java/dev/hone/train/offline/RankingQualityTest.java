@@ -36,7 +36,8 @@ class RankingQualityTest {
         String data = runs.data("reward-ranked").toString();
         Path held = runs.write("held", List.of(
                 "{\"prompt\": \"What is 4 plus 1?\", \"answers\": [\"It is 5.\", \"Perhaps 3.\", \"No 3, nobody knows\"]}"));
-        runs.run("reward-ranked", "run", RecipeRuns.POLICY, Path.of(data), "--eval_data", held.toString(), "--max_steps",
+        runs.run("reward-ranked", "run", RecipeRuns.POLICY, Path.of(data), "--eval_data", held.toString(),
+                "--max_steps",
                 "12", "--learning_rate", "1e-2");
         assertThat(runs.told().toString(StandardCharsets.UTF_8))
                 .contains("exactly ordered 100.0 % of 1 lists, Kendall's tau 1.000, Spearman's rho 1.000");

@@ -48,7 +48,8 @@ class AdoptAndAveragesTest {
     void bemaIsThatOfTrl() {
         assertThat(trained(Map.of("optim", "sgd", "weight_averaging", "bema")))
                 .containsExactly(new double[]{0.5, -1.0533734588246, 1.9933869075536774}, within(1e-12));
-        assertThat(trained(Map.of("optim", "sgd", "weight_averaging", "bema", "ema_update_freq", 2, "ema_update_after", 2,
+        assertThat(trained(Map.of("optim", "sgd", "weight_averaging", "bema", "ema_update_freq", 2, "ema_update_after",
+                2,
                 "ema_power", 0.7, "bias_power", 0.4, "bema_lag", 3, "bema_multiplier", 2, "min_ema_multiplier", 0.16)))
                 .containsExactly(new double[]{0.5, -1.0730001589161742, 1.9920967778057883}, within(1e-12));
     }

@@ -25,7 +25,9 @@ class AveragedWeightsTest {
         try (SafetensorsFile file = SafetensorsFile.open(path)) {
             List<Double> all = new ArrayList<>();
             for (String name : new TreeSet<>(file.names())) {
-                for (float value : file.data(name).toArray(ValueLayout.JAVA_FLOAT_UNALIGNED)) { all.add((double) value); }
+                for (float value : file.data(name).toArray(ValueLayout.JAVA_FLOAT_UNALIGNED)) {
+                    all.add((double) value);
+                }
             }
             return all.stream().mapToDouble(Double::doubleValue).toArray();
         }

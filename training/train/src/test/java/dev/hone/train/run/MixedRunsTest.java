@@ -91,7 +91,8 @@ class MixedRunsTest {
         Optional<Objectives.Entry> labelled = Objectives.all().stream().filter(each -> each.name().equals(method))
                 .findFirst();
         if (labelled.filter(Methods::learnsFromTeacher).isPresent()) {
-            settings.addAll(List.of("--teacher_model", quantised().toString(), "--lmbda", "1", "--max_new_tokens", "4"));
+            settings.addAll(
+                    List.of("--teacher_model", quantised().toString(), "--lmbda", "1", "--max_new_tokens", "4"));
         }
         RunSummary summary = labelled.isPresent()
                 ? runs.run(method, "run", model, runs.data(method), settings.toArray(String[]::new))

@@ -50,7 +50,8 @@ class VisionRunsTest {
     private static final List<String> UNFROZEN = List.of("--freeze_vision_tower", "false",
             "--freeze_multi_modal_projector", "false");
 
-    @TempDir Path folder;
+    @TempDir
+    Path folder;
 
     static Stream<Path> models() {
         return Golden.folders("vision").stream().filter(model -> Files.exists(model.resolve("model.safetensors")));
@@ -65,7 +66,8 @@ class VisionRunsTest {
             StringJoiner images = new StringJoiner(",", "{\"images\": [", "], ");
             for (int i = 0; i < row % 3; i++) {
                 Path file = folder.resolve(seed + "-" + row + "-" + i + ".png");
-                Files.write(file, Pixels.filled(16 + 8 * i, 24, new Random(1000 * seed + 10 * row + i).nextInt()).png());
+                Files.write(file,
+                        Pixels.filled(16 + 8 * i, 24, new Random(1000 * seed + 10 * row + i).nextInt()).png());
                 images.add("\"" + file.getFileName() + "\"");
             }
             lines.set(row, images + lines.get(row).substring(1));
@@ -118,7 +120,8 @@ class VisionRunsTest {
         HubFolder.copyCompanions(MODEL, copy);
         Stream.of("config.json", "model.safetensors").forEach(name -> HubFolder.copy(MODEL, copy, name));
         Path file = copy.resolve("processor_config.json");
-        Files.writeString(file, Files.readString(file).replaceAll("\"shortest_edge\": \\d+", "\"shortest_edge\": 1500"));
+        Files.writeString(file,
+                Files.readString(file).replaceAll("\"shortest_edge\": \\d+", "\"shortest_edge\": 1500"));
         return copy;
     }
 
@@ -253,7 +256,8 @@ class VisionRunsTest {
             try (Decoder model = Decoder.load(text.folder(), DType.FLOAT32, Device.CPU)) {
                 for (int done = 0; done < count; done += 50) {
                     int[] ids = text.tokenizer().encode(IntStream.range(done, done + 50)
-                            .mapToObj(i -> Image.of(Pixels.filled(24, 24, i).png()).tag()).collect(Collectors.joining()));
+                            .mapToObj(i -> Image.of(Pixels.filled(24, 24, i).png()).tag())
+                            .collect(Collectors.joining()));
                     try (Scope scope = Scope.open()) {
                         model.hidden(Tape.inference(), TokenBatch.of(
                                 Packer.batch(List.of(new Encoded(ids, new float[ids.length]))), model.vocabulary(),

@@ -39,8 +39,11 @@ final class ParquetRows extends RowReader {
                 }
             }
             String others = images.stream().map(column -> ", " + column + " := NULL").collect(Collectors.joining());
-            this.rows = query(connection, "SELECT CAST(to_json(" + (images.isEmpty() ? "t" : "struct_update(t" + others
-                    + ")") + ") AS VARCHAR)" + others.replace(" := NULL", "") + " FROM read_parquet(?) t", name);
+            this.rows = query(connection, "SELECT CAST(to_json(" + (images.isEmpty()
+                    ? "t"
+                    : "struct_update(t" + others
+                            + ")")
+                    + ") AS VARCHAR)" + others.replace(" := NULL", "") + " FROM read_parquet(?) t", name);
         } catch (SQLException e) {
             close();
             throw damaged(e);
@@ -57,7 +60,9 @@ final class ParquetRows extends RowReader {
     /** A value of a column with images: bytes, a path, a struct of both, or a list of these. */
     private static JsonNode json(@Nullable Object value) throws SQLException {
         switch (value) {
-            case Blob blob -> { return BinaryNode.valueOf(blob.getBytes(1, Math.toIntExact(blob.length()))); }
+            case Blob blob -> {
+                return BinaryNode.valueOf(blob.getBytes(1, Math.toIntExact(blob.length())));
+            }
             case DuckDBStruct struct -> {
                 ObjectNode object = JsonText.MAPPER.createObjectNode();
                 for (Map.Entry<String, Object> field : struct.getMap().entrySet()) {
@@ -70,8 +75,12 @@ final class ParquetRows extends RowReader {
                 for (Object element : (Object[]) array.getArray()) { list.add(json(element)); }
                 return list;
             }
-            case null -> { return JsonText.MAPPER.nullNode(); }
-            default -> { return StringNode.valueOf(value.toString()); }
+            case null -> {
+                return JsonText.MAPPER.nullNode();
+            }
+            default -> {
+                return StringNode.valueOf(value.toString());
+            }
         }
     }
 

@@ -175,18 +175,22 @@ public record RolloutCollector(Writer writer, Optional<Player> player, Drawing d
             this.generation = generation;
             this.attempt = attempt;
             this.store = player.filter(each -> generation >= 0).flatMap(Player::store);
-            this.stored = store.map(each -> gathered(ranks.isFirst() ? each.read(generation, attempt, tasks) : List.of()))
+            this.stored = store
+                    .map(each -> gathered(ranks.isFirst() ? each.read(generation, attempt, tasks) : List.of()))
                     .orElse(List.of());
         }
 
-        private <T> List<T> share(List<T> all) { return !remote ? ranks.share(all) : ranks.isFirst() ? all : List.of(); }
+        private <T> List<T> share(List<T> all) {
+            return !remote ? ranks.share(all) : ranks.isFirst() ? all : List.of();
+        }
 
         /** Generates this rank's part. Even an empty part is needed: other ranks may generate together with this one. */
         void generate() {
             if (!stored.isEmpty()) { return; }
             List<Task> part = share(tasks);
             try {
-                own = timed(ROLLOUT, () -> player.isPresent() ? player.get().play(part, config) : written(part, config));
+                own = timed(ROLLOUT,
+                        () -> player.isPresent() ? player.get().play(part, config) : written(part, config));
             } catch (UnavailableException away) {
                 if (ranks.size() == 1) { throw away; }
                 unavailable = Optional.of(String.valueOf(away.getMessage()));
@@ -211,7 +215,9 @@ public record RolloutCollector(Writer writer, Optional<Player> player, Drawing d
         private List<Attempt> joined() {
             if (remote) {
                 Microbatches.joined(ranks, unavailable.stream().toList(), String.class).stream().findFirst()
-                        .ifPresent(reason -> { throw new UnavailableException(reason); });
+                        .ifPresent(reason -> {
+                            throw new UnavailableException(reason);
+                        });
             }
             List<Attempt> all = gathered(own);
             if (ranks.isFirst()) { store.ifPresent(each -> each.write(generation, attempt, tasks, all)); }

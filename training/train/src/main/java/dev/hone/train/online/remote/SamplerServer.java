@@ -43,7 +43,8 @@ final class SamplerServer {
     private static final class Session {
         final Connection connection;
         final Protocol protocol;
-        @Nullable Version loaded;
+        @Nullable
+        Version loaded;
         int running;
         Optional<IOException> end = Optional.empty();
 
@@ -75,13 +76,19 @@ final class SamplerServer {
     synchronized List<Version> held() { return List.copyOf(held); }
 
     /** Why the server gets no requests now. */
-    synchronized Optional<String> failure() { return failure.map(this::about); }
+    synchronized Optional<String> failure() {
+        return failure.map(this::about);
+    }
 
     /** Why the run cannot use the server at all. */
-    synchronized Optional<String> mismatch() { return mismatch.map(this::about); }
+    synchronized Optional<String> mismatch() {
+        return mismatch.map(this::about);
+    }
 
     /** The last difference between its log-probs and the trainer's, in nats per token. */
-    synchronized OptionalDouble difference() { return difference; }
+    synchronized OptionalDouble difference() {
+        return difference;
+    }
 
     private String about(String problem) { return "the sampler at " + root + " " + problem; }
 
@@ -210,7 +217,9 @@ final class SamplerServer {
             for (Optional<Version> next = next(own); next.isPresent(); next = next(own)) { load(own, next.get()); }
             unload(own);
         } finally {
-            synchronized (this) { own.end = own.end.or(() -> Optional.of(new IOException("was disconnected"))); }
+            synchronized (this) {
+                own.end = own.end.or(() -> Optional.of(new IOException("was disconnected")));
+            }
             watch.interrupt();
         }
     }

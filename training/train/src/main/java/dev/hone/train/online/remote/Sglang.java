@@ -8,7 +8,8 @@ import tools.jackson.databind.JsonNode;
 
 /** The native routes of SGLang 1.0. */
 record Sglang(Connection connection) implements Protocol {
-    @Override public Completion complete(Request request, Version version) throws IOException, InterruptedException {
+    @Override
+    public Completion complete(Request request, Version version) throws IOException, InterruptedException {
         Map<String, Object> body = new LinkedHashMap<>();
         body.put("input_ids", request.ids());
         body.put("sampling_params", parameters(request));

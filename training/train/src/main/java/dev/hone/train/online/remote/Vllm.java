@@ -14,7 +14,8 @@ import tools.jackson.databind.JsonNode;
  * @param hone whether the server is {@code hone serve}
  */
 record Vllm(Connection connection, String model, boolean hone) implements Protocol {
-    @Override public Completion complete(Request request, Version version) throws IOException, InterruptedException {
+    @Override
+    public Completion complete(Request request, Version version) throws IOException, InterruptedException {
         JsonNode answer = connection.post("/v1/completions", body(request, version), ROOM);
         JsonNode choice = answer.path("choices").path(0);
         String reason = choice.path("finish_reason").asString("");

@@ -34,7 +34,9 @@ final class WeightFolder implements AutoCloseable {
     }
 
     /** Whether a name is that of a version of this run, also from an earlier process. */
-    boolean isOwn(String name) { return name.matches(run + "-[0-9a-f]{8}-\\d+"); }
+    boolean isOwn(String name) {
+        return name.matches(run + "-[0-9a-f]{8}-\\d+");
+    }
 
     /** Writes the current weights. With ZeRO-3, it reads the matrices of other ranks, which need not take part. */
     Version write(Decoder policy, int number, Probe probe) {
