@@ -74,7 +74,8 @@ public class DecoderGoldenTest {
     void olderConfigKeysGiveTheSameModel(Path folder) throws IOException {
         assumeCausal(folder);
         assumeTrue(Files.exists(folder.resolve("config_legacy.json")), "no older configuration");
-        ModelSpec now = Families.of(HubConfig.read(folder)).spec().apply(HubConfig.read(folder));
+        HubConfig current = HubConfig.read(folder);
+        ModelSpec now = Families.of(current).spec().apply(current);
         Files.copy(folder.resolve("config_legacy.json"), temporary.resolve("config.json"));
         HubConfig older = HubConfig.read(temporary);
         assertThat(Families.of(older).spec().apply(older)).isEqualTo(now);
