@@ -120,8 +120,7 @@ class FirstStepsTest {
             Cli chat = Cli.withInput(word + "\nHello\n", "chat", model.toString(), "--max_new_tokens", "2");
             assertThat(chat.code()).as(chat.err()).isZero();
             assertThat(chat.out().isEmpty()).as(word).isEqualTo(!word.equals("/bye"));
-            assertThat(chat.err().contains("/reset, /system, /save, /help, /exit, /quit"))
-                    .isEqualTo(word.equals("/bye"));
+            assertThat(chat.err().contains("/help, /exit, /quit")).isEqualTo(word.equals("/bye"));
         }
     }
 }

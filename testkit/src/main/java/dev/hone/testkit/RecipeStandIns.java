@@ -45,7 +45,7 @@ public final class RecipeStandIns {
     private final Path folder;
 
     /**
-     * Writes the rows and trains a classifier.
+     * Writes the rows and trains a classifier and a teacher.
      *
      * @param hone runs a command, and fails the test if the command fails
      */
@@ -59,6 +59,9 @@ public final class RecipeStandIns {
         hone.accept(List.of("reward-bins", "--model=" + model(), "--data=" + rows("stanfordnlp/imdb"), "--device=cpu",
                 "--dtype=fp32", "--reward_bins=2", "--out=" + folder.resolve("classifier"), "--max_steps=1",
                 "--chat_template=none"));
+        hone.accept(List.of("sft", "--model=" + model(), "--data=" + rows("stanfordnlp/imdb"), "--device=cpu",
+                "--dtype=fp32", "--out=" + folder.resolve("teacher"), "--max_steps=1", "--learning_rate=0.01",
+                "--chat_template=none", "--samples=0"));
         Path config = classifier().resolve("config.json");
         Files.writeString(config, Files.readString(config).replace("score_kind", "unused")
                 .replace("LABEL_0", "NEGATIVE").replace("LABEL_1", "POSITIVE"));
@@ -81,9 +84,12 @@ public final class RecipeStandIns {
     public List<String> command(String recipe, Path out) throws IOException {
         String text = DATA.matcher(recipe)
                 .replaceAll(found -> Matcher.quoteReplacement(found.group(1) + rows(found.group(2))));
-        text = withModels(text, (key, name) -> key.equals("reward_model")
-                ? classifier()
-                : name.contains("VLM") ? Golden.path("vision", "smolvlm") : model());
+        text = withModels(text, (key, name) -> switch (key) {
+            case "reward_model" -> classifier();
+            case "teacher_model" -> folder.resolve("teacher/model");
+            default -> name.contains("VLM") ? Golden.path("vision", "smolvlm") : model();
+        });
+        text = text.replace("cls_token", "''").replace("sep_token", "eos_token"); // the tiny model is no encoder
         List<String> words = new ArrayList<>(List.of("pipeline",
                 Files.writeString(out.resolve("recipe.yaml"), text).toString(), "--out=" + out, "--max_steps=2",
                 "--per_device_train_batch_size=4", "--gradient_accumulation_steps=1", "--max_completion_length=4",
