@@ -72,6 +72,7 @@ class AnnotatePageTest {
             press(page, "u");
             assertThat(page.locator(".order")).hasText("2 = 1 > 3");
             press(page, "Enter");
+            assertThat(page.locator(".turn .text")).hasText("two"); // the count may still be that before the undo
             requireCount(page, "1 of 2 done, 1 by you");
             press(page, "0");
             assertThat(page.locator(".order")).hasText("all bad");
