@@ -7,7 +7,7 @@ import dev.hone.config.io.AtomicFiles;
  * A pipeline file that ships with Hone.
  *
  * @param time measured processor time of the laptop size; empty if it has not run yet
- * @param memory estimate for the largest stage of the laptop size, as {@code hone recipe NAME --plan cpu} prints it
+ * @param memory peak of the measured run; without one, an estimate
  * @param gpus devices of the paper size; empty if there is no such size
  */
 record RecipeFile(String name, String summary, Optional<String> time, String memory, String gpus) {
