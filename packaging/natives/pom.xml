@@ -11,7 +11,7 @@
   </parent>
   <artifactId>hone-natives</artifactId>
   <name>hone-natives</name>
-  <description>libtorch for the processor: Linux on x86-64, macOS on arm64, Windows on x86-64.</description>
+  <description>libtorch for the processor: Linux on x86-64, macOS on arm64, Windows on x86-64. For Linux, also Hone's own kernels.</description>
 
   <!-- Maven fetches the natives of this machine: a profile below names it three times. Gradle ignores profiles of other
        projects' poms, so it reads these values and fetches the natives of all three platforms. -->
@@ -56,6 +56,29 @@
       <id>natives-linux</id>
       <activation><os><name>linux</name></os></activation>
       <properties><natives.macos/><natives.windows/></properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <version>${exec-plugin.version}</version>
+            <executions>
+              <execution>
+                <id>kernels</id>
+                <phase>generate-resources</phase>
+                <goals><goal>exec</goal></goals>
+                <configuration>
+                  <executable>sh</executable>
+                  <arguments>
+                    <argument>${project.basedir}/../../core/tensor/src/main/c/build.sh</argument>
+                    <argument>${project.build.outputDirectory}</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <id>natives-macos</id>

@@ -17,6 +17,7 @@ import dev.hone.tensor.Gpu;
 import dev.hone.tensor.Machine;
 import dev.hone.tensor.SelfTest;
 import dev.hone.tensor.collective.ProcessGroup;
+import dev.hone.tensor.kernel.NativeKernels;
 import dev.hone.train.report.RunManifest;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
@@ -61,7 +62,8 @@ public final class DoctorCommand extends Command {
             Engine.EngineInfo engine = Engine.info();
             Gpu gpu = Gpu.here();
             findings.addAll(List.of(Finding.ok("natives", "libtorch " + engine.libtorch() + " for " + engine.platform()
-                    + (gpu.loaded() ? ", GPU build" : ", CPU build")), cache(), blas(engine), threads(engine)));
+                    + (gpu.loaded() ? ", GPU build" : ", CPU build")), cache(), blas(engine), kernels(NativeKernels.choice()),
+                    threads(engine)));
             findings.addAll(gpu(gpu));
             boolean full = gpu.devices() > 0 && Machine.memoryAvailable(Device.cuda(0)) / GIBIBYTE < LITTLE_MEMORY;
             if (!full && findings.stream().noneMatch(Finding::failed)) { findings.addAll(speed(json)); }
@@ -130,6 +132,14 @@ public final class DoctorCommand extends Command {
         boolean intel = engine.platform().endsWith("x86_64") && engine.platform().startsWith("linux");
         return Finding.check("BLAS", engine.blas(), !intel || engine.blas().equals("MKL"),
                 "fp32 is several times faster with MKL: build with the mkl profile, which is on by default on Linux.");
+    }
+
+    static Finding kernels(NativeKernels.Choice choice) {
+        boolean loaded = choice.library().isPresent();
+        boolean offered = Machine.instructions().contains("avx2");
+        return Finding.check("kernels", (loaded ? "native, for " : "Java, because ") + choice.text(),
+                loaded || !offered, "Generation is up to twice as fast with the native kernels. Use a release archive,"
+                        + " or install gcc and run ./mvnw clean in the clone.");
     }
 
     private static Finding threads(Engine.EngineInfo engine) {

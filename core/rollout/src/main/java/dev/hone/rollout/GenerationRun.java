@@ -30,14 +30,18 @@ final class GenerationRun implements AutoCloseable {
     private final Map<BatchKey, RunningBatch> batches = new LinkedHashMap<>();
     private final Optional<Adapter> usual;
     private final Optional<Collective> led;
+    private final boolean int8;
     private Optional<PrepackedWeights> layout = Optional.empty();
     private int opened;
     private long lastCommand = System.nanoTime();
 
-    /** @param led this rank and the ranks that follow its commands; the model is the part of this rank */
+    /**
+     * @param led this rank and the ranks that follow its commands; the model is the part of this rank
+     * @param int8 whether to compute with a copy of the weights in 8 bits
+     */
     GenerationRun(Decoder model, EngineLimits limits, RequestQueue queue, ParkedSequences parked,
-            EngineLoad.Meter meter,
-            int version, Optional<Collective> led) {
+            EngineLoad.Meter meter, int version, Optional<Collective> led, boolean int8) {
+        this.int8 = int8;
         this.led = led;
         this.model = model;
         this.limits = limits;
@@ -90,7 +94,9 @@ final class GenerationRun implements AutoCloseable {
                 led.map(ranks -> new RankCommands(ranks, opened++)));
         if (layout.isEmpty()) {
             int usual = limits.joinsAtOnce() ? Math.max(slots, SERVED) : slots; // more clients usually follow the first
-            layout = Optional.of(PrepackedWeights.of(model, usual, limits.layoutBytes()));
+            layout = Optional.of(int8
+                    ? PrepackedWeights.rounded(model, usual)
+                    : PrepackedWeights.of(model, usual, limits.layoutBytes()));
         }
         return models;
     }

@@ -34,6 +34,7 @@ public final class RolloutEngine {
     private final AtomicInteger version = new AtomicInteger();
     private final ParkedSequences parked;
     private Optional<RemoteSampler> remote = Optional.empty();
+    private boolean int8;
 
     /** An engine without text: completions contain only ids, and stop strings are refused. */
     public RolloutEngine(Decoder model) { this(model, EngineLimits.of(model.device()), Optional.empty()); }
@@ -86,6 +87,16 @@ public final class RolloutEngine {
     public static RolloutEngine remote(Decoder model, TokenText text, RemoteSampler sampler) {
         RolloutEngine engine = new RolloutEngine(model, new EngineLimits(1, 1, 0), Optional.of(text), false);
         engine.remote = Optional.of(sampler);
+        return engine;
+    }
+
+    /**
+     * An engine that computes with a copy of the weights in 8 bits. It is faster on a CPU, and its log-probs differ
+     * from the model's by a few hundredths of a nat. On a GPU it is an ordinary engine.
+     */
+    public static RolloutEngine int8(Decoder model, EngineLimits limits, Optional<TokenText> text) {
+        RolloutEngine engine = new RolloutEngine(model, limits, text);
+        engine.int8 = model.device().isCpu();
         return engine;
     }
 
@@ -267,7 +278,7 @@ public final class RolloutEngine {
     }
 
     private void run(Decoder own, EngineLimits most, BooleanSupplier until) {
-        try (GenerationRun run = new GenerationRun(own, most, queue, parked, meter, version.get(), joint)) {
+        try (GenerationRun run = new GenerationRun(own, most, queue, parked, meter, version.get(), joint, int8)) {
             run.run(until);
         }
     }

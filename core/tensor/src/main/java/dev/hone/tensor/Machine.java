@@ -34,6 +34,11 @@ public record Machine(int processors, String cpu, long memoryBytes, String os, S
      */
     public static boolean fastProcessor() { return fastProcessor(text(Path.of("/proc/cpuinfo"))); }
 
+    /** The instruction sets of an x86 processor, by their names in Linux; empty on other systems. */
+    public static Set<String> instructions() {
+        return Set.copyOf(List.of(field(Path.of("/proc/cpuinfo"), "flags", "").split(" ")));
+    }
+
     static boolean fastProcessor(String cpuinfo) {
         List<String> has = List.of(field(cpuinfo, "flags", "").split(" "));
         return has.contains("avx2") || !has.contains("sse2");

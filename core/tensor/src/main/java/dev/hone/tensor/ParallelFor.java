@@ -63,7 +63,10 @@ public final class ParallelFor {
         if (threads == 1 || !Helpers.run(new SharedLoop(count, body), threads - 1)) { each(count, body); }
     }
 
-    private static int threads(int count) { return SharedLoop.inside() ? 1 : Math.clamp(count, 1, Engine.threads()); }
+    /** The number of threads that a loop would get now: 1 inside another loop. */
+    public static int threads() { return SharedLoop.inside() ? 1 : Engine.threads(); }
+
+    private static int threads(int count) { return count <= 1 ? 1 : Math.min(count, threads()); }
 
     /** Called by OpenMP on each of its threads. */
     private static void enter(MemorySegment id) {

@@ -21,17 +21,36 @@ public record PrepackedWeights(List<Linear> copied, List<Tensor> here) implement
      * repeatedly can therefore keep one set of copies open across all calls.
      */
     public static PrepackedWeights of(Decoder model, int rows, long most) {
-        return of(model, rows, most, (long) (SHARE * Machine.memoryAvailable(model.device())));
+        return of(model, rows, most, room(model));
+    }
+
+    /**
+     * As {@link #of(Decoder, int, long)}, but the copies of dense matrices are rounded to 8 bits, which changes the
+     * results. Routers stay exact. The copies are made whatever memory is free, so that a run can be repeated.
+     */
+    public static PrepackedWeights rounded(Decoder model, int rows) {
+        List<Tensor> here = model.sharded();
+        if (!gather(here, room(model))) { return new PrepackedWeights(List.of(), List.of()); }
+        Set<Linear> routers = model.stack().stream().flatMap(Layer::routers).collect(Collectors.toSet());
+        List<Linear> all = model.linears().filter(linear -> !linear.isLaidOut() && !routers.contains(linear)).toList();
+        all.forEach(linear -> linear.layOutRounded(Math.ceilDiv(rows, Engine.threads())));
+        return new PrepackedWeights(all, here);
+    }
+
+    private static long room(Decoder model) { return (long) (SHARE * Machine.memoryAvailable(model.device())); }
+
+    /** Gathers sharded weights if they fit, and returns whether they did. */
+    private static boolean gather(List<Tensor> sharded, long room) {
+        boolean fit = sharded.stream().noneMatch(Tensor::isOffloaded)
+                && sharded.stream().mapToLong(each -> each.count() * each.dtype().bytes()).sum() <= room;
+        if (fit) { sharded.forEach(Tensor::unshard); }
+        return fit;
     }
 
     /** @param room the bytes available for sharded weights. If they need more, each step fetches them layer by layer */
     static PrepackedWeights of(Decoder model, int rows, long most, long room) {
         List<Tensor> here = model.sharded();
-        if (here.stream().anyMatch(Tensor::isOffloaded)
-                || here.stream().mapToLong(each -> each.count() * each.dtype().bytes()).sum() > room) {
-            return new PrepackedWeights(List.of(), List.of());
-        }
-        here.forEach(Tensor::unshard);
+        if (!gather(here, room)) { return new PrepackedWeights(List.of(), List.of()); }
         boolean onCpu = model.device().isCpu(); // a GPU has a faster layout only for quantised weights
         List<Linear> all = model.linears()
                 .filter(linear -> !linear.isLaidOut()

@@ -128,6 +128,16 @@ public final class Linear {
         }
     }
 
+    /** As {@link #layOut}, and rounds the copy of a dense matrix to 8 bits if its shape allows it. */
+    public void layOutRounded(long rows) {
+        forgetLayout();
+        try (Scope scope = Scope.open()) {
+            prepacked = dense().map(Parameter::value)
+                    .flatMap(stored -> PrepackedMatrix.rounded(inOut ? stored.t() : stored));
+        }
+        if (prepacked.isEmpty()) { layOut(rows); }
+    }
+
     /** The dense matrix that {@link #layOut} has made of a quantised one on a GPU. */
     public Optional<Tensor> denseCopy() { return prepacked.flatMap(PrepackedMatrix::dense); }
 

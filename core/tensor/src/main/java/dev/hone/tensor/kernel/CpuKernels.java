@@ -54,10 +54,10 @@ final class CpuKernels extends ReferenceKernels {
     @Override
     public DecodeAttention decodeAttention(KvCache cache, int first, int rows, Optional<Rotation> rotation,
             Tensor newest) {
-        return cache.separate()
-                ? (qkv, layer) -> VectorStepAttention.apply(qkv.contiguous(), cache.kept(layer, first, rows),
-                        cache.shape(), rotation)
-                : super.decodeAttention(cache, first, rows, rotation, newest);
+        if (!cache.separate()) { return super.decodeAttention(cache, first, rows, rotation, newest); }
+        StepRows own = StepRows.of(cache, first, rows);
+        return (qkv, layer) -> VectorStepAttention.apply(qkv.contiguous(), cache.kept(layer, first, own), cache.shape(),
+                rotation, NativeKernels.isLoaded());
     }
 
     @Override public FusedCrossEntropy.Statistics statistics(Tensor scores, Tensor targets) {

@@ -13,9 +13,15 @@ public abstract class DecodeCache implements AutoCloseable {
     private int capacity;
     private int[] lengths;
     private int[] prompts;
+    private Origin[] origins;
     /** For each slot, the shift of the rotary positions from each length on. The maps never change. */
     private final Map<Integer, NavigableMap<Integer, Integer>> shifts = new HashMap<>();
     private int live;
+
+    /** Slots with the same source begin with copies of the same state, as far as both have its {@code tokens}. */
+    record Origin(Object source, int tokens) {
+        Origin within(int length) { return new Origin(source, Math.min(tokens, length)); }
+    }
 
     /**
      * @param slots maximum number of sequences
@@ -27,6 +33,7 @@ public abstract class DecodeCache implements AutoCloseable {
         this.before = before;
         this.lengths = new int[slots];
         this.prompts = new int[slots];
+        this.origins = new Origin[slots];
     }
 
     /** Makes room for live sequences of up to {@code longest} tokens, virtual ones included. */
@@ -59,6 +66,7 @@ public abstract class DecodeCache implements AutoCloseable {
             changeSlots(slots);
             lengths = Arrays.copyOf(lengths, slots);
             prompts = Arrays.copyOf(prompts, slots);
+            origins = Arrays.copyOf(origins, slots);
         }
     }
 
@@ -110,6 +118,7 @@ public abstract class DecodeCache implements AutoCloseable {
         int slot = live++;
         lengths[slot] = length;
         prompts[slot] = Math.min(length, parked.prompt);
+        origins[slot] = new Origin(new Object(), length);
         keepShifts(slot, parked.shifts);
         makeRoom();
         copyIn(slot, parked.tensors, length);
@@ -122,6 +131,7 @@ public abstract class DecodeCache implements AutoCloseable {
         requireShorter(before + tokens, lengths[slot]);
         lengths[slot] = before + tokens;
         prompts[slot] = Math.min(prompts[slot], lengths[slot]);
+        origins[slot] = origins[slot].within(lengths[slot]);
         keepShifts(slot, shifts(slot));
     }
 
@@ -213,6 +223,11 @@ public abstract class DecodeCache implements AutoCloseable {
         return Arrays.copyOfRange(lengths, Math.min(first, live), Math.min(first + rows, live));
     }
 
+    /** Returns the origins of the live slots in a range. */
+    final List<Origin> origins(int first, int rows) {
+        return Arrays.asList(origins).subList(Math.min(first, live), Math.min(first + rows, live));
+    }
+
     /**
      * Adds live slots for prompts. The layers write their state afterwards.
      *
@@ -232,6 +247,7 @@ public abstract class DecodeCache implements AutoCloseable {
         for (int n = 0; n < tokens.length; n++) {
             lengths[first + n] = tokens[n];
             prompts[first + n] = own[n];
+            origins[first + n] = new Origin(new Object(), tokens[n]);
             shifts.remove(first + n);
             requireCapacity(tokens[n]);
         }
@@ -282,6 +298,7 @@ public abstract class DecodeCache implements AutoCloseable {
         copy(from, to, count, length);
         Arrays.fill(lengths, to, to + count, length);
         Arrays.fill(prompts, to, to + count, Math.min(length, prompts[from]));
+        Arrays.fill(origins, to, to + count, origins[from].within(length));
         for (int slot = to; slot < to + count; slot++) { keepShifts(slot, shifts(from)); }
     }
 
@@ -330,6 +347,7 @@ public abstract class DecodeCache implements AutoCloseable {
             part.capacity = whole.capacity;
             part.lengths = whole.lengths;
             part.prompts = whole.prompts;
+            part.origins = whole.origins;
             part.live = whole.live;
             return part;
         }

@@ -145,11 +145,9 @@ public final class KvCache extends DecodeCache {
     }
 
     /** Returns the keys and values that some rows attend to in a layer. */
-    VectorStepAttention.Kept kept(int layer, int first, int rows) {
-        return new VectorStepAttention.Kept(keys.get(layer).narrow(0, first, rows),
-                values.get(layer).narrow(0, first, rows),
-                lengths(first, rows),
-                shape.windows().get(layer));
+    VectorStepAttention.Kept kept(int layer, int first, StepRows rows) {
+        return new VectorStepAttention.Kept(keys.get(layer).memory(), values.get(layer).memory(),
+                dtype == DType.BFLOAT16, width, first, rows, shape.windows().get(layer));
     }
 
     /**

@@ -7,7 +7,6 @@ import static dev.hone.tensor.kernel.Vectors.LANES;
 import module java.base;
 import module jdk.incubator.vector;
 import dev.hone.tensor.DType;
-import dev.hone.tensor.Tensor;
 import dev.hone.tensor.kernel.VectorStepAttention.Kept;
 
 /**
@@ -25,17 +24,18 @@ abstract class StepTiles {
     final int group;
     final int room;
 
-    private StepTiles(Kept kept, AttentionShape shape, Tensor out) {
-        this.keys = kept.keys().memory();
-        this.values = kept.values().memory();
-        this.out = out.memory();
+    private StepTiles(Kept kept, AttentionShape shape, MemorySegment out) {
+        this.keys = kept.keys();
+        this.values = kept.values();
+        this.out = out;
         this.size = shape.size();
         this.group = shape.group();
         this.room = kept.room();
     }
 
-    static StepTiles of(Kept kept, AttentionShape shape, Tensor out) {
-        return kept.keys().dtype() == DType.BFLOAT16 ? new Narrow(kept, shape, out) : new Wide(kept, shape, out);
+    static StepTiles of(Kept kept, AttentionShape shape, MemorySegment out, boolean inC) {
+        if (kept.narrow()) { return new Narrow(kept, shape, out); }
+        return inC ? new InC(kept, shape, out) : new Wide(kept, shape, out);
     }
 
     static boolean supports(DType dtype, AttentionShape shape) {
@@ -43,16 +43,17 @@ abstract class StepTiles {
     }
 
     /** Returns the index of a token's score among the scores of a query. */
-    abstract int place(int token);
+    int place(int token) { return token; }
 
     /**
      * Multiplies queries [G, K] by the keys of a tile.
      *
      * @param start index of the tile's first number among all keys
+     * @param tokens number of tokens in the tile; the scores of later ones are undefined
      * @param scores [G, room]
      * @param at the tile's first token
      */
-    abstract void score(long start, float[] queries, float[] scores, int at);
+    abstract void score(long start, int tokens, float[] queries, float[] scores, int at);
 
     /**
      * Adds the values of some tokens in one tile, weighted by their scores, to the results of the group.
@@ -63,17 +64,44 @@ abstract class StepTiles {
     abstract void mix(long start, int from, int end, float[] scores, float[] results, int into);
 
     /** Writes the results of all heads of a row, [H, K]. */
-    abstract void write(int row, float[] results);
+    void write(int row, float[] results) {
+        MemorySegment.copy(results, 0, out, ValueLayout.JAVA_FLOAT_UNALIGNED, (long) row * results.length * Float.BYTES,
+                results.length);
+    }
+
+    /**
+     * As {@link Wide}, with the same bits. The scores of a tile prefetch its values, and the values prefetch the keys of
+     * the next head.
+     */
+    private static final class InC extends StepTiles {
+        private final NativeKernels.Tiles kernels = new NativeKernels.Tiles(size, group, room);
+
+        InC(Kept kept, AttentionShape shape, MemorySegment out) { super(kept, shape, out); }
+
+        @Override void score(long start, int tokens, float[] queries, float[] scores, int at) {
+            Objects.checkFromIndexSize(at, TILE, room);
+            kernels.score(address(keys, start, TILE), tokens, queries, scores, at, address(values, start, TILE));
+        }
+
+        @Override void mix(long start, int from, int end, float[] scores, float[] results, int into) {
+            Objects.checkFromIndexSize(into, group * size, results.length);
+            kernels.mix(address(values, start, end - from), end - from, scores, from, results, into,
+                    keys.address() + (start + (long) size * room) * Float.BYTES);
+        }
+
+        private long address(MemorySegment memory, long start, int tokens) {
+            return memory.address() + Objects.checkFromIndexSize(start * Float.BYTES,
+                    (long) tokens * size * Float.BYTES, memory.byteSize());
+        }
+    }
 
     /** Reads float32 memory and keeps its order. */
     private static final class Wide extends StepTiles {
         private final float[] tile = new float[TILE * size];
 
-        Wide(Kept kept, AttentionShape shape, Tensor out) { super(kept, shape, out); }
+        Wide(Kept kept, AttentionShape shape, MemorySegment out) { super(kept, shape, out); }
 
-        @Override int place(int token) { return token; }
-
-        @Override void score(long start, float[] queries, float[] scores, int at) {
+        @Override void score(long start, int tokens, float[] queries, float[] scores, int at) {
             MemorySegment.copy(keys, ValueLayout.JAVA_FLOAT_UNALIGNED, start * Float.BYTES, tile, 0, tile.length);
             for (int query = 0; query < group; query++) {
                 for (int c = 0; c < TILE; c += 4 * LANES) {
@@ -133,11 +161,6 @@ abstract class StepTiles {
             }
             a.add(b).add(c.add(d)).intoArray(results, to);
         }
-
-        @Override void write(int row, float[] results) {
-            MemorySegment.copy(results, 0, out, ValueLayout.JAVA_FLOAT_UNALIGNED,
-                    (long) row * results.length * Float.BYTES, results.length);
-        }
     }
 
     /**
@@ -153,7 +176,7 @@ abstract class StepTiles {
         private final int[] tile = new int[size * HALF_TILE];
         private final int[] packed;
 
-        Narrow(Kept kept, AttentionShape shape, Tensor out) {
+        Narrow(Kept kept, AttentionShape shape, MemorySegment out) {
             super(kept, shape, out);
             this.packed = new int[shape.heads() * size / 2];
         }
@@ -165,7 +188,7 @@ abstract class StepTiles {
             return token - within + (within & 1) * LANES + (within >> 1);
         }
 
-        @Override void score(long start, float[] queries, float[] scores, int at) {
+        @Override void score(long start, int tokens, float[] queries, float[] scores, int at) {
             MemorySegment.copy(keys, ValueLayout.JAVA_INT_UNALIGNED, start * Short.BYTES, tile, 0, tile.length);
             int query = 0;
             for (; query + 1 < group; query += 2) {

@@ -1,7 +1,6 @@
 package dev.hone.tensor.kernel;
 
 import module java.base;
-import dev.hone.tensor.Engine;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.ParallelFor;
@@ -24,20 +23,23 @@ final class VectorStepAttention {
     private final int room;
     private final Writer newKeys;
     private final Writer newValues;
-    private final Tensor out;
+    private final Writer out;
+    private final boolean inC;
     private final Group group;
     private final VectorHeads.Turning turning;
     private final float[] values;
     private final float[] turned;
     private final float[] result;
 
-    private VectorStepAttention(Kept kept, AttentionShape shape, Optional<Rotation> turn, Tensor out) {
+    private VectorStepAttention(Kept kept, AttentionShape shape, Optional<Rotation> turn, Tensor out,
+            boolean inC) {
         this.kept = kept;
         this.shape = shape;
         this.room = kept.room();
-        this.newKeys = Writer.of(kept.keys());
-        this.newValues = Writer.of(kept.values());
-        this.out = out;
+        this.newKeys = new Writer(kept.keys(), kept.narrow());
+        this.newValues = new Writer(kept.values(), kept.narrow());
+        this.out = Writer.of(out);
+        this.inC = inC;
         this.group = new Group();
         this.turning = new VectorHeads.Turning(shape.size(), turn, 1, 1);
         this.values = new float[shape.keyHeads() * shape.size()];
@@ -50,36 +52,46 @@ final class VectorStepAttention {
      *
      * @param keys [slots, Hkv, room / TILE, K, TILE]
      * @param values [slots, Hkv, room, K]
-     * @param lengths number of tokens in each slot, including the new one; rows after the last slot get zeros
+     * @param narrow whether both are in bfloat16, otherwise in float32
+     * @param first the slot of the first row
      * @param window number of tokens that a row attends to, itself included; 0 = all
      */
-    record Kept(Tensor keys, Tensor values, int[] lengths, int window) {
-        int room() { return Math.toIntExact(values.size(2)); }
+    record Kept(MemorySegment keys, MemorySegment values, boolean narrow, int room, int first, StepRows rows,
+            int window) {
+        int length(int row) { return rows.lengths()[row]; }
 
-        int begin(int row) { return window == 0 ? 0 : Math.max(0, lengths[row] - window); }
+        int begin(int row) { return window == 0 ? 0 : Math.max(0, length(row) - window); }
     }
 
-    static Tensor apply(Tensor qkv, Kept kept, AttentionShape shape, Optional<Rotation> turn) {
+    /**
+     * Rows after the last live slot get zeros.
+     *
+     * @param inC whether to use {@link NativeKernels} for a float32 cache
+     */
+    static Tensor apply(Tensor qkv, Kept kept, AttentionShape shape, Optional<Rotation> turn, boolean inC) {
         Tensor out = Tensors.empty(qkv.dtype(), qkv.device(), qkv.size(0), (long) shape.heads() * shape.size());
         int rows = Math.toIntExact(qkv.size(0));
-        int parts = Math.min(rows, PARTS * Engine.threads());
+        int threads = ParallelFor.threads();
+        int parts = threads == 1 ? 1 : Math.min(rows, PARTS * threads);
+        int[] order = kept.rows().order();
         Reader in = Reader.of(qkv);
         ParallelFor.each(parts, part -> {
-            VectorStepAttention own = new VectorStepAttention(kept, shape, turn, out);
-            for (int row = part; row < rows; row += parts) { own.row(row, in, rows == 1); }
+            VectorStepAttention own = new VectorStepAttention(kept, shape, turn, out, inC);
+            for (int i = part * rows / parts; i < (part + 1) * rows / parts; i++) {
+                own.row(i < order.length ? order[i] : i, in, rows == 1);
+            }
         });
         return out;
     }
 
     private void row(int row, Reader in, boolean single) {
         Arrays.fill(result, 0);
-        if (row < kept.lengths().length) {
+        if (row < kept.rows().lengths().length) {
             long start = (long) row * shape.width();
             VectorHeads.read(in, start, shape.queries(), turned, 0);
             VectorHeads.read(in, start, shape.keys(), turned, result.length);
             VectorHeads.read(in, start, shape.values(), values, 0);
             turning.apply(row, turned, turned);
-            append(row, kept.lengths()[row] - 1);
             if (single) {
                 ParallelFor.brief(shape.keyHeads(), head -> (head == 0 ? group : new Group()).attend(row, head));
             } else {
@@ -89,34 +101,36 @@ final class VectorStepAttention {
         group.tiles.write(row, result);
     }
 
-    private long start(int row, int head) { return ((long) row * shape.keyHeads() + head) * shape.size() * room; }
+    private long start(int row, int head) {
+        return ((long) (kept.first() + row) * shape.keyHeads() + head) * shape.size() * room;
+    }
 
-    private void append(int row, int position) {
+    private void append(int row, int head, int position) {
         int size = shape.size();
-        for (int head = 0; head < shape.keyHeads(); head++) {
-            long tile = start(row, head) + (long) (position / TILE) * size * TILE + position % TILE;
-            int from = (shape.heads() + head) * size;
-            for (int i = 0; i < size; i++) { newKeys.one(tile + (long) i * TILE, turned[from + i]); }
-            newValues.row(start(row, head) + (long) position * size, values, head * size, size);
-        }
+        long tile = start(row, head) + (long) (position / TILE) * size * TILE + position % TILE;
+        int from = (shape.heads() + head) * size;
+        for (int i = 0; i < size; i++) { newKeys.one(tile + (long) i * TILE, turned[from + i]); }
+        newValues.row(start(row, head) + (long) position * size, values, head * size, size);
     }
 
     /** Computes the queries of one key head. It has the working memory of one thread. */
     private final class Group {
-        private final StepTiles tiles = StepTiles.of(kept, shape, out);
+        private final StepTiles tiles = StepTiles.of(kept, shape, out.memory(), inC);
         private final float[] queries = new float[shape.group() * shape.size()];
         private final float[] scores = new float[shape.group() * room];
 
         void attend(int row, int head) {
             int size = shape.size();
-            int length = kept.lengths()[row];
+            int length = kept.length(row);
+            append(row, head, length - 1);
             int begin = kept.begin(row);
             int first = begin / TILE * TILE;
             int last = Math.ceilDiv(length, TILE) * TILE;
-            long start = start(row, head);
             float scale = (float) shape.scale();
             for (int i = 0; i < queries.length; i++) { queries[i] = turned[head * queries.length + i] * scale; }
-            for (int at = first; at < last; at += TILE) { tiles.score(start + (long) at * size, queries, scores, at); }
+            for (int at = first; at < last; at += TILE) {
+                tiles.score(tile(row, head, at), Math.min(TILE, length - at), queries, scores, at);
+            }
             for (int query = 0; query < shape.group(); query++) {
                 hide(query * room, first, begin);
                 hide(query * room, length, last);
@@ -124,9 +138,14 @@ final class VectorStepAttention {
             }
             for (int at = first; at < last; at += TILE) {
                 int from = Math.max(at, begin);
-                tiles.mix(start + (long) from * size, from, Math.min(at + TILE, length), scores, result,
+                tiles.mix(tile(row, head, at) + (long) (from - at) * size, from, Math.min(at + TILE, length), scores, result,
                         head * queries.length);
             }
+        }
+
+        /** The index of the first number of the tile that begins with a token. */
+        private long tile(int row, int head, int token) {
+            return start(kept.rows().holder(row, token + TILE), head) + (long) token * shape.size();
         }
 
         private void hide(int line, int from, int end) {

@@ -12,24 +12,24 @@ import static jdk.incubator.vector.VectorOperators.LSHL;
 import module java.base;
 import module jdk.incubator.vector;
 import dev.hone.tensor.DType;
-import dev.hone.tensor.ParallelFor;
 import dev.hone.tensor.Tensor;
+import dev.hone.tensor.kernel.NativeKernels;
 import dev.hone.tensor.prepacked.LaneProducts.Numbers;
 import dev.hone.tensor.prepacked.LaneProducts.Tiles;
-import dev.hone.tensor.quantised.QuantisedMatrix;
-import dev.hone.tensor.quantised.QuantisedMatrix.CodeReader;
+import dev.hone.tensor.quantised.CodeBook;
 
 /**
- * Quantised matrices with the same input, packed as one for products with few rows. Weights are read as 8-bit codes and
- * widened in registers; each group is multiplied by its scale once. Outputs are arranged in lanes as in
- * {@link VectorMatrix}.
+ * Quantised matrices with the same input, packed as one by {@link CodePacker}. Outputs are arranged in lanes as in
+ * {@link VectorMatrix}. The native kernels multiply integers; the Java kernels widen the codes to float32.
  *
- * @param codes int32 [tiles, 2, I/4, LANES], four inputs to a lane
- * @param scales float32 [tiles, 2, groups, LANES], divided by 2²⁴ because codes are widened in the top byte of a lane
+ * @param codes int32 [tiles, 2, I/4, LANES], four inputs to a lane. NF4 has I/8: the upper four bits of each byte hold
+ *     the next four inputs
+ * @param scales float32 [tiles, 2, groups, LANES]; for 8-bit codes times {@link #PLACE}
  * @param leasts float32 offsets of the same shape; empty if all are 0
+ * @param nf4 whether the codes are indices of NF4's levels
  */
-record CodedVectorMatrix(Numbers codes, Numbers scales, Optional<Numbers> leasts, int outputs, int inputs,
-        int group) implements PrepackedMatrix {
+record CodedVectorMatrix(Numbers codes, Numbers scales, Optional<Numbers> leasts, int outputs, int inputs, int group,
+        boolean nf4) implements PrepackedMatrix {
     private static final int TILE = LaneProducts.TILE;
     /** Codes are widened in the top byte of a lane, which keeps their sign. */
     private static final int SHIFT = 24;
@@ -38,116 +38,33 @@ record CodedVectorMatrix(Numbers codes, Numbers scales, Optional<Numbers> leasts
     private static final int LINE = 64;
     /** Bytes of a vector. */
     private static final long BYTES = (long) LANES * Integer.BYTES;
-    private static final float PLACE = 1f / (1 << SHIFT);
+    static final float PLACE = 1f / (1 << SHIFT);
+    private static final float[] LEVELS = CodeBook.NF4.levels();
+    /** With more rows in bfloat16, it is faster to dequantise the matrix and use the processor's bf16 products. */
+    private static final long MOST_NARROW_ROWS = 64;
     /** Inputs that are widened into the cache at a time, a multiple of every group size. */
     private static final int PIECE = 192;
     /** Each thread's widened weights. */
     private static final ThreadLocal<float[]> WIDE = ThreadLocal.withInitial(() -> new float[PIECE * TILE + 1]);
 
-    /** A matrix: its row count and a reader for its codes. */
-    private record Part(long rows, CodeReader reader) {}
-
-    /** Empty if the codes of a matrix cannot be read as 8-bit integers. */
-    static Optional<PrepackedMatrix> of(List<? extends QuantisedMatrix> matrices) {
-        List<Part> parts = matrices.stream()
-                .flatMap(matrix -> matrix.codeReader().map(reader -> new Part(matrix.rows(), reader)).stream())
-                .toList();
-        int shared = parts.stream().mapToInt(part -> part.reader.group()).reduce(0, CodedVectorMatrix::common);
-        return IntStream.of(64, 32, 16, 8).filter(size -> shared % size == 0 && parts.size() == matrices.size())
-                .<PrepackedMatrix>mapToObj(
-                        group -> pack(parts, Math.toIntExact(matrices.getFirst().columns()), group))
-                .findFirst();
-    }
-
-    /** Empty if the matrix was not dequantised from 8-bit codes. */
-    static Optional<PrepackedMatrix> of(Tensor weight) {
-        return FoundCodes.of(weight).flatMap(codes -> {
-            CodedVectorMatrix packed = pack(List.of(new Part(weight.size(0), codes)), codes.columns(), codes.group());
-            if (!codes.lost().get()) { return Optional.of(packed); }
-            packed.close();
-            return Optional.empty();
-        });
-    }
-
-    private static int common(int a, int b) { return b == 0 ? a : common(b, a % b); }
-
-    private static CodedVectorMatrix pack(List<Part> parts, int inputs, int group) {
-        int outputs = Math.toIntExact(parts.stream().mapToLong(Part::rows).sum());
-        int tiles = LaneProducts.tiles(outputs);
-        int groups = inputs / group;
-        Numbers codes = Numbers.empty(DType.INT32, tiles, inputs / 4 * TILE);
-        Numbers scales = Numbers.empty(DType.FLOAT32, tiles, groups * TILE);
-        Numbers leasts = Numbers.empty(DType.FLOAT32, tiles, groups * TILE);
-        AtomicBoolean shifted = new AtomicBoolean();
-        ParallelFor.each(tiles, tile -> {
-            Rows rows = new Rows(inputs, group);
-            for (int lane = 0; lane < TILE; lane++) {
-                long row = (long) tile * TILE + lane;
-                int part = 0;
-                while (part < parts.size() && row >= parts.get(part).rows) { row -= parts.get(part++).rows; }
-                if (part < parts.size()) { rows.add(parts.get(part).reader, row, lane); }
-            }
-            if (rows.shifted()) { shifted.set(true); }
-            MemorySegment.copy(rows.codes, 0, codes.memory(), ValueLayout.JAVA_INT, (long) tile * inputs * TILE,
-                    rows.codes.length);
-            long at = (long) tile * groups * TILE * Float.BYTES;
-            MemorySegment.copy(rows.scales, 0, scales.memory(), ValueLayout.JAVA_FLOAT, at, rows.scales.length);
-            MemorySegment.copy(rows.leasts, 0, leasts.memory(), ValueLayout.JAVA_FLOAT, at, rows.leasts.length);
-        });
-        if (!shifted.get()) { leasts.close(); }
-        return new CodedVectorMatrix(codes, scales, shifted.get() ? Optional.of(leasts) : Optional.empty(), outputs,
-                inputs, group);
-    }
-
-    /** The contents of one tile, padded with zeros after the last output. */
-    private static final class Rows {
-        private static final VarHandle FOUR = MethodHandles.byteArrayViewVarHandle(int[].class,
-                ByteOrder.LITTLE_ENDIAN);
-        final int[] codes;
-        final float[] scales;
-        final float[] leasts;
-        private final int group;
-        private final byte[] row;
-
-        Rows(int inputs, int group) {
-            this.group = group;
-            this.row = new byte[inputs];
-            this.codes = new int[inputs / 4 * TILE];
-            this.scales = new float[inputs / group * TILE];
-            this.leasts = new float[scales.length];
-        }
-
-        void add(CodeReader reader, long index, int lane) {
-            float[] scale = new float[row.length / reader.group()];
-            float[] least = new float[scale.length];
-            reader.read(index, row, scale, least);
-            int half = lane / LANES;
-            int column = lane % LANES;
-            for (int i = 0; i < row.length; i += 4) {
-                codes[(half * row.length + i) / 4 * LANES + column] = (int) FOUR.get(row, i);
-            }
-            for (int i = 0; i < row.length / group; i++) {
-                int from = i * group / reader.group();
-                int to = (half * (row.length / group) + i) * LANES + column;
-                scales[to] = scale[from] * PLACE;
-                leasts[to] = least[from];
-            }
-        }
-
-        boolean shifted() {
-            for (float least : leasts) { if (least != 0) { return true; } }
-            return false;
-        }
-    }
-
     /** For many rows, too: the alternative is to dequantise the whole matrix for each product. */
-    @Override public boolean supports(Tensor x) { return x.dtype() == DType.FLOAT32; }
+    @Override public boolean supports(Tensor x) {
+        if (NativeKernels.isLoaded()) {
+            return x.dtype() == DType.FLOAT32 || x.dtype() == DType.BFLOAT16 && x.size(0) <= MOST_NARROW_ROWS;
+        }
+        return x.dtype() == DType.FLOAT32 && (!nf4 || x.size(0) >= LaneProducts.ROWS - 1);
+    }
 
     @Override public boolean widens() { return true; }
 
     @Override public Tensor product(Tensor x, Optional<Tensor> bias) {
-        return LaneProducts.product(x, bias, outputs, inputs, given -> new Product(this, given));
+        Tensor y = NativeKernels.isLoaded() ? NativeProducts.product(this, x) : inJava(x);
+        bias.ifPresent(y::addInPlace);
+        return y;
     }
+
+    /** NF4 needs at least three rows. */
+    Tensor inJava(Tensor x) { return LaneProducts.product(x, outputs, inputs, given -> new Product(this, given)); }
 
     /** @param sums of the inputs of each group, [rows, groups]; empty for matrices without offsets */
     private record Product(CodedVectorMatrix matrix, float[] given, float[] sums, Numbers codes, Numbers scales,
@@ -169,11 +86,17 @@ record CodedVectorMatrix(Numbers codes, Numbers scales, Optional<Numbers> leasts
         @Override public void many(int tile, int rows, float[] into, int to, int width) {
             int inputs = matrix.inputs;
             float[] wide = WIDE.get();
-            wide[PIECE * TILE] = fetch(tile);
+            if (!matrix.nf4) { wide[PIECE * TILE] = fetch(tile); }
             for (int first = 0; first < inputs; first += PIECE) {
                 int count = Math.min(PIECE, inputs - first);
-                widen(2L * tile * inputs + first, count, wide, 0);
-                widen((2L * tile + 1) * inputs + first, count, wide, LANES);
+                for (int half = 0; half < 2; half++) {
+                    long line = (2L * tile + half) * inputs + first;
+                    if (matrix.nf4) {
+                        lookUp(line, count, wide, half * LANES);
+                    } else {
+                        widen(line, count, wide, half * LANES);
+                    }
+                }
                 for (int row = 0; row < rows; row += LaneProducts.ROWS) {
                     four(row * inputs + first, count, wide, into, row * width + to, width);
                 }
@@ -227,6 +150,23 @@ record CodedVectorMatrix(Numbers codes, Numbers scales, Optional<Numbers> leasts
                         .intoArray(wide, to + 2 * TILE);
                 ((FloatVector) four.and(UPPER).convertShape(I2F, FLOATS, 0)).fma(factor, least)
                         .intoArray(wide, to + 3 * TILE);
+            }
+        }
+
+        /** As {@link #widen}, for NF4. */
+        private void lookUp(long line, int count, float[] wide, int firstLane) {
+            long start = codes.address(line / 8 * BYTES, count / 8 * BYTES);
+            for (int i = 0; i < count; i += 8) {
+                long group = (line + i) / matrix.group * LANES;
+                for (int lane = 0; lane < LANES; lane++) {
+                    int eight = MEMORY.get(ValueLayout.JAVA_INT, start + i / 8 * BYTES + lane * Integer.BYTES);
+                    float scale = scales.memory().getAtIndex(ValueLayout.JAVA_FLOAT, group + lane);
+                    int to = i * TILE + firstLane + lane;
+                    for (int k = 0; k < 4; k++, eight >>>= Byte.SIZE) {
+                        wide[to + k * TILE] = LEVELS[eight & 15] * scale;
+                        wide[to + (k + 4) * TILE] = LEVELS[eight >> 4 & 15] * scale;
+                    }
+                }
             }
         }
 

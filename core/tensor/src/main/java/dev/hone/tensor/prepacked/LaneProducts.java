@@ -5,7 +5,6 @@ import static dev.hone.tensor.kernel.Vectors.LANES;
 import module java.base;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
-import dev.hone.tensor.Engine;
 import dev.hone.tensor.ParallelFor;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
@@ -44,6 +43,8 @@ final class LaneProducts {
             return new Numbers(tensor, tensor.memory());
         }
 
+        long address() { return address(0, memory.byteSize()); }
+
         /** The address of a range of bytes. This is the only check of bounds for a loop over the range. */
         long address(long offset, long bytes) {
             return memory.address() + Objects.checkFromIndexSize(offset, bytes, memory.byteSize());
@@ -81,7 +82,8 @@ final class LaneProducts {
      *
      * @param kernel creates the products for rows [T, I]
      */
-    static Tensor product(Tensor x, Optional<Tensor> bias, int outputs, int inputs, Function<float[], Tiles> kernel) {
+    static Tensor product(Tensor x, int outputs, int inputs, Function<float[], Tiles> kernel) {
+        requireRows(x, inputs);
         int rows = Math.toIntExact(x.size(0));
         boolean many = rows >= ROWS - 1;
         int padded = many ? Math.ceilDiv(rows, ROWS) * ROWS : rows;
@@ -91,7 +93,7 @@ final class LaneProducts {
         Tensor y = Tensors.empty(x.dtype(), x.device(), rows, outputs);
         Writer writer = Writer.of(y);
         int unit = many ? 1 : products.together();
-        int[] starts = shares(Math.ceilDiv(outputs, unit * TILE), Engine.threads());
+        int[] starts = shares(Math.ceilDiv(outputs, unit * TILE), ParallelFor.threads());
         IntConsumer work = share -> {
             float[] sums = sums(padded * WIDTH);
             int end = starts[share + 1] * unit;
@@ -113,13 +115,24 @@ final class LaneProducts {
                 }
             }
         };
-        if (rows > 1) { // the other ops of such a step run on OpenMP's threads, which would compete with a second pool
-            ParallelFor.each(starts.length - 1, work);
-        } else {
-            ParallelFor.brief(starts.length - 1, work);
-        }
-        bias.ifPresent(y::addInPlace);
+        each(rows, starts.length - 1, work);
         return y;
+    }
+
+    static void requireRows(Tensor x, int inputs) {
+        if (x.rank() != 2 || x.size(1) != inputs) {
+            throw new IllegalArgumentException(
+                    "a product with " + x.describe() + ": expected rows of " + inputs + " numbers");
+        }
+    }
+
+    /** Runs the shares of a product on the threads that suit its number of rows. */
+    static void each(long rows, int shares, IntConsumer work) {
+        if (rows > 1) { // the other ops of such a step run on OpenMP's threads, which would compete with a second pool
+            ParallelFor.each(shares, work);
+        } else {
+            ParallelFor.brief(shares, work);
+        }
     }
 
     /** This thread's array for sums. */

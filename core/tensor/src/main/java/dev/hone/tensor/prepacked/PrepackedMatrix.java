@@ -40,7 +40,19 @@ public interface PrepackedMatrix extends AutoCloseable {
         if (!device.isCpu()) { return Optional.of(DenseMatrix.of(parts)); }
         try (Scope scope = Scope.open()) {
             Tensor number = Tensors.zeros(DType.FLOAT32, device, 1);
-            return Kernels.of(device).vectorised(number) ? CodedVectorMatrix.of(parts) : Optional.empty();
+            return Kernels.of(device).vectorised(number) ? CodePacker.of(parts) : Optional.empty();
+        }
+    }
+
+    /**
+     * Packs a dense matrix [O, I] and rounds its weights to 8 bits.
+     *
+     * @return empty if the device, the type or the number of inputs is not supported
+     */
+    static Optional<PrepackedMatrix> rounded(Tensor weight) {
+        try (Scope scope = Scope.open()) {
+            Tensor plain = weight.contiguous();
+            return Kernels.of(weight.device()).vectorised(plain) ? CodePacker.rounded(plain) : Optional.empty();
         }
     }
 

@@ -14,6 +14,7 @@ import module jdk.incubator.vector;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.ParallelFor;
 import dev.hone.tensor.Tensor;
+import dev.hone.tensor.kernel.NativeKernels;
 import dev.hone.tensor.kernel.Vectors.Reader;
 import dev.hone.tensor.prepacked.LaneProducts.Numbers;
 
@@ -37,7 +38,7 @@ record VectorMatrix(Numbers numbers, int outputs, int inputs, boolean narrow) im
 
     /** @param weight a matrix that {@link dev.hone.tensor.kernel.Kernels#vectorised} accepts */
     static Optional<PrepackedMatrix> of(Tensor weight) {
-        return pack(weight, true).or(() -> CodedVectorMatrix.of(weight)).or(() -> pack(weight, false));
+        return pack(weight, true).or(() -> CodePacker.found(weight)).or(() -> pack(weight, false));
     }
 
     /** Empty if {@code narrow} is set and a weight is not an exact bfloat16 value. */
@@ -92,7 +93,15 @@ record VectorMatrix(Numbers numbers, int outputs, int inputs, boolean narrow) im
     @Override public boolean supports(Tensor x) { return x.dtype() == DType.FLOAT32 && x.size(0) <= MOST_ROWS; }
 
     @Override public Tensor product(Tensor x, Optional<Tensor> bias) {
-        return LaneProducts.product(x, bias, outputs, inputs, given -> narrow
+        Tensor y = NativeKernels.isLoaded() && x.size(0) >= LaneProducts.ROWS - 1
+                ? NativeProducts.product(this, x)
+                : inJava(x);
+        bias.ifPresent(y::addInPlace);
+        return y;
+    }
+
+    Tensor inJava(Tensor x) {
+        return LaneProducts.product(x, outputs, inputs, given -> narrow
                 ? new Product(numbers, given, inputs, 0, Short.SIZE, UPPER)
                 : new Product(numbers, given, inputs, inputs * BYTES, 0, -1));
     }

@@ -171,7 +171,27 @@ public record Nf4Matrix(long rows, long columns, int block, Tensor codes, Tensor
         })).orElse(own);
     }
 
-    @Override public Optional<CodeReader> codeReader() { return Optional.empty(); }
+    @Override public Optional<CodeReader> codeReader() {
+        if (rowStep() != 1) { return Optional.empty(); }
+        MemorySegment memory = codes.memory();
+        ScaleReader factors = scaleReader();
+        int size = Math.toIntExact(columns / 2);
+        return Optional.of(new CodeReader() {
+            @Override public int group() { return block; }
+
+            @Override public boolean nf4() { return true; }
+
+            @Override public void read(long row, byte[] into, float[] scale, float[] leasts) {
+                MemorySegment.copy(memory, ValueLayout.JAVA_BYTE, row * size, into, size, size);
+                for (int i = 0; i < size; i++) {
+                    byte two = into[size + i];
+                    into[2 * i] = (byte) (two >> 4 & 15);
+                    into[2 * i + 1] = (byte) (two & 15);
+                }
+                factors.read(row * scale.length, scale);
+            }
+        });
+    }
 
     @Override public Tensor dense(long first, long height) {
         long start = first * columns;

@@ -40,16 +40,19 @@ public sealed interface QuantisedMatrix extends AutoCloseable permits Nf4Matrix,
         }
     }
 
-    /** Reads rows as 8-bit codes. Available for evenly spaced levels, on the CPU. */
+    /** Reads rows as 8-bit codes, on the CPU. */
     interface CodeReader {
         /** Number of values in a row that share a scale and an offset. */
         int group();
+
+        /** Whether the codes are indices of {@link CodeBook#NF4}'s levels, which then take their place below. */
+        default boolean nf4() { return false; }
 
         /** Reads a row: value = scale · code + least. Formats without offsets leave {@code leasts} unchanged. */
         void read(long row, byte[] codes, float[] scales, float[] leasts);
     }
 
-    /** Empty if the quantisation levels are not evenly spaced. */
+    /** Empty if the levels are neither evenly spaced nor those of NF4, or if a group spans several rows. */
     Optional<CodeReader> codeReader();
 
     /** Dequantises some rows with tensor ops, float32 [count, columns]. */

@@ -174,8 +174,10 @@ class AttentionTest {
                 KvCache alone = filled(HERE, shape, DType.BFLOAT16, new int[]{40})) {
             Tensor qkv = random(6, DType.BFLOAT16, many.batch(), shape.width());
             Rotation rotation = rotation(many.batch(), shape, DType.BFLOAT16);
-            alone.kept(0, 0, 1).keys().copyFrom(many.kept(0, 0, 1).keys().narrow(2, 0, 1));
-            alone.kept(0, 0, 1).values().copyFrom(many.kept(0, 0, 1).values().narrow(2, 0, 64));
+            alone.remove(0);
+            try (DecodeCache.Parked first = many.park(0)) {
+                alone.resume(first, first.length());
+            }
             Tensor all = HERE.decodeAttention(many, 0, many.batch(), Optional.of(rotation)).attend(qkv, 0);
             Tensor one = HERE.decodeAttention(alone, 0, 1, Optional.of(rotation.rows(0, 1)))
                     .attend(qkv.narrow(0, 0, 1), 0);

@@ -144,7 +144,7 @@ class PrepackedMatrixTest {
                 assertThat(matrix).isInstanceOf(CodedVectorMatrix.class);
                 double size = expected.abs().max().item();
                 assertThat(matrix.product(x, Optional.empty()).sub(expected).abs().max().item())
-                        .isLessThan(1e-5 * size);
+                        .isLessThan(1e-4 * size);
             }
             weight.narrow(0, 39, 1).narrow(1, 500, 1).fill(0.1234567);
             try (PrepackedMatrix matrix = present(weight, 1)) {
@@ -185,12 +185,12 @@ class PrepackedMatrixTest {
         try (PrepackedMatrix matrix = present(PrepackedMatrix.of(parts))) {
             Tensor found = matrix.product(x, Optional.of(bias));
             double size = expected.abs().max().item();
-            assertThat(found.sub(expected).abs().max().item()).isLessThan(1e-5 * size);
+            assertThat(found.sub(expected).abs().max().item()).isLessThan(1e-4 * size);
         }
     }
 
     /** Bits drawn at random, with scales that are small numbers. */
-    private static BlockMatrix blocks(GgmlType type, int rows, int columns) {
+    static BlockMatrix blocks(GgmlType type, int rows, int columns) {
         byte[] bytes = new byte[rows * columns / type.count() * type.bytes()];
         new Random(3).nextBytes(bytes);
         int last = type == GgmlType.Q6_K ? type.bytes() - 2 : 0;

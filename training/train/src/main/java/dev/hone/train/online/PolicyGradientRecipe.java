@@ -1,6 +1,7 @@
 package dev.hone.train.online;
 
 import module java.base;
+import dev.hone.config.Checks;
 import dev.hone.model.ModelException;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.head.ActorCritic;
@@ -129,6 +130,8 @@ public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
     }
 
     @Override public ActorCritic open(DType dtype, Device device) {
+        new Checks().require(!asynchronous.int8Rollouts() || device.kind() != Device.Kind.CUDA, "int8_rollouts", true,
+                "false on a GPU", "Only the CPU has products with 8-bit weights.").done();
         return Resources.opening(open -> {
             Decoder policy = open.add(policy(dtype, device));
             return new ActorCritic(policy, critics(policy, open));
@@ -192,9 +195,10 @@ public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
         Optional<MaskPolicy> mask = settings.find(TopMask.class).filter(chosen -> chosen.topMask() < 1).map(
                 chosen -> run.own(new MaskPolicy(copy(policy), policy, chosen, rollouts.steps())));
         RolloutCollectors collectors = collectors(run, policy);
+        RolloutCollectors sampling = collectors.withInt8(asynchronous.int8Rollouts());
         Optional<FollowingCopy> following = following(run, policy);
         Optional<ReferenceModel> teacher = teacher(run, policy, following);
-        List<RolloutBatches.BackgroundSampler> copies = copies(run, policy, collectors);
+        List<RolloutBatches.BackgroundSampler> copies = copies(run, policy, sampling);
         List<Example> demonstrationRows = demonstrations.map(data -> data.training().examples()).orElse(List.of());
         StepPlan plan = run.plan(size(shared, samples(), 1, demonstrationRows));
 
@@ -212,21 +216,27 @@ public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
         if (rollouts.replayBufferSize() > 0) {
             maker = new ReplayBuffer(maker, rollouts.replayBufferSize(), settings.training().seed());
         }
-        RolloutCollector plain = collectors.of(policy); // evaluates without a mask, like the saved model
+        RolloutCollector plain = collectors.of(policy); // evaluates without mask and rounding, like the saved model
         RolloutBatches batches = batches(policy, order().only(values::has),
-                mask.map(chosen -> collectors.masked(policy, chosen)).orElse(plain), copies, maker, plan, run);
+                mask.map(chosen -> collectors.masked(policy, chosen))
+                        .orElse(asynchronous.int8Rollouts() ? sampling.of(policy) : plain),
+                copies, maker, plan, run);
 
         RolloutInputBuilder inputs = new RolloutInputBuilder(model, plan.options(), reading(teacher), run.placement());
         TrainStep step = objective instanceof TrustRegionObjective searched
                 ? new TrustRegionStep(inputs, searched, rollouts.steps())
                 : new SequenceStep<>(inputs, objective);
         if (!demonstrationRows.isEmpty()) { step = mixed(step, policy, plan); }
-        boolean same = settings.own(FrozenReference.class).refModel().isEmpty() && opening.startsAsReference();
-        LogProbCheck check = samplers.isOn()
-                ? LogProbCheck.ofSamplers(samplers.samplerTolerance().orElse(Samplers.TOLERANCE), same)
-                : new LogProbCheck(model.dtype(), same, model.backbone().device());
         return new Training(batches, step, evaluation(plain), samples(policy)).with(following).with(mask)
-                .with(check).with(new KlLimit(model.parameters(), limits()));
+                .with(check(policy)).with(new KlLimit(model.parameters(), limits()));
+    }
+
+    private LogProbCheck check(Decoder policy) {
+        boolean same = settings.own(FrozenReference.class).refModel().isEmpty() && opening.startsAsReference();
+        if (samplers.isOn()) {
+            return LogProbCheck.ofSamplers(samplers.samplerTolerance().orElse(Samplers.TOLERANCE), same);
+        }
+        return asynchronous.int8Rollouts() ? LogProbCheck.ofInt8(same) : LogProbCheck.of(policy, same);
     }
 
     /** Copies of the policy for the generations in the background. */

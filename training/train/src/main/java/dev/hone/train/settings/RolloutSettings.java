@@ -91,7 +91,7 @@ public record RolloutSettings(
     /** @param seed of the generation */
     public Sampling sampling(long seed) { return new Sampling(drawnAt(), topK, topP, minP, 1, seed); }
 
-    /** Completions that are made while the policy learns from earlier ones. */
+    /** Completions from other weights than the policy's: earlier ones, or rounded ones. */
     @SettingGroup("Asynchronous rollouts")
     public record Asynchronous(
             @Setting(value = "0", min = 0, doc = "Generations to sample and score ahead while the policy trains, with"
@@ -99,11 +99,20 @@ public record RolloutSettings(
             int maxStaleness,
             @Setting(doc = "Weight each token's gradient by the ratio of its probabilities under the policy before the"
                     + " step and under the sampler. Sequence modes use the product over all tokens. Weights above"
-                    + " importance_sampling_cap are truncated or masked. Default: token_truncate with max_staleness"
-                    + " or samplers, otherwise none.")
+                    + " importance_sampling_cap are truncated or masked. Default: token_truncate with max_staleness,"
+                    + " samplers or int8_rollouts, otherwise none.")
             Optional<Correction> importanceSamplingMode,
             @Setting(value = "3", above = 0, aliases = "importance_sampling_clip_max", doc = "Maximum importance weight.")
-            double importanceSamplingCap) {
+            double importanceSamplingCap,
+            @Setting(value = "false", doc = "Sample with a copy of the weights in 8 bits, which is faster on a CPU."
+                    + " Importance weights correct the difference. Evaluations use the exact weights.")
+            boolean int8Rollouts) {
+        /** With exact weights. */
+        public Asynchronous(int maxStaleness, Optional<Correction> importanceSamplingMode,
+                double importanceSamplingCap) {
+            this(maxStaleness, importanceSamplingMode, importanceSamplingCap, false);
+        }
+
         /** How importance weights correct for the difference between sampler and policy. */
         public enum Correction {
             NONE, TOKEN_TRUNCATE, TOKEN_MASK, SEQUENCE_TRUNCATE, SEQUENCE_MASK
@@ -115,7 +124,7 @@ public record RolloutSettings(
 
         /** The correction, or its default. */
         public Correction correction() {
-            return importanceSamplingMode.orElse(isOn() ? Correction.TOKEN_TRUNCATE : Correction.NONE);
+            return importanceSamplingMode.orElse(isOn() || int8Rollouts ? Correction.TOKEN_TRUNCATE : Correction.NONE);
         }
     }
 

@@ -94,7 +94,7 @@ public record OnlinePlan(int prompts, int samples) {
         return SamplerSettings.of(settings).isOn() && needsCurrentPolicy(settings).isEmpty()
                 ? new Asynchronous(chosen.maxStaleness(),
                         chosen.importanceSamplingMode().or(() -> Optional.of(Asynchronous.Correction.TOKEN_TRUNCATE)),
-                        chosen.importanceSamplingCap())
+                        chosen.importanceSamplingCap(), chosen.int8Rollouts())
                 : chosen;
     }
 
@@ -102,12 +102,17 @@ public record OnlinePlan(int prompts, int samples) {
     public static void requireAsynchronous(JobSettings settings) {
         Asynchronous asynchronous = asynchronous(settings);
         boolean corrects = asynchronous.correction() != Asynchronous.Correction.NONE;
+        boolean rounds = asynchronous.int8Rollouts();
         Optional<String> reason = needsCurrentPolicy(settings);
         int writers = settings.own(RolloutSettings.class).tensorParallelSize();
         new Checks()
                 .require(reason.isEmpty() || !asynchronous.isOn(), "max_staleness", asynchronous.maxStaleness(),
                         "0 with this method", reason.orElse(""))
-                .require(reason.isEmpty() || asynchronous.isOn() || !corrects, "importance_sampling_mode",
+                .require(reason.isEmpty() || !rounds, "int8_rollouts", true, "false with this method",
+                        reason.orElse(""))
+                .require(!rounds || !SamplerSettings.of(settings).isOn(), "int8_rollouts", true, "false with samplers",
+                        "The inference servers choose the type of their weights.")
+                .require(reason.isEmpty() || asynchronous.isOn() || rounds || !corrects, "importance_sampling_mode",
                         asynchronous.correction(), "none with this method", reason.orElse(""))
                 .require(writers == 1 || !asynchronous.isOn() || SamplerSettings.of(settings).isOn(),
                         "tensor_parallel_size", writers, "1 with max_staleness",

@@ -29,10 +29,11 @@ import dev.hone.train.settings.RolloutSettings;
  * @param neighbours ranks that generate together; each has a part of every layer
  * @param seed of the random draws
  * @param episodes plays episodes with the policy; empty for single completions
+ * @param int8 whether the models sample with a copy of their weights in 8 bits
  */
 public record RolloutCollectors(RolloutSettings rollouts, TokenText text, StoppingCriteria stop, Judges judges,
         Collective ranks, Optional<Collective> neighbours, ModelPlacement placement, long seed,
-        Optional<Episodes> episodes) {
+        Optional<Episodes> episodes, boolean int8) {
     /**
      * A source of episodes, with the tokenizer and the template of the policy.
      *
@@ -40,9 +41,9 @@ public record RolloutCollectors(RolloutSettings rollouts, TokenText text, Stoppi
      */
     public record Episodes(EpisodeSource source, Tokenizer tokenizer, ChatTemplate template, EpisodeStore store) {
         /** Reads each turn alone, so that episodes do not depend on the time that tools take. */
-        RolloutCollector.Player player(Decoder policy, TokenText text, EngineLimits limits) {
-            return new RolloutCollector.Player(source, new Policy(new RolloutEngine(policy,
-                    limits.readingAlone(), Optional.of(text)), tokenizer, template),
+        RolloutCollector.Player player(Decoder policy, RolloutCollectors engines, EngineLimits limits) {
+            return new RolloutCollector.Player(source,
+                    new Policy(engines.engine(policy, limits.readingAlone()), tokenizer, template),
                     source.isRepeatable() ? Optional.empty() : Optional.of(store));
         }
     }
@@ -51,7 +52,7 @@ public record RolloutCollectors(RolloutSettings rollouts, TokenText text, Stoppi
      * Generates completions on several ranks together. Each rank loads a {@linkplain Decoder#part part} of the model for
      * the generation and receives the completions of its prompts.
      */
-    private record JointWriter(Decoder model, TokenText words, Collective ranks) implements RolloutCollector.Writer {
+    private record JointWriter(Decoder model, RolloutCollectors engines, Collective ranks) implements RolloutCollector.Writer {
         @Override public List<Rollout> generate(List<PromptTokens> own, GenerationConfig generation) {
             List<List<PromptTokens>> all = Microbatches.gather(ranks, own, PromptTokens.class);
             List<PromptTokens> prompts = all.stream().flatMap(List::stream).toList();
@@ -59,7 +60,7 @@ public record RolloutCollectors(RolloutSettings rollouts, TokenText text, Stoppi
             int samples = generation.samplesPerPrompt();
             int from = samples * all.subList(0, ranks.rank()).stream().mapToInt(List::size).sum();
             try (Decoder part = model.part(ranks)) {
-                return List.copyOf(new RolloutEngine(part, words).generate(prompts, generation).subList(from,
+                return List.copyOf(engines.engine(part, EngineLimits.of(part.device())).generate(prompts, generation).subList(from,
                         from + samples * own.size()));
             }
         }
@@ -86,7 +87,18 @@ public record RolloutCollectors(RolloutSettings rollouts, TokenText text, Stoppi
                 run.placement().isApart() && !judges.backbones().isEmpty()
                         ? run.placement()
                         : ModelPlacement.everywhere(run.ranks()),
-                seed, episodes);
+                seed, episodes, false);
+    }
+
+    /** The same collectors, with exact weights or with weights in 8 bits. */
+    public RolloutCollectors withInt8(boolean rounds) {
+        return new RolloutCollectors(rollouts, text, stop, judges, ranks, neighbours, placement, seed, episodes, rounds);
+    }
+
+    private RolloutEngine engine(Decoder model, EngineLimits limits) {
+        return int8
+                ? RolloutEngine.int8(model, limits, Optional.of(text))
+                : new RolloutEngine(model, limits, Optional.of(text));
     }
 
     /** Collects completions of the policy. */
@@ -101,9 +113,9 @@ public record RolloutCollectors(RolloutSettings rollouts, TokenText text, Stoppi
      */
     public RolloutCollector background(Decoder copy, int copies) {
         EngineLimits limits = EngineLimits.of(copy.device()).sharedBy(2 * copies);
-        RolloutEngine engine = new RolloutEngine(copy, limits, Optional.of(text));
+        RolloutEngine engine = engine(copy, limits);
         return new RolloutCollector((prompts, generation) -> engine.generate(prompts, generation, INTERRUPTIBLE),
-                episodes.map(each -> each.player(copy, text, limits)),
+                episodes.map(each -> each.player(copy, this, limits)),
                 new RolloutCollector.Drawing(rollouts, stop, seed), judges.rewards(), judges.costs(), ranks, placement,
                 false);
     }
@@ -129,10 +141,10 @@ public record RolloutCollectors(RolloutSettings rollouts, TokenText text, Stoppi
     private RolloutCollector collector(Decoder model, RolloutCollector.Drawing drawing, Optional<Episodes> plays) {
         RolloutCollector.Writer writer = neighbours
                 .filter(group -> model.splits(group.size())).<RolloutCollector.Writer>map(
-                        group -> new JointWriter(model, text, group))
-                .orElseGet(() -> new RolloutEngine(model, text)::generate);
+                        group -> new JointWriter(model, this, group))
+                .orElseGet(() -> engine(model, EngineLimits.of(model.device()))::generate);
         return new RolloutCollector(writer,
-                plays.map(each -> each.player(model, text, EngineLimits.of(model.device()))), drawing, judges.rewards(),
+                plays.map(each -> each.player(model, this, EngineLimits.of(model.device()))), drawing, judges.rewards(),
                 judges.costs(), ranks, placement, false);
     }
 }

@@ -167,12 +167,13 @@ public final class AdvantageMaker implements ExperienceMaker {
 
     /**
      * Whether the policy recomputes the log-probs of its completions. It does if several steps compare with them, or if
-     * critics need the forward pass anyway. If earlier weights or servers have sampled the completions, the KL
+     * critics need the forward pass anyway. If other weights or servers have sampled the completions, the KL
      * divergence in the rewards needs it, too. Otherwise the log-probs of the sampler are used.
      */
     private boolean readsAgain() {
         return rollouts.steps() > 1 || !model.critics().isEmpty()
-                || (method.asynchronous().isOn() || method.remote()) && method.kl().beta() != 0;
+                || (method.asynchronous().isOn() || method.asynchronous().int8Rollouts() || method.remote())
+                        && method.kl().beta() != 0;
     }
 
     /** The column with the log-probs before the first step. */

@@ -2,6 +2,7 @@ package dev.hone.train.online.step;
 
 import module java.base;
 import dev.hone.model.ModelException;
+import dev.hone.model.backbone.Decoder;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Gpu;
@@ -18,7 +19,10 @@ public final class LogProbCheck implements StepCallback {
     private static final String RATIO = "val/ratio";
     private static final String LENGTH = "completions/mean_length";
     private static final double WIDE = 1e-3;
+    /** Integer products with quantised weights round their inputs. */
+    private static final double QUANTISED = 0.01;
     private static final double NARROW = 0.1;
+    private static final double INT8 = 0.2;
 
     private final double bound;
     private final boolean sameReference;
@@ -43,6 +47,19 @@ public final class LogProbCheck implements StepCallback {
         this.sameReference = sameReference;
         this.compares = compares;
         this.remedy = remedy;
+    }
+
+    /** For completions that the policy samples with its own weights. */
+    public static LogProbCheck of(Decoder policy, boolean sameReference) {
+        LogProbCheck dense = new LogProbCheck(policy.dtype(), sameReference, policy.device());
+        return policy.quantised().isEmpty()
+                ? dense
+                : new LogProbCheck(Math.max(dense.bound, QUANTISED), sameReference, dense.compares, dense.remedy);
+    }
+
+    /** For completions from a copy of the weights in 8 bits. */
+    public static LogProbCheck ofInt8(boolean sameReference) {
+        return new LogProbCheck(INT8, sameReference, true, "Set int8_rollouts to false");
     }
 
     /** For inference servers, whose kernels and number types differ from the trainer's. */

@@ -1,0 +1,126 @@
+package dev.hone.tensor.kernel;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import module java.base;
+import dev.hone.tensor.DType;
+import dev.hone.tensor.Device;
+import dev.hone.tensor.Machine;
+import dev.hone.tensor.RandomKey;
+import dev.hone.tensor.Scope;
+import dev.hone.tensor.Tensor;
+import org.junit.jupiter.api.Test;
+
+class NativeKernelsTest {
+    private static final int SHAPES = Integer.getInteger("hone.shapes", 40);
+    private static final Set<String> AVX2 = Set.of("avx2", "fma");
+
+    /** Otherwise a broken build would only skip the other tests. */
+    @Test
+    void aMachineWithACompilerGetsTheLibrary() {
+        assumeTrue(Files.isExecutable(Path.of("/usr/bin/cc")) && Machine.instructions().containsAll(AVX2)
+                && System.getProperty("hone.kernels") == null);
+        assertThat(NativeKernels.isLoaded()).as(NativeKernels.choice().text()).isTrue();
+    }
+
+    @Test
+    void theVariantFitsProcessorAndJvm() {
+        Set<String> skylake = Set.of("avx2", "fma", "avx512bw");
+        Set<String> newer = Set.of("avx2", "fma", "avx512bw", "avx512_vnni");
+        assertThat(reason(newer, 16, null)).contains("no native kernels for avx512vnni,", "C compiler");
+        assertThat(reason(skylake, 16, null)).contains("for avx512,");
+        assertThat(reason(newer, 8, null)).contains("for avx2,");
+        assertThat(reason(Set.of("avx"), 8, null)).contains("need Linux, and AVX2");
+        assertThat(reason(AVX2, 4, null)).contains("need Linux, and AVX2");
+        assertThat(reason(AVX2, 16, null)).contains("need Linux, and AVX2");
+        assertThat(NativeKernels.choose("java", AVX2, 8, getClass().getClassLoader()).library()).isEmpty();
+    }
+
+    @Test
+    void aLibraryThatCannotBeLoadedLeavesTheJavaKernels() {
+        assertThat(reason(AVX2, 8, new byte[0])).contains("could not be loaded");
+        assertThat(reason(AVX2, 8, "no library".repeat(99).getBytes(StandardCharsets.UTF_8)))
+                .contains("could not be loaded");
+    }
+
+    private static String reason(Set<String> instructions, int lanes, byte[] library) {
+        NativeKernels.Choice choice = NativeKernels.choose("native", instructions, lanes, new ClassLoader() {
+            @Override public InputStream getResourceAsStream(String name) {
+                return library == null ? null : new ByteArrayInputStream(library);
+            }
+        });
+        assertThat(choice.library()).isEmpty();
+        return choice.text();
+    }
+
+    @Test
+    void attentionHasTheSameBitsAsInJava() {
+        assumeTrue(NativeKernels.isLoaded(), NativeKernels.choice().text());
+        Random random = new Random(1);
+        for (int i = 0; i < SHAPES; i++) {
+            int keyHeads = random.nextInt(1, 4);
+            AttentionShape shape = new AttentionShape(keyHeads * random.nextInt(1, 9), keyHeads,
+                    16 * random.nextInt(1, 7), List.of(random.nextBoolean() ? 0 : random.nextInt(1, 150)));
+            try (Scope scope = Scope.open(); KvCache cache = cache(shape)) {
+                random.ints(random.nextInt(1, 6), 1, 260).boxed().toList()
+                        .forEach(length -> read(cache, length, random));
+                cache.advance();
+                Tensor qkv = normal(random, cache.batch(), shape.width());
+                StepRows rows = StepRows.of(cache, 0, cache.batch());
+                assertThat(attend(cache, qkv, rows, true)).as("%s", shape).isEqualTo(attend(cache, qkv, rows, false));
+            }
+        }
+    }
+
+    /** Copies, removals and truncations in random order must never let a row read the tokens of another sequence. */
+    @Test
+    void readingASharedPromptOnceChangesNothing() {
+        Random random = new Random(2);
+        AttentionShape shape = new AttentionShape(4, 2, 16, List.of(0));
+        int sharing = 0;
+        try (KvCache cache = cache(shape)) {
+            for (int step = 0; step < 300; step++) {
+                try (Scope scope = Scope.open()) {
+                    change(cache, random);
+                    cache.advance();
+                    Tensor qkv = normal(random, cache.batch(), shape.width());
+                    StepRows rows = StepRows.of(cache, 0, cache.batch());
+                    int[] own = IntStream.range(0, cache.live()).toArray();
+                    sharing += (int) IntStream.of(own).filter(row -> rows.holder(row, KvCache.TILE) != row).count();
+                    assertThat(attend(cache, qkv, rows, NativeKernels.isLoaded())).isEqualTo(
+                            attend(cache, qkv, new StepRows(rows.lengths(), own, new int[own.length], own), false));
+                }
+            }
+        }
+        assertThat(sharing).isGreaterThan(100);
+    }
+
+    private static void change(KvCache cache, Random random) {
+        int slot = random.nextInt(Math.max(1, cache.live()));
+        switch (cache.live() == 0 ? 0 : cache.live() == cache.slots() ? random.nextInt(3, 5) : random.nextInt(5)) {
+            case 0 -> read(cache, random.nextInt(60, 200), random);
+            case 1 -> cache.repeat(slot, cache.length(slot), 1);
+            case 2 -> cache.repeat(slot, Math.max(1, cache.length(slot) - random.nextInt(30)), 1);
+            case 3 -> cache.truncate(slot, Math.max(1, cache.length(slot) - random.nextInt(30)));
+            default -> { if (cache.live() > 1) { cache.remove(slot); } }
+        }
+    }
+
+    private static KvCache cache(AttentionShape shape) {
+        return Kernels.of(Device.CPU).cache(shape, 8, 600, 0, DType.FLOAT32);
+    }
+
+    private static void read(KvCache cache, int length, Random random) {
+        long[] size = {cache.shape().keyHeads(), length, cache.shape().size()};
+        cache.fill(0, cache.beginPrefill(new int[]{length}), new KeysValues(normal(random, size), normal(random, size)));
+    }
+
+    private static float[] attend(KvCache cache, Tensor qkv, StepRows rows, boolean inC) {
+        return VectorStepAttention.apply(qkv, cache.kept(0, 0, rows), cache.shape(), Optional.empty(), inC).toFloats();
+    }
+
+    private static Tensor normal(Random random, long... shape) {
+        return RandomKey.of(random.nextLong()).normal(1, DType.FLOAT32, Device.CPU, shape);
+    }
+}
