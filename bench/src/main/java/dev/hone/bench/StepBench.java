@@ -57,7 +57,7 @@ public final class StepBench {
 
     /** The keys and values of the prompts are zeros, which saves the time to read them. */
     private static double milliseconds(Decoder model, int rows, int context, int group, long leastNanos) {
-        try (DecodeCache cache = model.cache(rows, context + 1)) {
+        try (Scope whole = Scope.open(); DecodeCache cache = model.cache(rows, context + 1)) {
             for (int row = 0; row < rows; row += group) {
                 cache.repeat(cache.beginPrefill(new int[]{context}), context, Math.min(group, rows - row) - 1);
             }

@@ -26,7 +26,10 @@ final class SlotModels implements AutoCloseable {
     private record Part(Decoder model, DecodeCache cache, Optional<PrepackedWeights> layout, boolean split) {
         /** Replaces the tokens that the model lacks. A draft model can have fewer unused rows than the policy. */
         int[] known(int[] tokens) {
-            return Arrays.stream(tokens).map(id -> id < model.vocabulary() ? id : 0).toArray();
+            int vocabulary = model.vocabulary();
+            int[] known = tokens.clone();
+            for (int i = 0; i < known.length; i++) { known[i] = known[i] < vocabulary ? known[i] : 0; }
+            return known;
         }
 
         void close() {

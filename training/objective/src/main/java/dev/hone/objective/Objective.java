@@ -13,6 +13,9 @@ public interface Objective<S extends LossInputs> {
     /** Required inputs in addition to the policy's log-probs or scores. */
     default Set<Need> needs() { return Set.of(); }
 
+    /** Whether completions with an advantage of 0 add nothing to the loss, so that a step can leave them out. */
+    default boolean ignoresZeroAdvantages() { return false; }
+
     /** The loss of these inputs. The sum over all parts of a step is the loss of the step. */
     Tensor compute(S inputs);
 

@@ -3,7 +3,6 @@ package dev.hone.model.backbone;
 import module java.base;
 import dev.hone.model.ModelException;
 import dev.hone.model.TokenBatch;
-import dev.hone.model.layer.Linear;
 import dev.hone.model.layer.ModuleTree;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Engine;
@@ -24,9 +23,8 @@ import dev.hone.text.image.ImageTokens;
  * Lets a decoder read tokens into a cache: whole prompts, or one new token for every slot.
  *
  * <p>On the CPU, the rows are split into parts, and each thread runs its part through all layers. Threads do not wait
- * for each other between short ops, and the activations between two layers stay in the processor's cache. Quantised
- * models and those that were opened from a quantised file run as one part, because otherwise every thread would widen
- * the codes of all matrices.
+ * for each other between short ops, and the activations between two layers stay in the processor's cache. With
+ * quantised weights, few rows run as one part, because every thread would widen the codes of all matrices.
  */
 record CacheReader(Decoder model) {
     /** Prompt tokens per part: few enough for the processor's cache, enough for fast matrix products. */
@@ -67,9 +65,10 @@ record CacheReader(Decoder model) {
      * Whether threads may share the rows. Ranks that compute together need one order for their sums, so they use one
      * part.
      */
-    private boolean spreads() {
-        return Kernels.of(model.device()).workers() > 1 && model.quantised().isEmpty() && model.ranks().size() == 1
-                && model.linears().noneMatch(Linear::widens);
+    private boolean spreads(int rows) {
+        int workers = Kernels.of(model.device()).workers();
+        return rows > 1 && workers > 1 && model.ranks().size() == 1
+                && model.linears().allMatch(linear -> linear.suitsThreadsWith(rows / workers));
     }
 
     /**
@@ -91,7 +90,7 @@ record CacheReader(Decoder model) {
             tokens += prompt.length;
             longest = Math.max(longest, tokens);
         }
-        return spreads() && longest <= UNEVEN * share ? parts : List.of(prompts);
+        return spreads(all) && longest <= UNEVEN * share ? parts : List.of(prompts);
     }
 
     /** Gives completion tokens a loss weight. An encoder-decoder uses it to find its first decoder token. */
@@ -101,7 +100,11 @@ record CacheReader(Decoder model) {
         int[] ids = prompts.stream().flatMapToInt(Arrays::stream).toArray();
         float[] weight = new float[ids.length];
         for (int n = 0; n < own.length; n++) { Arrays.fill(weight, starts[n] + own[n], starts[n + 1], 1); }
-        return TokenBatch.rounded(new Packed(ids, starts, weight), model.vocabulary(), model.device());
+        Packed packed = new Packed(ids, starts, weight);
+        // padding only helps libraries that make a kernel for each shape
+        return model.device().isCpu() && model.dtype() == DType.FLOAT32 && !model.quantised().isEmpty()
+                ? TokenBatch.of(packed, model.vocabulary(), model.device())
+                : TokenBatch.rounded(packed, model.vocabulary(), model.device());
     }
 
     /** @return the first of the new slots */
@@ -227,7 +230,7 @@ record CacheReader(Decoder model) {
         Tensor positions = input.narrow(0, batch, batch);
         LayerStack.Step step = model.layerStack().step(cache, positions,
                 input.size(0) > 2L * batch ? input.narrow(0, 2L * batch, batch) : positions);
-        int parts = cache.separate() && spreads() ? Math.min(Engine.threads(), batch) : 1;
+        int parts = cache.separate() && spreads(batch) ? Math.min(Engine.threads(), batch) : 1;
         if (parts == 1) { return finish(layers(embedded(ids, positions), step.of(0, batch)), output); }
         Tensor out = Tensors.empty(model.dtype(), model.device(), batch,
                 output == Output.LOGITS ? model.vocabulary() : model.width());

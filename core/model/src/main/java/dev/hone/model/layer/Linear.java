@@ -141,8 +141,10 @@ public final class Linear {
     /** The dense matrix that {@link #layOut} has made of a quantised one on a GPU. */
     public Optional<Tensor> denseCopy() { return prepacked.flatMap(PrepackedMatrix::dense); }
 
-    /** As {@link PrepackedMatrix#widens}, for the copy of {@link #layOut}. */
-    public boolean widens() { return prepacked.filter(PrepackedMatrix::widens).isPresent(); }
+    /** As {@link PrepackedMatrix#suitsThreadsWith}. Without a copy, each thread would dequantise all codes. */
+    public boolean suitsThreadsWith(int rows) {
+        return prepacked.isPresent() ? prepacked.get().suitsThreadsWith(rows) : weight.codes().isEmpty();
+    }
 
     public boolean isLaidOut() { return prepacked.isPresent(); }
 

@@ -9,6 +9,9 @@ import module jdk.incubator.vector;
 
 /** {@link Lines} with the Vector API. A JVM without the module {@code jdk.incubator.vector} cannot load this class. */
 final class VectorLines extends Lines {
+    /** Numbers of a long line that are processed together, so that they stay in the first cache. */
+    private static final int PIECE = 1024;
+
     @Override boolean takes(long width) { return width % LANES == 0; }
 
     @Override float product(float[] left, float[] right) {
@@ -50,21 +53,47 @@ final class VectorLines extends Lines {
         return largest;
     }
 
+    /**
+     * Writes e^((score − shift)·factor) with the bits of {@link Vectors#exp}, for a multiple of {@link Vectors#LANES}
+     * numbers. The formula stands in this loop, because the compiler does not inline a method that it has already
+     * compiled, and then puts every vector on the heap.
+     */
+    private static void exp(float[] scores, int from, float[] into, int to, int count, float shift, float factor) {
+        for (int i = 0; i < count; i += LANES) {
+            FloatVector x = FloatVector.fromArray(FLOATS, scores, from + i).sub(shift).mul(factor);
+            FloatVector low = x.blend(88.3f, x.compare(VectorOperators.GT, 88.3f));
+            FloatVector bounded = low.blend(-87.3f, x.lt(-87.3f));
+            FloatVector whole = bounded.mul(1.44269504f).add(12582912f); // the lowest bits are the nearest integer
+            FloatVector n = whole.sub(12582912f);
+            FloatVector r = bounded.sub(n.mul(0.693359375f)).sub(n.mul(-2.12194440e-4f));
+            r.mul(1.9875691500e-4f).add(1.3981999507e-3f).mul(r).add(8.3334519073e-3f).mul(r).add(4.1665795894e-2f)
+                    .mul(r).add(1.6666665459e-1f).mul(r).add(5.0000001201e-1f).mul(r).mul(r).add(r).add(1f)
+                    .mul(whole.reinterpretAsInts().add(127).lanewise(VectorOperators.LSHL, 23).reinterpretAsFloats())
+                    .blend(0f, x.lt(-87.3f)).intoArray(into, to + i);
+        }
+    }
+
+    /** Fills a vector with the last numbers of a range, because masks are slow without mask registers. */
+    private static float[] rest(float[] line, int from, int end, float filling) {
+        float[] rest = new float[LANES];
+        Arrays.fill(rest, filling);
+        System.arraycopy(line, from, rest, 0, end - from);
+        return rest;
+    }
+
     @Override float exponentials(float[] scores, float[] weights, int from, int end, float max, float factor) {
+        int whole = end - (end - from) % LANES;
+        float[] rest = rest(scores, whole, end, max);
+        exp(scores, from, weights, from, whole - from, max, factor);
+        exp(rest, 0, rest, 0, whole < end ? LANES : 0, max, factor);
+        System.arraycopy(rest, 0, weights, whole, end - whole);
+        Arrays.fill(rest, end - whole, LANES, 0);
         FloatVector sum = FloatVector.zero(FLOATS);
-        int at = from;
-        for (; at + LANES <= end; at += LANES) {
-            FloatVector e = Vectors.exp(FloatVector.fromArray(FLOATS, scores, at).sub(max).mul(factor));
-            e.intoArray(weights, at);
-            sum = sum.add(e);
-        }
-        if (at < end) {
-            VectorMask<Float> mask = FLOATS.indexInRange(at, end);
-            FloatVector e = Vectors.exp(FloatVector.fromArray(FLOATS, scores, at, mask).sub(max).mul(factor));
-            e.intoArray(weights, at, mask);
-            sum = sum.add(e, mask);
-        }
-        return Vectors.sum(sum);
+        for (int at = from; at < whole; at += LANES) { sum = sum.add(FloatVector.fromArray(FLOATS, weights, at)); }
+        sum.add(FloatVector.fromArray(FLOATS, rest, 0)).intoArray(rest, 0);
+        float total = 0;
+        for (float lane : rest) { total += lane; }
+        return total;
     }
 
     /** Adds the sum of the numbers that do not fill a vector in float64. */
@@ -80,61 +109,74 @@ final class VectorLines extends Lines {
         for (; at + LANES <= end; at += LANES) {
             sum = sum.add(FloatVector.fromArray(FLOATS, line, at).mul(FloatVector.fromArray(FLOATS, share, at)));
         }
-        if (at < end) {
-            VectorMask<Float> mask = FLOATS.indexInRange(at, end);
-            sum = sum.add(FloatVector.fromArray(FLOATS, line, at, mask)
-                    .mul(FloatVector.fromArray(FLOATS, share, at, mask)));
-        }
-        float along = Vectors.sum(sum);
+        float[] lanes = new float[LANES];
+        sum.intoArray(lanes, 0);
+        for (int i = at; i < end; i++) { lanes[i - at] += line[i] * share[i]; }
+        float along = 0;
+        for (float lane : lanes) { along += lane; }
         for (int i = begin; i < end; i++) { line[i] = share[i] * (line[i] - along); }
     }
 
     @Override Sums sums(float[] scores, float max) {
-        int width = scores.length;
-        FloatVector sum = FloatVector.zero(FLOATS);
-        FloatVector product = FloatVector.zero(FLOATS);
-        FloatVector total = FloatVector.zero(FLOATS);
-        FloatVector squares = FloatVector.zero(FLOATS);
-        int at = 0;
-        for (; at + LANES <= width; at += LANES) {
-            FloatVector z = FloatVector.fromArray(FLOATS, scores, at).sub(max);
-            FloatVector e = Vectors.exp(z);
+        float[] lanes = new float[4 * LANES];
+        float[] weights = new float[PIECE];
+        int whole = scores.length - scores.length % LANES;
+        for (int at = 0; at < whole; at += PIECE) {
+            int count = Math.min(PIECE, whole - at);
+            exp(scores, at, weights, 0, count, max, 1);
+            addSums(scores, at, weights, count, max, lanes);
+        }
+        float[] rest = rest(scores, whole, scores.length, max);
+        exp(rest, 0, weights, 0, LANES, max, 1);
+        Arrays.fill(weights, scores.length - whole, LANES, 0);
+        addSums(rest, 0, weights, LANES, max, lanes);
+        float[] sums = new float[4];
+        for (int i = 0; i < lanes.length; i++) { sums[i / LANES] += lanes[i]; }
+        return new Sums(sums[0], sums[1], sums[2], sums[3]);
+    }
+
+    /** @param lanes a vector for each component of {@link Sums} */
+    private static void addSums(float[] scores, int from, float[] weights, int count, float max, float[] lanes) {
+        FloatVector sum = FloatVector.fromArray(FLOATS, lanes, 0);
+        FloatVector product = FloatVector.fromArray(FLOATS, lanes, LANES);
+        FloatVector total = FloatVector.fromArray(FLOATS, lanes, 2 * LANES);
+        FloatVector squares = FloatVector.fromArray(FLOATS, lanes, 3 * LANES);
+        for (int i = 0; i < count; i += LANES) {
+            FloatVector z = FloatVector.fromArray(FLOATS, scores, from + i).sub(max);
+            FloatVector e = FloatVector.fromArray(FLOATS, weights, i);
             sum = sum.add(e);
             product = product.add(e.mul(z));
             total = total.add(z);
             squares = squares.add(e.mul(e));
         }
-        if (at < width) {
-            VectorMask<Float> mask = FLOATS.indexInRange(at, width);
-            FloatVector z = FloatVector.fromArray(FLOATS, scores, at, mask).sub(max);
-            FloatVector e = Vectors.exp(z);
-            sum = sum.add(e, mask);
-            product = product.add(e.mul(z), mask);
-            total = total.add(z, mask);
-            squares = squares.add(e.mul(e), mask);
-        }
-        return new Sums(Vectors.sum(sum), Vectors.sum(product), Vectors.sum(total), Vectors.sum(squares));
+        sum.intoArray(lanes, 0);
+        product.intoArray(lanes, LANES);
+        total.intoArray(lanes, 2 * LANES);
+        squares.intoArray(lanes, 3 * LANES);
     }
 
-    /** Computes whole vectors first and masks only the rest, because masks are slower. */
     @Override void spread(float[] scores, Shape by) {
-        int at = 0;
-        for (; at + LANES <= scores.length; at += LANES) {
-            shaped(FloatVector.fromArray(FLOATS, scores, at), by).intoArray(scores, at);
-        }
-        if (at < scores.length) {
-            VectorMask<Float> mask = FLOATS.indexInRange(at, scores.length);
-            shaped(FloatVector.fromArray(FLOATS, scores, at, mask), by).intoArray(scores, at, mask);
-        }
+        float[] weights = new float[PIECE];
+        int whole = scores.length - scores.length % LANES;
+        for (int at = 0; at < whole; at += PIECE) { spread(scores, at, Math.min(PIECE, whole - at), weights, by); }
+        float[] rest = rest(scores, whole, scores.length, 0);
+        spread(rest, 0, LANES, weights, by);
+        System.arraycopy(rest, 0, scores, whole, scores.length - whole);
     }
 
-    private static FloatVector shaped(FloatVector scores, Shape by) {
-        FloatVector logs = scores.sub(by.normaliser());
-        FloatVector p = Vectors.exp(logs);
-        FloatVector scaled = by.slope() == 0
-                ? p.mul(by.factor())
-                : p.mul(logs.add(by.entropy()).mul(-by.slope()).add(by.factor()));
-        return scaled.add(by.offset());
+    private static void spread(float[] scores, int from, int count, float[] weights, Shape by) {
+        exp(scores, from, weights, 0, count, by.normaliser(), 1);
+        if (by.slope() == 0) {
+            for (int i = 0; i < count; i += LANES) {
+                FloatVector.fromArray(FLOATS, weights, i).mul(by.factor()).add(by.offset()).intoArray(scores, from + i);
+            }
+            return;
+        }
+        for (int i = 0; i < count; i += LANES) {
+            FloatVector.fromArray(FLOATS, scores, from + i).sub(by.normaliser()).add(by.entropy()).mul(-by.slope())
+                    .add(by.factor()).mul(FloatVector.fromArray(FLOATS, weights, i)).add(by.offset())
+                    .intoArray(scores, from + i);
+        }
     }
 
     /**

@@ -42,6 +42,8 @@ record CodedVectorMatrix(Numbers codes, Numbers scales, Optional<Numbers> leasts
     private static final float[] LEVELS = CodeBook.NF4.levels();
     /** With more rows in bfloat16, it is faster to dequantise the matrix and use the processor's bf16 products. */
     private static final long MOST_NARROW_ROWS = 64;
+    /** From this number of rows on, widening takes little of a native product's time. */
+    private static final int LEAST_OWN_ROWS = 4;
     /** Inputs that are widened into the cache at a time, a multiple of every group size. */
     private static final int PIECE = 192;
     /** Each thread's widened weights. */
@@ -55,7 +57,7 @@ record CodedVectorMatrix(Numbers codes, Numbers scales, Optional<Numbers> leasts
         return x.dtype() == DType.FLOAT32 && (!nf4 || x.size(0) >= LaneProducts.ROWS - 1);
     }
 
-    @Override public boolean widens() { return true; }
+    @Override public boolean suitsThreadsWith(int rows) { return NativeKernels.isLoaded() && rows >= LEAST_OWN_ROWS; }
 
     @Override public Tensor product(Tensor x, Optional<Tensor> bias) {
         Tensor y = NativeKernels.isLoaded() ? NativeProducts.product(this, x) : inJava(x);

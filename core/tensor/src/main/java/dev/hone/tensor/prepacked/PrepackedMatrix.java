@@ -62,10 +62,10 @@ public interface PrepackedMatrix extends AutoCloseable {
     default Optional<Tensor> dense() { return Optional.empty(); }
 
     /**
-     * Whether a product widens the weights once for all rows. All rows should then be in one product, instead of some
-     * in each thread.
+     * Whether each thread may multiply its own rows by the whole matrix, if it has this many. Otherwise all rows should
+     * be in one product, which widens the weights once for all of them.
      */
-    default boolean widens() { return false; }
+    default boolean suitsThreadsWith(int rows) { return true; }
 
     /**
      * Multiplies rows by the transposed matrix, [T, I] → [T, O]. Thread-safe.

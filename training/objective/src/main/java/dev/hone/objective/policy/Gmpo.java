@@ -36,6 +36,8 @@ public record Gmpo(
 
     @Override public Set<Need> needs() { return Grpo.needs(beta, entropyCoef, 1); }
 
+    @Override public boolean ignoresZeroAdvantages() { return needs().isEmpty(); }
+
     @Override public Tensor compute(RolloutInputs s) {
         Tensor loss = s.rowMean(perCompletion(s));
         Tensor tied = beta == 0 ? loss : loss.add(s.rowMean(s.rowMeans(s.referenceKl())).mul(beta));

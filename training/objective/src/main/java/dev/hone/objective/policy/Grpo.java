@@ -111,6 +111,8 @@ public record Grpo(
                 s.advantages().add(s.presentEntropy().detach().mul(entropyAdvantageAlpha).minimum(most)));
     }
 
+    @Override public boolean ignoresZeroAdvantages() { return needs().isEmpty(); }
+
     @Override public Tensor compute(RolloutInputs given) {
         RolloutInputs s = shaped(given);
         Tensor ratios = ratios(s);

@@ -30,6 +30,8 @@ public record Reinforce(
 
     @Override public Set<Need> needs() { return entropyCoef == 0 ? Set.of() : Set.of(Need.ENTROPY); }
 
+    @Override public boolean ignoresZeroAdvantages() { return needs().isEmpty(); }
+
     @Override public Tensor compute(RolloutInputs s) {
         return PolicyGradient.withEntropyBonus(s.rowMean(perCompletion(s)), s, entropyCoef);
     }

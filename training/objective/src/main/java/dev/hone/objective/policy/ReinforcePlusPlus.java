@@ -36,6 +36,8 @@ public record ReinforcePlusPlus(
 
     @Override public Set<Need> needs() { return entropyCoef == 0 ? Set.of() : Set.of(Need.ENTROPY); }
 
+    @Override public boolean ignoresZeroAdvantages() { return needs().isEmpty(); }
+
     @Override public Tensor compute(RolloutInputs s) {
         return PolicyGradient.withEntropyBonus(s.tokenMean(perToken(s)), s, entropyCoef);
     }

@@ -35,6 +35,8 @@ public record Rloo(
         Optional<Double> epsilonHigh) implements Objective<RolloutInputs> {
     public Rloo { Checks.ranges(Rloo.class, epsilon, epsilonHigh).done(); }
 
+    @Override public boolean ignoresZeroAdvantages() { return needs().isEmpty(); }
+
     @Override public Tensor compute(RolloutInputs s) {
         return s.rowMean(PolicyGradient.clipped(ratios(s), s.rowMeans(s.advantages()), clip()));
     }

@@ -86,6 +86,20 @@ public record Batch(List<List<Example>> microbatches, double epoch, List<String>
         }
     }
 
+    /**
+     * The batch without groups whose advantages are all 0. If all groups are such, the shortest one stays, so that the
+     * optimizer gets gradients of 0.
+     */
+    public Batch withoutFlatGroups() {
+        if (rows().stream().noneMatch(RowColumns::isFlat)) { return this; }
+        List<List<Example>> kept = microbatches.stream()
+                .map(rows -> rows.stream().filter(row -> !RowColumns.isFlat(row)).toList())
+                .filter(rows -> !rows.isEmpty()).toList();
+        Example shortest = Collections.min(rows(), Comparator.comparingInt(row -> row.packed().tokens()));
+        return new Batch(kept.isEmpty() ? List.of(List.of(shortest)) : kept, epoch, names, metrics, ranks, context,
+                gradients).among(ranks, context, gradients);
+    }
+
     /** As {@link #among(Collective, GradientSum)}, for batches without gradients. */
     public Batch among(Collective others) { return among(others, GradientSum.NONE); }
 

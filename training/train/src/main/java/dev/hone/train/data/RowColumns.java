@@ -2,6 +2,7 @@ package dev.hone.train.data;
 
 import module java.base;
 import dev.hone.text.encode.Example;
+import dev.hone.text.encode.Column;
 
 /** Adds columns to rows before a step learns from them, such as the log-probs of a reference model. */
 @FunctionalInterface
@@ -20,6 +21,13 @@ public interface RowColumns {
         float[] column = new float[tokens];
         Arrays.fill(column, value);
         return column;
+    }
+
+    /** Whether a row has advantages, and all of them are 0. */
+    public static boolean isFlat(Example row) {
+        if (!row.has(Column.ADVANTAGE)) { return false; }
+        for (float advantage : row.column(Column.ADVANTAGE)) { if (advantage != 0) { return false; } }
+        return true;
     }
 
     /** A column with the values rounded to float32. */

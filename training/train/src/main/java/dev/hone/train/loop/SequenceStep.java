@@ -48,9 +48,10 @@ public final class SequenceStep<S extends LossInputs> implements TrainStep {
                 counts.stream().mapToDouble(LossDivisors::tokens).sum());
     }
 
-    private Result trainParts(Batch batch, IntFunction<RandomKey> randomness) {
+    private Result trainParts(Batch whole, IntFunction<RandomKey> randomness) {
         List<Result> results = new ArrayList<>();
-        LossDivisors totals = totals(batch);
+        LossDivisors totals = totals(whole);
+        Batch batch = objective.ignoresZeroAdvantages() ? whole.withoutFlatGroups() : whole;
         batch.learn(i -> {
             try (Scope scope = Scope.open()) {
                 Tape tape = Tape.training(randomness.apply(i)).across(batch.context());

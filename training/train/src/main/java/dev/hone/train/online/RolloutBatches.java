@@ -1,7 +1,6 @@
 package dev.hone.train.online;
 
 import module java.base;
-import dev.hone.text.encode.Column;
 import dev.hone.text.encode.Example;
 import dev.hone.text.DataException;
 import dev.hone.train.checkpoint.StateDict;
@@ -9,6 +8,7 @@ import dev.hone.train.data.Batch;
 import dev.hone.train.data.BatchSource;
 import dev.hone.train.data.PromptOrder;
 import dev.hone.train.data.EpochBatches;
+import dev.hone.train.data.RowColumns;
 import dev.hone.train.loop.StepPlan;
 import dev.hone.train.offline.FollowingCopy;
 import dev.hone.train.online.collect.GenerationsAhead;
@@ -118,14 +118,8 @@ final class RolloutBatches implements BatchSource, AutoCloseable {
 
     /** Puts groups without an advantage last, in separate micro-batches, because they need no backward pass. */
     private List<List<Example>> microbatches(List<Example> own) {
-        return Stream.of(own.stream().filter(row -> !isFlat(row)), own.stream().filter(RolloutBatches::isFlat))
+        return Stream.of(own.stream().filter(row -> !RowColumns.isFlat(row)), own.stream().filter(RowColumns::isFlat))
                 .flatMap(part -> EpochBatches.inOrder(part.toList(), microbatchTokens).stream()).toList();
-    }
-
-    private static boolean isFlat(Example row) {
-        if (!row.has(Column.ADVANTAGE)) { return false; }
-        for (float advantage : row.column(Column.ADVANTAGE)) { if (advantage != 0) { return false; } }
-        return true;
     }
 
     /** Sets times to 0, because only the first step of a generation reports them. */
