@@ -46,18 +46,18 @@ class Meter(hf.TrainerCallback):
         return [b - a for a, b in zip(self.began, self.began[1:])]
 
     def step_s(self):
-        return statistics.median(self.seconds()[WARM_UP:])
+        return statistics.median(self.seconds()[min(WARM_UP, len(self.tokens) - 1):])
 
     def summary(self):
         """Medians and totals over the counted steps, and the process's peak."""
-        counted = list(zip(self.tokens, self.seconds()))[WARM_UP:]
+        counted = list(zip(self.tokens, self.seconds()))[min(WARM_UP, len(self.tokens) - 1):]
         busy = [b - a for a, b in zip(self.busy, self.busy[1:])]
         return {
             "tokens_per_s": round(statistics.median(n / s for n, s in counted), 1),
             "tokens_per_s_overall": round(sum(n for n, _ in counted) / sum(s for _, s in counted), 1),
             "step_s": round(self.step_s(), 4),
-            "cpu_s": round(statistics.median(busy[WARM_UP:]), 4),
-            "tokens_per_cpu_s": round(statistics.median(n / s for n, s in zip(self.tokens[WARM_UP:], busy[WARM_UP:])), 1),
+            "cpu_s": round(statistics.median(busy[min(WARM_UP, len(self.tokens) - 1):]), 4),
+            "tokens_per_cpu_s": round(statistics.median(n / s for n, s in zip(self.tokens[min(WARM_UP, len(self.tokens) - 1):], busy[min(WARM_UP, len(self.tokens) - 1):])), 1),
             "tokens_per_step": statistics.median(n for n, _ in counted),
             "real_share": round(sum(self.tokens) / sum(self.positions), 4),
             "peak_rss_mib": round(resource.getrusage(resource.RUSAGE_SELF).ru_maxrss / 1024),

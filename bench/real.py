@@ -10,7 +10,7 @@ import sys
 
 from summarise import median, read, shown
 
-TASKS = {"sft": ("SFT", "tokens_per_s"), "dpo": ("DPO", "pairs_per_s"), "grpo-fixed": ("GRPO", "steps_per_s"),
+TASKS = {"dpo": ("DPO", "pairs_per_s"),
          "generation-1-fixed": ("generation, 1 prompt", "tokens_per_s"),
          "generation-16-fixed": ("generation, 16 prompts", "tokens_per_s")}
 BEGIN, END = "<!-- real model -->", "<!-- end -->"

@@ -6,7 +6,7 @@ peer.py MODEL_DIR PROMPTS.jsonl --method grpo|rloo --mode defaults|fp32 --steps 
   fp32       float32 throughout, no gradient checkpointing
 A step answers 4 prompts 4 times and learns from the 16 answers once. Without --drawn every answer has exactly --new tokens, with it at most so
 many, and the model draws its end. The reward, the share of even token ids, costs nothing. A step lasts from its beginning to the beginning of
-the next, generation included; the first two are not counted.
+the next, generation included; the first two are not counted, or the first of only two.
 """
 import argparse
 import json
@@ -34,8 +34,9 @@ parser.add_argument("--new", type=int, default=64, help="tokens of an answer, at
 parser.add_argument("--drawn", action="store_true", help="answers end where the model ends them")
 parser.add_argument("--threads", type=int, default=int(os.environ.get("BENCH_THREADS", "2")))
 run = parser.parse_args()
-if run.steps <= WARM_UP:
-    parser.error(f"--steps {run.steps}: the first {WARM_UP} are not counted, give at least {WARM_UP + 1}")
+if run.steps < 2:
+    parser.error(f"--steps {run.steps}: the first is not counted, give at least 2")
+WARM_UP = min(WARM_UP, run.steps - 1)
 os.environ.update(HF_HUB_OFFLINE="1", TOKENIZERS_PARALLELISM="false", CUDA_VISIBLE_DEVICES="", TQDM_DISABLE="1", OMP_NUM_THREADS=str(run.threads))
 warnings.filterwarnings("ignore")
 

@@ -67,7 +67,7 @@ def run(server, name, turn, clients):
 names = [model(server) for server in servers]
 found = {}
 for turn in range(rounds + 1):  # the first round warms up
-    for clients in cases:
+    for clients in cases if turn else (1, 16):
         for place in (0, 1) if turn % 2 else (1, 0):
             result = run(servers[place], names[place], turn, clients)
             if turn:

@@ -41,7 +41,6 @@ MODES = {
     "compiled": BASE | PACKED | PURE | dict(attention="eager", compile=True, pad_to_multiple=512),
 }
 ORDERS = {"file": "sequential", "random": "random", "length": "group_by_length"}
-WARM_UP = 2
 
 
 def parse():
@@ -62,8 +61,8 @@ def parse():
     parser.add_argument("--peft", action="store_true", help="train a LoRA adapter of PEFT's instead of the model: rank 16, alpha 32, all linear projections")
     parser.add_argument("--threads", type=int, default=int(os.environ.get("BENCH_THREADS", "2")))
     given = parser.parse_args()
-    if given.steps <= WARM_UP:
-        parser.error(f"--steps {given.steps}: the first {WARM_UP} are not counted, give at least {WARM_UP + 1}")
+    if given.steps < 2:
+        parser.error(f"--steps {given.steps}: the first is not counted, give at least 2")
     named = {k: v for k, v in vars(given).items() if v is not None}
     return argparse.Namespace(**(MODES[given.mode] | named))
 

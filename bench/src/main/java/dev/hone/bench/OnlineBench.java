@@ -20,7 +20,7 @@ import dev.hone.train.settings.Methods;
  * Measures online RL and distillation for the comparison with other libraries:
  * {@code OnlineBench METHOD --model … --data …} with the settings of {@code hone METHOD}. The reward is the share of
  * even token ids, which takes no time. Prints JSON with steps per second, including generation, and the share of each
- * phase. The values are medians over all steps but the first two.
+ * phase. The values are medians over all steps but the first two; the last step always counts.
  */
 public final class OnlineBench {
     private static final int WARM_UP = 2;
@@ -63,7 +63,8 @@ public final class OnlineBench {
     }
 
     private static double median(RunHistory history, String name) {
-        double[] values = Arrays.stream(history.curve(name).ys()).skip(WARM_UP).sorted().toArray();
+        double[] all = history.curve(name).ys();
+        double[] values = Arrays.stream(all).skip(Math.clamp(all.length - 1L, 0, WARM_UP)).sorted().toArray();
         return values.length == 0 ? 0 : values[values.length / 2]; // the phase took no time
     }
 }

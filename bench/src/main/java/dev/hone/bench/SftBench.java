@@ -65,9 +65,12 @@ public final class SftBench {
                 byCpu.add(reports.getLast().tokens() * 1e9
                         / (ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - cpu));
             }
-            System.out.println(line(reports, median(byCpu.stream().skip(WARM_UP)), policy.parameterCount()));
+            System.out.println(line(reports, median(byCpu.stream().skip(warmUp(byCpu))), policy.parameterCount()));
         }
     }
+
+    /** The last step always counts. */
+    private static int warmUp(List<?> steps) { return Math.min(WARM_UP, steps.size() - 1); }
 
     private static double median(Stream<Double> values) {
         double[] sorted = values.mapToDouble(Double::doubleValue).sorted().toArray();
@@ -75,7 +78,7 @@ public final class SftBench {
     }
 
     private static String line(List<StepReport> reports, double byCpu, long parameters) {
-        double[] rates = reports.stream().skip(WARM_UP).mapToDouble(r -> r.tokens() / r.seconds()).sorted().toArray();
+        double[] rates = reports.stream().skip(warmUp(reports)).mapToDouble(r -> r.tokens() / r.seconds()).sorted().toArray();
         String losses = String.join(", ",
                 reports.stream().map(r -> String.format(Locale.ROOT, "%.4f", r.loss())).toList());
         return String.format(Locale.ROOT,
@@ -83,7 +86,7 @@ public final class SftBench {
                         + " \"best_tokens_per_s\": %.1f, \"tokens_per_main_thread_s\": %.1f, \"step_s\": %.4f,"
                         + " \"peak_rss_mib\": %d, \"threads\": %d, \"loss\": [%s]}",
                 parameters, rates[rates.length / 2], rates[rates.length - 1], byCpu,
-                median(reports.stream().skip(WARM_UP).map(StepReport::seconds)),
+                median(reports.stream().skip(warmUp(reports)).map(StepReport::seconds)),
                 Machine.peakResident() >> 20, Engine.threads(), losses);
     }
 }

@@ -378,8 +378,8 @@ public final class MethodOptions {
         default B maxStaleness(int value) { return with("max_staleness", value); }
         /** Weight each token's gradient by the ratio of its probabilities under the policy before the step and under
             the sampler. Sequence modes use the product over all tokens. Weights above importance_sampling_cap are
-            truncated or masked. Default: token_truncate with max_staleness or samplers, otherwise none. One of none,
-            token_truncate, token_mask, sequence_truncate or sequence_mask. Optional. Key:
+            truncated or masked. Default: token_truncate with max_staleness, samplers or int8_rollouts, otherwise
+            none. One of none, token_truncate, token_mask, sequence_truncate or sequence_mask. Optional. Key:
             {@code importance_sampling_mode}. */
         default B importanceSamplingMode(dev.hone.train.settings.RolloutSettings.Asynchronous.Correction value)
                 {
@@ -387,6 +387,9 @@ public final class MethodOptions {
         }
         /** Maximum importance weight. A number above 0. Default: 3. Key: {@code importance_sampling_cap}. */
         default B importanceSamplingCap(double value) { return with("importance_sampling_cap", value); }
+        /** Sample with a copy of the weights in 8 bits, which is faster on a CPU. Importance weights correct the
+            difference. Evaluations use the exact weights. Default: false. Key: {@code int8_rollouts}. */
+        default B int8Rollouts(boolean value) { return with("int8_rollouts", value); }
     }
 
     /** The settings of {@link dev.hone.train.settings.KlSettings}. */

@@ -8,6 +8,7 @@ import dev.hone.cli.main.Cli;
 import dev.hone.tensor.Capability;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.SelfTest;
+import dev.hone.tensor.kernel.NativeKernels;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -19,7 +20,7 @@ class DoctorCommandTest {
         assertThat(doctor.code()).isZero();
         assertThat(doctor.err()).isEmpty();
         assertThat(doctor.out()).contains("JDK", "processor", "memory", "Java heap", "natives", "libtorch", "cache",
-                "BLAS", "threads", "GPU", "fp32", "bf16", "GFLOP/s");
+                "BLAS", "kernels", "threads", "GPU", "fp32", "bf16", "GFLOP/s");
         assertThat(doctor.lines()).allSatisfy(line -> assertThat(line).matches("(ok|warning|failed) .*|\\s+→ .*"));
     }
 
@@ -36,6 +37,13 @@ class DoctorCommandTest {
                 .contains("fp32 was measured faster");
         assertThat(Cli.run("doctor").out())
                 .contains("dtype      " + (Capability.of(Device.best()).bf16() ? "bf16: " : "fp32: "));
+    }
+
+    @Test
+    void missingNativeKernelsAreNamedWithTheirCause() {
+        Finding finding = DoctorCommand.kernels(new NativeKernels.Choice(Optional.empty(), "the file is missing"));
+        assertThat(finding.value()).isEqualTo("Java, because the file is missing");
+        assertThat(finding.failed()).isFalse();
     }
 
     @Test

@@ -8,7 +8,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 
 /**
- * An image for a model that sees. A text refers to it by its {@link #tag}, so images can stand wherever text can:
+ * An image for a model that sees. A text refers to it by its {@link #tag}, so you can put an image into any text:
  *
  * <pre>{@code
  * model.answer(Image.of(Path.of("sign.png")).tag() + "What does the sign say?");

@@ -25,6 +25,8 @@ import dev.hone.train.settings.TrainMode;
  * part for the moments of a step that can be the peak.
  */
 public final class Forecast {
+    /** Bytes of an NF4 weight with its share of a float32 scale. */
+    private static final double PACKED_CODE = 0.5 + 4.0 / 64;
     /** Bytes per weight in NF4 with block size 64 and double quantisation, arXiv 2305.14314 §3. */
     static final double QUANTISED = (4 + 8.0 / 64 + 32.0 / (64 * 256)) / 8;
 
@@ -367,7 +369,7 @@ public final class Forecast {
     }
 
     /**
-     * Bytes of the copy of a model's dense matrices and head that bfloat16 decoding reads on the CPU. The copy is not
+     * Bytes of the copy that decoding reads on the CPU: of NF4 codes, and in bfloat16 of dense matrices. The copy is not
      * made if it exceeds one sixteenth of the memory that is free when generation starts ({@link EngineLimits}). This
      * is estimated from the memory that is free on this machine now, minus the resident parts.
      */
@@ -380,7 +382,8 @@ public final class Forecast {
         }
         double dense = codes ? 0 : written() * policy.projected();
         double all = (dense + (double) policy.vocabulary() * policy.load().hidden()) * bytes;
-        return copied && all <= most ? all : 0;
+        double packed = codes ? PACKED_CODE * policy.projected() : 0;
+        return (copied && all <= most ? all : 0) + (2.0 * policy.projected() <= most ? packed : 0);
     }
 
     /**
