@@ -7,6 +7,11 @@
 # hadolint ignore=DL3029
 FROM --platform=linux/amd64 eclipse-temurin:25-jdk-noble AS build
 ARG OPTIONS=""
+# The compiler of the native kernels.
+# hadolint ignore=DL3008
+RUN apt-get update \
+    && apt-get install -y --no-install-recommends gcc libc6-dev \
+    && rm -rf /var/lib/apt/lists/*
 COPY . /hone
 WORKDIR /hone
 # hadolint ignore=SC2086

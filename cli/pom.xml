@@ -41,8 +41,6 @@
             <goals><goal>build-classpath</goal></goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <!-- It has no code, so its folder of classes never exists. Its dependencies stay. -->
-              <excludeArtifactIds>hone-natives</excludeArtifactIds>
               <outputFile>${project.build.directory}/classpath</outputFile>
               <silent>true</silent>
             </configuration>

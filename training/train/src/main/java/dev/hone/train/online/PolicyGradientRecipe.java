@@ -31,6 +31,7 @@ import dev.hone.rollout.sampling.GeometricMixture;
 import dev.hone.rollout.sampling.LogitsProcessor;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
+import dev.hone.tensor.Machine;
 import dev.hone.text.encode.Example;
 import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.data.EpochBatches;
@@ -131,7 +132,10 @@ public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
 
     @Override public ActorCritic open(DType dtype, Device device) {
         new Checks().require(!asynchronous.int8Rollouts() || device.kind() != Device.Kind.CUDA, "int8_rollouts", true,
-                "false on a GPU", "Only the CPU has products with 8-bit weights.").done();
+                "false on a GPU", "Only the CPU has products with 8-bit weights.")
+                .require(!asynchronous.int8Rollouts() || Machine.vectors(), "int8_rollouts", true, "false in this JVM",
+                        "Or start Java with --add-modules=jdk.incubator.vector.")
+                .done();
         return Resources.opening(open -> {
             Decoder policy = open.add(policy(dtype, device));
             return new ActorCritic(policy, critics(policy, open));
