@@ -1,5 +1,5 @@
 /*
- * The kernels of generation that need what the Vector API lacks: products of integer pairs, and prefetching.
+ * Kernels of generation that need what the Vector API lacks: products of integer pairs, prefetching, a fast start.
  * build.sh compiles this file once for each instruction set. NativeKernels.java describes the functions.
  * They check no bounds, keep no state and allocate no memory.
  */
@@ -39,7 +39,7 @@ INLINE floats all(float x) { return INTRINSIC(set1_ps)(x); }
 
 INLINE floats fused(floats a, floats b, floats c) { return INTRINSIC(fmadd_ps)(a, b, c); }
 
-INLINE void prefetch(const void *start, long bytes) { __builtin_prefetch((const void *)((intptr_t)start + bytes), 0, 2); }
+INLINE void prefetch(const void *start, long bytes) { __builtin_prefetch((void *)((intptr_t)start + bytes), 0, 2); }
 
 /* Adds the products of two 16-bit numbers to each lane. */
 INLINE ints dot(ints sum, ints a, ints b) {
@@ -196,29 +196,29 @@ void hone_codes(const ints *codes, const floats *scales, const floats *leasts, c
 
 /* Products with float32 and bfloat16 weights. They add in the order of VectorMatrix.java and give the same bits. */
 
-INLINE void dense(const int narrow, const ints *weights, long inputs, long outputs, const float *x, long rows, float *y,
-                  long tile, long end) {
-    const long size = narrow ? inputs : 2 * inputs, blocks = (rows + ROWS - 1) / ROWS;
+INLINE void dense(const int narrow, const int block, const ints *weights, long inputs, long outputs, const float *x,
+                  long rows, float *y, long tile, long end) {
+    const long size = narrow ? inputs : 2 * inputs, blocks = (rows + block - 1) / block;
     const long step = (narrow ? 1 : 2) * sizeof(ints) * 2 / blocks; /* bytes to prefetch for two inputs */
     for (; tile < end; tile++) {
         const ints *own = weights + tile * size;
         long ahead = size * sizeof(ints);
-        for (long row = 0; row < rows; row += ROWS) {
+        for (long row = 0; row < rows; row += block) {
             floats sums[ROWS][2];
-            UNROLLED for (int i = 0; i < 2 * ROWS; i++) sums[i / 2][i % 2] = all(0);
+            UNROLLED for (int i = 0; i < 2 * block; i++) sums[i / 2][i % 2] = all(0);
             const float *given[ROWS];
-            UNROLLED for (int r = 0; r < ROWS; r++) given[r] = x + (row + r < rows ? row + r : row) * inputs;
+            UNROLLED for (int r = 0; r < block; r++) given[r] = x + (row + r < rows ? row + r : row) * inputs;
             _Pragma("GCC unroll 2") for (long i = 0; i < inputs; i++) {
                 prefetch(own, ahead + i * step / 2);
                 floats left = (floats)(own[i] << (narrow ? 16 : 0));
                 floats right = (floats)(own[narrow ? i : inputs + i] & (narrow ? ~0xffff : ~0));
-                UNROLLED for (int r = 0; r < ROWS; r++) {
+                UNROLLED for (int r = 0; r < block; r++) {
                     sums[r][0] = fused(all(given[r][i]), left, sums[r][0]);
                     sums[r][1] = fused(all(given[r][i]), right, sums[r][1]);
                 }
             }
             ahead += inputs * step / 2;
-            UNROLLED for (int r = 0; r < ROWS; r++) {
+            UNROLLED for (int r = 0; r < block; r++) {
                 long first = tile * 2 * LANES;
                 if (row + r < rows) store(sums[r][0], sums[r][1], y + (row + r) * outputs + first, outputs - first);
             }
@@ -228,11 +228,18 @@ INLINE void dense(const int narrow, const ints *weights, long inputs, long outpu
 
 void hone_dense(const ints *weights, long narrow, long inputs, long outputs, const float *x, long rows, float *y,
                 long tile, long end) {
-    if (narrow) dense(1, weights, inputs, outputs, x, rows, y, tile, end);
-    else dense(0, weights, inputs, outputs, x, rows, y, tile, end);
+    if (narrow && rows <= 2) dense(1, 2, weights, inputs, outputs, x, rows, y, tile, end);
+    else if (narrow) dense(1, ROWS, weights, inputs, outputs, x, rows, y, tile, end);
+    else if (rows <= 2) dense(0, 2, weights, inputs, outputs, x, rows, y, tile, end);
+    else dense(0, ROWS, weights, inputs, outputs, x, rows, y, tile, end);
 }
 
 /* Attention to a tile of a float32 cache. It adds in the order of StepTiles.java and gives the same bits. */
+
+/* Prefetches four vectors, unless there is no next tile. */
+INLINE void prefetch_four(const float *next, long first) {
+    UNROLLED for (long bytes = 0; next && bytes < 16 * LANES; bytes += LINE) prefetch(next, 4 * first + bytes);
+}
 
 INLINE void score(const int count, const float *keys, long size, const float *queries, float *scores, long room,
                   const float *next, long tokens) {
@@ -241,12 +248,14 @@ INLINE void score(const int count, const float *keys, long size, const float *qu
         UNROLLED for (int n = 0; n < 4 * count; n++) sums[n / 4][n % 4] = all(0);
         for (long i = 0; i < size; i++) {
             const floats *four = (const floats *)(keys + i * TOKENS + column);
-            UNROLLED for (long b = 0; next && b < 16 * LANES; b += LINE) prefetch(next, 4 * (column * size + i * 4 * LANES) + b);
+            prefetch_four(next, column * size + i * 4 * LANES);
             UNROLLED for (int n = 0; n < 4 * count; n++) {
                 sums[n / 4][n % 4] = fused(all(queries[n / 4 * size + i]), four[n % 4], sums[n / 4][n % 4]);
             }
         }
-        UNROLLED for (int n = 0; n < 4 * count; n++) ((floats *)(scores + n / 4 * room + column))[n % 4] = sums[n / 4][n % 4];
+        UNROLLED for (int n = 0; n < 4 * count; n++) {
+            ((floats *)(scores + n / 4 * room + column))[n % 4] = sums[n / 4][n % 4];
+        }
     }
 }
 
@@ -269,10 +278,11 @@ INLINE void mix(const int count, const float *values, long size, const float *sc
         UNROLLED for (int q = 0; q < count; q++) sums[q][0] = *(floats *)(results + q * size + column);
         long t = 0;
         for (; t + 3 < tokens; t += 4) {
-            UNROLLED for (long b = 0; next && b < 16 * LANES; b += LINE) prefetch(next, 4 * (column * TOKENS + t * LANES) + b);
+            prefetch_four(next, column * TOKENS + t * LANES);
             UNROLLED for (int n = 0; n < 4 * count; n++) {
-                floats value = *(const floats *)(values + (t + n / count) * size + column);
-                sums[n % count][n / count] = fused(all(scores[n % count * room + t + n / count]), value, sums[n % count][n / count]);
+                const int q = n % count, k = n / count;
+                floats value = *(const floats *)(values + (t + k) * size + column);
+                sums[q][k] = fused(all(scores[q * room + t + k]), value, sums[q][k]);
             }
         }
         for (; t < tokens; t++) {
@@ -293,5 +303,24 @@ void hone_mix(const float *values, long size, long tokens, const float *scores, 
         if (group - q >= 3) mix(3, values, size, own, room, sums, next, tokens);
         else if (group - q == 2) mix(2, values, size, own, room, sums, next, tokens);
         else mix(1, values, size, own, room, sums, next, tokens);
+    }
+}
+
+/* The exponentials of VectorLines.java, with the same bits. The JVM takes seconds to compile those. */
+
+INLINE floats choose(ints condition, floats yes, floats no) {
+    return (floats)(((ints)yes & condition) | ((ints)no & ~condition));
+}
+
+void hone_exp(const float *scores, long from, float *into, long to, long count, float shift, float factor) {
+    for (long i = 0; i < count; i += LANES) {
+        floats x = (*(const floats *)(scores + from + i) - shift) * factor;
+        floats bounded = choose(x < -87.3f, all(-87.3f), choose(x > 88.3f, all(88.3f), x));
+        floats whole = bounded * 1.44269504f + 12582912.f, n = whole - 12582912.f;
+        floats r = bounded - n * 0.693359375f - n * -2.12194440e-4f;
+        floats p = (r * 1.9875691500e-4f + 1.3981999507e-3f) * r + 8.3334519073e-3f;
+        p = ((p * r + 4.1665795894e-2f) * r + 1.6666665459e-1f) * r + 5.0000001201e-1f;
+        p = (p * r * r + r + 1.f) * (floats)(((ints)whole + 127) << 23);
+        *(floats *)(into + to + i) = choose(x < -87.3f, all(0), p);
     }
 }

@@ -56,12 +56,23 @@ public record LoadedModel<M extends Model>(M model, ModelText text) implements A
             Consumer<String> notes, Supplier<M> weights) {
         requireFolder(settings.model());
         HubConfig config = HubConfig.read(settings.model());
-        ModelText text = texts.get();
+        ModelText text = whileEngineStarts(texts);
         Decoder.requireFits(text.tokenizer().vocabulary(), config)
                 .ifPresent(warning -> notes.accept("warning: " + warning));
         if (settings.threads() > 0) { Engine.threads(settings.threads()); }
         settings.dtype().note(settings.place()).ifPresent(notes);
         return new LoadedModel<>(weights.get(), text);
+    }
+
+    /** Loading libtorch and reading a tokenizer each take about a second. Later calls report a failure of libtorch. */
+    private static ModelText whileEngineStarts(Supplier<ModelText> texts) {
+        CompletableFuture<Void> engine = CompletableFuture.runAsync(Engine::start,
+                task -> Thread.ofPlatform().name("hone-engine-start").start(task));
+        try {
+            return texts.get();
+        } finally {
+            engine.exceptionally(failure -> null).join();
+        }
     }
 
     /** The options for reading the images of rows for a model. The weights are not read. */

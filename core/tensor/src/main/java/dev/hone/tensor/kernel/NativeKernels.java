@@ -63,7 +63,8 @@ public final class NativeKernels {
         try {
             Files.write(file, bytes.readAllBytes());
             SymbolLookup library = SymbolLookup.libraryLookup(file, Arena.global());
-            Stream.of("round", "codes", "dense", "score", "mix").forEach(name -> library.findOrThrow("hone_" + name));
+            Stream.of("round", "codes", "dense", "score", "mix", "exp")
+                   .forEach(name -> library.findOrThrow("hone_" + name));
             return library;
         } finally {
             Files.delete(file);
@@ -142,6 +143,22 @@ public final class NativeKernels {
             try {
                 DENSE.invokeExact(weights, narrow ? 1L : 0L, rows.inputs, rows.outputs, rows.x, rows.count, rows.y,
                         tile, end);
+            } catch (Throwable e) {
+                throw failed(e);
+            }
+        }
+    }
+
+    /** As {@link VectorLines#expInJava}. */
+    static final class Exponentials {
+        private static final MethodHandle EXP = link("exp", "alallff");
+
+        private Exponentials() {}
+
+        static void write(float[] scores, long from, float[] into, long to, long count, float shift, float factor) {
+            try {
+                EXP.invokeExact(MemorySegment.ofArray(scores), from, MemorySegment.ofArray(into), to, count, shift,
+                        factor);
             } catch (Throwable e) {
                 throw failed(e);
             }

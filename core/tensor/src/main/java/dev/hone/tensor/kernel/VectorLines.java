@@ -53,12 +53,21 @@ final class VectorLines extends Lines {
         return largest;
     }
 
+    private static void exp(float[] scores, int from, float[] into, int to, int count, float shift, float factor) {
+        if (NativeKernels.isLoaded()) {
+            NativeKernels.Exponentials.write(scores, Objects.checkFromIndexSize(from, count, scores.length), into,
+                    Objects.checkFromIndexSize(to, count, into.length), count, shift, factor);
+        } else {
+            expInJava(scores, from, into, to, count, shift, factor);
+        }
+    }
+
     /**
      * Writes e^((score − shift)·factor) with the bits of {@link Vectors#exp}, for a multiple of {@link Vectors#LANES}
      * numbers. The formula stands in this loop, because the compiler does not inline a method that it has already
      * compiled, and then puts every vector on the heap.
      */
-    private static void exp(float[] scores, int from, float[] into, int to, int count, float shift, float factor) {
+    static void expInJava(float[] scores, int from, float[] into, int to, int count, float shift, float factor) {
         for (int i = 0; i < count; i += LANES) {
             FloatVector x = FloatVector.fromArray(FLOATS, scores, from + i).sub(shift).mul(factor);
             FloatVector low = x.blend(88.3f, x.compare(VectorOperators.GT, 88.3f));

@@ -34,7 +34,8 @@ final class NativeProducts {
         NativeKernels.Dense dense = new NativeKernels.Dense(matrix.numbers().address(), matrix.narrow());
         return product(x, matrix.inputs(), matrix.outputs(), rows -> {
             int[] starts = shares(rows);
-            ParallelFor.each(starts.length - 1, share -> dense.multiply(rows, starts[share], starts[share + 1]));
+            LaneProducts.each(rows.count(), starts.length - 1,
+                    share -> dense.multiply(rows, starts[share], starts[share + 1]));
         });
     }
 

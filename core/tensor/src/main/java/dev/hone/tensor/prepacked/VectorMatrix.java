@@ -93,9 +93,7 @@ record VectorMatrix(Numbers numbers, int outputs, int inputs, boolean narrow) im
     @Override public boolean supports(Tensor x) { return x.dtype() == DType.FLOAT32 && x.size(0) <= MOST_ROWS; }
 
     @Override public Tensor product(Tensor x, Optional<Tensor> bias) {
-        Tensor y = NativeKernels.isLoaded() && x.size(0) >= LaneProducts.ROWS - 1
-                ? NativeProducts.product(this, x)
-                : inJava(x);
+        Tensor y = NativeKernels.isLoaded() ? NativeProducts.product(this, x) : inJava(x);
         bias.ifPresent(y::addInPlace);
         return y;
     }

@@ -7,7 +7,7 @@ import jdk.incubator.vector.FloatVector;
 import org.junit.jupiter.api.Test;
 
 class VectorLinesTest {
-    /** A line has its own copy of the formula. */
+    /** Lines and the native kernels have their own copies of the formula. */
     @Test
     void theExponentialsOfALineHaveTheBitsOfTheVectorFormula() {
         Random random = new Random(3);
@@ -21,6 +21,9 @@ class VectorLinesTest {
             Vectors.exp(FloatVector.fromArray(Vectors.FLOATS, line, i)).intoArray(expected, i);
         }
         float[] found = new float[line.length];
+        VectorLines.expInJava(line, 0, found, 0, line.length, 0, 1);
+        assertThat(found).isEqualTo(expected);
+        Arrays.fill(found, 0);
         Lines.here().exponentials(line, found, 0, line.length - 3, 0, 1);
         Arrays.fill(expected, line.length - 3, line.length, 0);
         assertThat(found).isEqualTo(expected);

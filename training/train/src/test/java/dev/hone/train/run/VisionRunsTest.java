@@ -28,6 +28,7 @@ import dev.hone.text.encode.EncodeOptions;
 import dev.hone.text.encode.Encoded;
 import dev.hone.text.encode.ExampleEncoder;
 import dev.hone.text.encode.Packer;
+import dev.hone.text.image.ImageTokens;
 import dev.hone.train.data.SampleOrder;
 import dev.hone.train.data.TrainingData;
 import dev.hone.train.loop.RecipeRuns;
@@ -239,8 +240,8 @@ class VisionRunsTest {
     /** The collector must leave no dead objects in the heap, which it usually does to save time. */
     @Test
     void tenTimesTheImagesNeedNoMoreHeap() throws Exception {
-        List<String> command = ChildJvm.command(ManyImages.class, "-Xmx48m", "-XX:+UseSerialGC",
-                "-XX:MarkSweepAlwaysCompactCount=1", "-XX:-UseTLAB", "--add-modules=jdk.incubator.vector");
+        List<String> command = ChildJvm.command(ManyImages.class, "-Xmx48m", "-XX:TieredStopAtLevel=4",
+                "-XX:MarkSweepAlwaysCompactCount=1", "--add-modules=jdk.incubator.vector");
         command.add("10000");
         Process process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
         List<Long> heaps = process.inputReader().lines().map(Long::valueOf).toList();
@@ -260,8 +261,9 @@ class VisionRunsTest {
                             .mapToObj(i -> Image.of(Pixels.filled(24, 24, i).png()).tag())
                             .collect(Collectors.joining()));
                     try (Scope scope = Scope.open()) {
-                        model.hidden(Tape.inference(), TokenBatch.of(
-                                Packer.batch(List.of(new Encoded(ids, new float[ids.length]))), model.vocabulary(),
+                        model.hidden(Tape.inference(), TokenBatch.of(Packer.batch(ImageTokens.runs(ids).stream()
+                                .map(run -> Arrays.copyOfRange(ids, run.start(), run.end()))
+                                .map(own -> new Encoded(own, new float[own.length])).toList()), model.vocabulary(),
                                 Device.CPU));
                     }
                     if (done + 50 == count / 10 || done + 50 == count) {
