@@ -78,7 +78,8 @@ public final class SftBench {
     }
 
     private static String line(List<StepReport> reports, double byCpu, long parameters) {
-        double[] rates = reports.stream().skip(warmUp(reports)).mapToDouble(r -> r.tokens() / r.seconds()).sorted().toArray();
+        double[] rates = reports.stream().skip(warmUp(reports)).mapToDouble(r -> r.tokens() / r.seconds()).sorted()
+                .toArray();
         String losses = String.join(", ",
                 reports.stream().map(r -> String.format(Locale.ROOT, "%.4f", r.loss())).toList());
         return String.format(Locale.ROOT,

@@ -76,5 +76,7 @@ public final class StepBench {
         }
     }
 
-    private static double median(List<Double> values) { return values.stream().sorted().toList().get(values.size() / 2); }
+    private static double median(List<Double> values) {
+        return values.stream().sorted().toList().get(values.size() / 2);
+    }
 }

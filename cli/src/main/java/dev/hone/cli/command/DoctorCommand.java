@@ -62,7 +62,8 @@ public final class DoctorCommand extends Command {
             Engine.EngineInfo engine = Engine.info();
             Gpu gpu = Gpu.here();
             findings.addAll(List.of(Finding.ok("natives", "libtorch " + engine.libtorch() + " for " + engine.platform()
-                    + (gpu.loaded() ? ", GPU build" : ", CPU build")), cache(), blas(engine), kernels(NativeKernels.choice()),
+                    + (gpu.loaded() ? ", GPU build" : ", CPU build")), cache(), blas(engine),
+                    kernels(NativeKernels.choice()),
                     threads(engine)));
             findings.addAll(gpu(gpu));
             boolean full = gpu.devices() > 0 && Machine.memoryAvailable(Device.cuda(0)) / GIBIBYTE < LITTLE_MEMORY;

@@ -58,13 +58,14 @@ public final class NativeKernels {
     /** Loads a copy from the folder of libtorch's files, because the system's temporary folder may not allow it. */
     private static SymbolLookup load(InputStream bytes) throws IOException {
         Path cache = Engine.cache();
-        Path file = Files.createTempFile(Files.isWritable(cache) ? cache : Path.of(System.getProperty("java.io.tmpdir")),
+        Path file = Files.createTempFile(
+                Files.isWritable(cache) ? cache : Path.of(System.getProperty("java.io.tmpdir")),
                 "hone-kernels", ".so");
         try {
             Files.write(file, bytes.readAllBytes());
             SymbolLookup library = SymbolLookup.libraryLookup(file, Arena.global());
             Stream.of("round", "codes", "dense", "score", "mix", "exp")
-                   .forEach(name -> library.findOrThrow("hone_" + name));
+                    .forEach(name -> library.findOrThrow("hone_" + name));
             return library;
         } finally {
             Files.delete(file);

@@ -138,7 +138,8 @@ final class VectorStepAttention {
             }
             for (int at = first; at < last; at += TILE) {
                 int from = Math.max(at, begin);
-                tiles.mix(tile(row, head, at) + (long) (from - at) * size, from, Math.min(at + TILE, length), scores, result,
+                tiles.mix(tile(row, head, at) + (long) (from - at) * size, from, Math.min(at + TILE, length), scores,
+                        result,
                         head * queries.length);
             }
         }

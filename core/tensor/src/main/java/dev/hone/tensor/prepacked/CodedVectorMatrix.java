@@ -57,7 +57,8 @@ record CodedVectorMatrix(Numbers codes, Numbers scales, Optional<Numbers> leasts
         return x.dtype() == DType.FLOAT32 && (!nf4 || x.size(0) >= LaneProducts.ROWS - 1);
     }
 
-    @Override public boolean suitsThreadsWith(int rows) { return NativeKernels.isLoaded() && rows >= LEAST_OWN_ROWS; }
+    @Override
+    public boolean suitsThreadsWith(int rows) { return NativeKernels.isLoaded() && rows >= LEAST_OWN_ROWS; }
 
     @Override public Tensor product(Tensor x, Optional<Tensor> bias) {
         Tensor y = NativeKernels.isLoaded() ? NativeProducts.product(this, x) : inJava(x);

@@ -103,7 +103,9 @@ class NativeKernelsTest {
             case 1 -> cache.repeat(slot, cache.length(slot), 1);
             case 2 -> cache.repeat(slot, Math.max(1, cache.length(slot) - random.nextInt(30)), 1);
             case 3 -> cache.truncate(slot, Math.max(1, cache.length(slot) - random.nextInt(30)));
-            default -> { if (cache.live() > 1) { cache.remove(slot); } }
+            default -> {
+                if (cache.live() > 1) { cache.remove(slot); }
+            }
         }
     }
 
@@ -113,7 +115,8 @@ class NativeKernelsTest {
 
     private static void read(KvCache cache, int length, Random random) {
         long[] size = {cache.shape().keyHeads(), length, cache.shape().size()};
-        cache.fill(0, cache.beginPrefill(new int[]{length}), new KeysValues(normal(random, size), normal(random, size)));
+        cache.fill(0, cache.beginPrefill(new int[]{length}),
+                new KeysValues(normal(random, size), normal(random, size)));
     }
 
     private static float[] attend(KvCache cache, Tensor qkv, StepRows rows, boolean inC) {

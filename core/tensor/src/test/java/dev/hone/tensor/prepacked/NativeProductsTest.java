@@ -48,7 +48,8 @@ class NativeProductsTest {
     void integerProductsAgreeWithJavaAndKeepRowsApart() {
         Random random = new Random(2);
         for (int i = 0; i < SHAPES; i++) {
-            try (Scope scope = Scope.open(); QuantisedMatrix weight = quantised(random, i);
+            try (Scope scope = Scope.open();
+                    QuantisedMatrix weight = quantised(random, i);
                     CodedVectorMatrix matrix = (CodedVectorMatrix) CodePacker.of(List.of(weight)).orElseThrow()) {
                 Tensor x = normal(random, random.nextInt(3, random.nextBoolean() ? 12 : 140), weight.columns());
                 Tensor found = NativeProducts.product(matrix, x);

@@ -52,7 +52,8 @@ public record RolloutCollectors(RolloutSettings rollouts, TokenText text, Stoppi
      * Generates completions on several ranks together. Each rank loads a {@linkplain Decoder#part part} of the model for
      * the generation and receives the completions of its prompts.
      */
-    private record JointWriter(Decoder model, RolloutCollectors engines, Collective ranks) implements RolloutCollector.Writer {
+    private record JointWriter(Decoder model, RolloutCollectors engines,
+            Collective ranks) implements RolloutCollector.Writer {
         @Override public List<Rollout> generate(List<PromptTokens> own, GenerationConfig generation) {
             List<List<PromptTokens>> all = Microbatches.gather(ranks, own, PromptTokens.class);
             List<PromptTokens> prompts = all.stream().flatMap(List::stream).toList();
@@ -60,8 +61,9 @@ public record RolloutCollectors(RolloutSettings rollouts, TokenText text, Stoppi
             int samples = generation.samplesPerPrompt();
             int from = samples * all.subList(0, ranks.rank()).stream().mapToInt(List::size).sum();
             try (Decoder part = model.part(ranks)) {
-                return List.copyOf(engines.engine(part, EngineLimits.of(part.device())).generate(prompts, generation).subList(from,
-                        from + samples * own.size()));
+                return List.copyOf(
+                        engines.engine(part, EngineLimits.of(part.device())).generate(prompts, generation).subList(from,
+                                from + samples * own.size()));
             }
         }
     }
@@ -92,7 +94,8 @@ public record RolloutCollectors(RolloutSettings rollouts, TokenText text, Stoppi
 
     /** The same collectors, with exact weights or with weights in 8 bits. */
     public RolloutCollectors withInt8(boolean rounds) {
-        return new RolloutCollectors(rollouts, text, stop, judges, ranks, neighbours, placement, seed, episodes, rounds);
+        return new RolloutCollectors(rollouts, text, stop, judges, ranks, neighbours, placement, seed, episodes,
+                rounds);
     }
 
     private RolloutEngine engine(Decoder model, EngineLimits limits) {
