@@ -2,7 +2,7 @@
 
 ppo.py MODEL REWARD_MODEL PROMPTS.jsonl STEPS ANSWERS TOKENS
 
-REWARD_MODEL is also the initial critic. If it is missing, it is made from MODEL and a random head, and nothing else runs.
+REWARD_MODEL is also the initial critic. If it is missing, the script only makes it, from MODEL and a random head.
 The first step is not counted. TRL 1.12 is the last version with PPO.
 """
 
