@@ -17,7 +17,7 @@ import dev.hone.tensor.Gpu;
 import dev.hone.tensor.Machine;
 import dev.hone.tensor.SelfTest;
 import dev.hone.tensor.collective.ProcessGroup;
-import dev.hone.tensor.kernel.NativeKernels;
+import dev.hone.tensor.natives.NativeKernels;
 import dev.hone.train.report.RunManifest;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;

@@ -8,7 +8,7 @@ import dev.hone.cli.main.Cli;
 import dev.hone.tensor.Capability;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.SelfTest;
-import dev.hone.tensor.kernel.NativeKernels;
+import dev.hone.tensor.natives.NativeKernels;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;

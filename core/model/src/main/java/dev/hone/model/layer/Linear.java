@@ -146,6 +146,9 @@ public final class Linear {
         return prepacked.isPresent() ? prepacked.get().suitsThreadsWith(rows) : weight.codes().isEmpty();
     }
 
+    /** Whether the copy of {@link #layOut} holds codes, which each product must widen. */
+    public boolean widens() { return isLaidOut() && !suitsThreadsWith(1); }
+
     public boolean isLaidOut() { return prepacked.isPresent(); }
 
     public void forgetLayout() {

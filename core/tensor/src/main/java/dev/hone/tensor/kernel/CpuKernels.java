@@ -6,6 +6,8 @@ import dev.hone.tensor.Device;
 import dev.hone.tensor.Engine;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
+import dev.hone.tensor.kernel.VectorStepAttention.StepRows;
+import dev.hone.tensor.natives.NativeKernels;
 import dev.hone.tensor.quantised.Nf4Matrix;
 import dev.hone.tensor.quantised.QuantisedMatrix;
 

@@ -7,6 +7,7 @@ import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
+import dev.hone.tensor.kernel.VectorStepAttention.StepRows;
 
 /**
  * Keys and values of sequences during generation, updated in place.

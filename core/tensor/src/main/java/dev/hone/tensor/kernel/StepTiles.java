@@ -8,6 +8,7 @@ import module java.base;
 import module jdk.incubator.vector;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.kernel.VectorStepAttention.Kept;
+import dev.hone.tensor.natives.NativeKernels;
 
 /**
  * The two products of {@link VectorStepAttention} for the queries of one key head, for one memory type and one thread.

@@ -6,6 +6,7 @@ import static dev.hone.tensor.kernel.Vectors.ORDER;
 
 import module java.base;
 import module jdk.incubator.vector;
+import dev.hone.tensor.natives.NativeKernels;
 
 /** {@link Lines} with the Vector API. A JVM without the module {@code jdk.incubator.vector} cannot load this class. */
 final class VectorLines extends Lines {

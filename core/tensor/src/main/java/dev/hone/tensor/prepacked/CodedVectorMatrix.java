@@ -13,7 +13,7 @@ import module java.base;
 import module jdk.incubator.vector;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Tensor;
-import dev.hone.tensor.kernel.NativeKernels;
+import dev.hone.tensor.natives.NativeKernels;
 import dev.hone.tensor.prepacked.LaneProducts.Numbers;
 import dev.hone.tensor.prepacked.LaneProducts.Tiles;
 import dev.hone.tensor.quantised.CodeBook;

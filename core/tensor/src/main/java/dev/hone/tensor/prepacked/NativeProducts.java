@@ -7,9 +7,9 @@ import dev.hone.tensor.ParallelFor;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
-import dev.hone.tensor.kernel.NativeKernels;
-import dev.hone.tensor.kernel.NativeKernels.Codes;
-import dev.hone.tensor.kernel.NativeKernels.Rows;
+import dev.hone.tensor.natives.NativeKernels;
+import dev.hone.tensor.natives.NativeKernels.Codes;
+import dev.hone.tensor.natives.NativeKernels.Rows;
 import dev.hone.tensor.prepacked.LaneProducts.Numbers;
 import dev.hone.tensor.quantised.CodeBook;
 

@@ -14,7 +14,7 @@ import module jdk.incubator.vector;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.ParallelFor;
 import dev.hone.tensor.Tensor;
-import dev.hone.tensor.kernel.NativeKernels;
+import dev.hone.tensor.natives.NativeKernels;
 import dev.hone.tensor.kernel.Vectors.Reader;
 import dev.hone.tensor.prepacked.LaneProducts.Numbers;
 

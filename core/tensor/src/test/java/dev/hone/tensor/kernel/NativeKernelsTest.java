@@ -10,6 +10,8 @@ import dev.hone.tensor.Machine;
 import dev.hone.tensor.RandomKey;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
+import dev.hone.tensor.kernel.VectorStepAttention.StepRows;
+import dev.hone.tensor.natives.NativeKernels;
 import org.junit.jupiter.api.Test;
 
 class NativeKernelsTest {

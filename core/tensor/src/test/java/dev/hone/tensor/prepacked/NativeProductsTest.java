@@ -12,7 +12,7 @@ import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.gguf.GgmlType;
-import dev.hone.tensor.kernel.NativeKernels;
+import dev.hone.tensor.natives.NativeKernels;
 import dev.hone.tensor.quantised.Int8Matrix;
 import dev.hone.tensor.quantised.Nf4Matrix;
 import dev.hone.tensor.quantised.QuantisedMatrix;

@@ -226,7 +226,7 @@ class ForecastTest {
     void stepsOnTheCpuReadACopyOfTheMatrices() {
         double head = 2.0 * census().vocabulary() * census().load().hidden();
         assertThat(copied()).isEqualTo(census().projected() * 2.0 + head);
-        assertThat(copied("--train_mode", "qlora")).isEqualTo(head);
+        assertThat(copied("--train_mode", "qlora")).isEqualTo(head + census().projected() * (0.5 + 4.0 / 64));
         assertThat(copied("--dtype", "fp32")).isZero();
         assertThat(copied("--device", "h100")).isZero();
     }

@@ -1,4 +1,4 @@
-package dev.hone.tensor.kernel;
+package dev.hone.tensor.natives;
 
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_FLOAT;
@@ -7,6 +7,7 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import module java.base;
 import dev.hone.tensor.Engine;
 import dev.hone.tensor.Machine;
+import jdk.incubator.vector.FloatVector;
 
 /**
  * The library that is built from {@code kernels.c}. It is optional: each function has a slower counterpart in Java. The
@@ -19,7 +20,8 @@ public final class NativeKernels {
     private static final int WIDE_LANES = 16;
     private static final int LANES = 8;
     private static final Choice CHOICE = Machine.vectors()
-            ? choose(System.getProperty("hone.kernels", "native"), Machine.instructions(), Vectors.LANES,
+            ? choose(System.getProperty("hone.kernels", "native"), Machine.instructions(),
+                    FloatVector.SPECIES_PREFERRED.length(),
                     NativeKernels.class.getClassLoader())
             : Choice.java("the JVM runs without the module jdk.incubator.vector");
 
@@ -39,7 +41,7 @@ public final class NativeKernels {
     public static boolean isLoaded() { return CHOICE.library.isPresent(); }
 
     /** @param lanes floats in a vector of the JVM, which determine the layout of the weights */
-    static Choice choose(String wanted, Set<String> instructions, int lanes, ClassLoader resources) {
+    public static Choice choose(String wanted, Set<String> instructions, int lanes, ClassLoader resources) {
         if (!wanted.equals("native")) { return Choice.java("hone.kernels is " + wanted + ", not native"); }
         boolean wide = lanes == WIDE_LANES && instructions.contains("avx512bw");
         if (!instructions.containsAll(List.of("avx2", "fma")) || lanes != LANES && !wide) {
@@ -150,13 +152,14 @@ public final class NativeKernels {
         }
     }
 
-    /** As {@link VectorLines#expInJava}. */
-    static final class Exponentials {
+    /** As {@code VectorLines.expInJava}. */
+    public static final class Exponentials {
         private static final MethodHandle EXP = link("exp", "alallff");
 
         private Exponentials() {}
 
-        static void write(float[] scores, long from, float[] into, long to, long count, float shift, float factor) {
+        public static void write(float[] scores, long from, float[] into, long to, long count, float shift,
+                float factor) {
             try {
                 EXP.invokeExact(MemorySegment.ofArray(scores), from, MemorySegment.ofArray(into), to, count, shift,
                         factor);
@@ -167,14 +170,14 @@ public final class NativeKernels {
     }
 
     /**
-     * The products of {@link StepTiles} in float32. Both prefetch the tile at the address {@code next}, which need not
+     * The products of {@code StepTiles} in float32. Both prefetch the tile at the address {@code next}, which need not
      * be valid.
      */
-    record Tiles(long size, long group, long room) {
+    public record Tiles(long size, long group, long room) {
         private static final MethodHandle SCORE = link("score", "lllalalll");
         private static final MethodHandle MIX = link("mix", "lllalallll");
 
-        void score(long keys, long tokens, float[] queries, float[] scores, long at, long next) {
+        public void score(long keys, long tokens, float[] queries, float[] scores, long at, long next) {
             try {
                 SCORE.invokeExact(keys, size, tokens, MemorySegment.ofArray(queries), group,
                         MemorySegment.ofArray(scores), at, room, next);
@@ -183,7 +186,7 @@ public final class NativeKernels {
             }
         }
 
-        void mix(long values, long tokens, float[] scores, long from, float[] results, long into, long next) {
+        public void mix(long values, long tokens, float[] scores, long from, float[] results, long into, long next) {
             try {
                 MIX.invokeExact(values, size, tokens, MemorySegment.ofArray(scores), group,
                         MemorySegment.ofArray(results), from, room, into, next);
