@@ -211,12 +211,13 @@ class LauncherTest {
         assertThat(hone("version").err()).contains("building again");
     }
 
-    /** The script builds again while an entry is missing, and Maven makes no folder for a module without code. */
+    /** The script builds again while an entry is missing, and Maven makes no folder for a module without files. */
     @Test
-    void theRealClassPathHasTheNativeLibrariesButNotTheirEmptyModule() throws IOException {
+    void theRealClassPathHasTheNativeLibrariesAndNoMissingEntry() throws IOException {
         assertThat(Files.readString(Clone.path("cli/target/classpath")).split(File.pathSeparator))
-                .anyMatch(entry -> entry.matches(".*pytorch-.*-(x86_64|arm64)\\.jar"))
-                .noneMatch(entry -> Path.of(entry).getParent().endsWith("natives/target"));
+                .anyMatch(entry -> entry.matches(".*pytorch-.*-(x86_64|arm64)\.jar"))
+                .anyMatch(entry -> Path.of(entry).getParent().endsWith("natives/target"))
+                .allMatch(entry -> Files.exists(Path.of(entry)));
     }
 
     @ParameterizedTest
