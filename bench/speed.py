@@ -193,7 +193,7 @@ def table(rows: list[Row], work: dict[str, float]) -> Iterator[list[str]]:
         ("GRPO step, `int8_rollouts`", "grpo", "int8", "steps_per_s"),
         ("PPO step", "ppo", "hone", "steps_per_s"),
     ):
-        if job in done:
+        if any((row["job"], row["side"]) == (job, side) for row in rows):
             memory = value(job, side, "peak_rss_mib") / value(job, "peer", "peak_rss_mib")
             yield [name, "TRL", *compared(job, side, key), f"{memory:.2f}×"]
     if "steps" in done:
@@ -235,7 +235,7 @@ def main() -> None:
                 rows.append({**row, "job": job.__name__})
                 print(json.dumps(rows[-1]), flush=True)
             file.write_text("".join(json.dumps(row) + "\n" for row in rows), encoding="utf-8")
-    head = [["job", "peer", "Hone", "peer", "speed", "share of the limit", "memory"], ["---"] * 7]
+    head = [["job", "against", "Hone", "peer", "speed", "share of the limit", "memory"], ["---"] * 7]
     text = "".join(f"| {' | '.join(cells)} |\n" for cells in [*head, *table(rows, operations(given.model))])
     page = PAGE.read_text(encoding="utf-8")
     PAGE.write_text(re.sub(r"(?s)(?<=<!-- speed -->\n).*?(?=<!-- end -->)", text, page), encoding="utf-8")

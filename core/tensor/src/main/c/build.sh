@@ -1,6 +1,6 @@
 #!/bin/sh
 # Compiles kernels.c for Linux on x86-64, once for each instruction set. Without a compiler, Hone uses its Java kernels.
-# usage: build.sh CLASSES_FOLDER      CC names the compiler; HONE_CFLAGS adds options
+# usage: build.sh CLASSES_FOLDER      CC names the compiler
 set -eu
 here=$(dirname -- "$0")
 folder=$1/dev/hone/natives/linux-x86_64
@@ -17,7 +17,7 @@ compile() {
     if [ "$library" -nt "$here/kernels.c" ] && [ "$library" -nt "$0" ]; then return; fi
     # shellcheck disable=SC2086
     if $compiler -O2 -std=gnu11 -Wall -Wextra -fwrapv -ffp-contract=off -fno-stack-protector -fPIC -shared -nostdlib \
-        -Wl,-z,noexecstack -mavx2 -mfma $2 ${HONE_CFLAGS-} -o "$library.part" "$here/kernels.c"; then
+        -Wl,-z,noexecstack -mavx2 -mfma $2 -o "$library.part" "$here/kernels.c"; then
         mv "$library.part" "$library"
     else
         rm -f "$library" "$library.part"
