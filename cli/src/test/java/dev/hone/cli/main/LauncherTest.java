@@ -215,7 +215,7 @@ class LauncherTest {
     @Test
     void theRealClassPathHasTheNativeLibrariesAndNoMissingEntry() throws IOException {
         assertThat(Files.readString(Clone.path("cli/target/classpath")).split(File.pathSeparator))
-                .anyMatch(entry -> entry.matches(".*pytorch-.*-(x86_64|arm64)\.jar"))
+                .anyMatch(entry -> entry.matches(".*pytorch-.*-(x86_64|arm64)\\.jar"))
                 .anyMatch(entry -> Path.of(entry).getParent().endsWith("natives/target"))
                 .allMatch(entry -> Files.exists(Path.of(entry)));
     }
