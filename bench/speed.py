@@ -238,7 +238,8 @@ def main() -> None:
     head = [["job", "against", "Hone", "peer", "speed", "share of the limit", "memory"], ["---"] * 7]
     text = "".join(f"| {' | '.join(cells)} |\n" for cells in [*head, *table(rows, operations(given.model))])
     page = PAGE.read_text(encoding="utf-8")
-    PAGE.write_text(re.sub(r"(?s)(?<=<!-- speed -->\n).*?(?=<!-- end -->)", text, page), encoding="utf-8")
+    page = re.sub(r"(?s)(?<=<!-- speed -->\n).*?(?=<!-- end -->)", text, page, count=1)
+    PAGE.write_text(page, encoding="utf-8")
     print(text)
 
 
