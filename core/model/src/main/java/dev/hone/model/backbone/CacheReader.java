@@ -23,8 +23,8 @@ import dev.hone.text.image.ImageTokens;
  * Lets a decoder read tokens into a cache: whole prompts, or one new token for every slot.
  *
  * <p>On the CPU, the rows are split into parts, and each thread runs its part through all layers. Threads do not wait
- * for each other between short ops, and the activations between two layers stay in the processor's cache. With
- * quantised weights, few rows run as one part, because every thread would widen the codes of all matrices.
+ * for each other between short ops, and the activations between two layers stay in the processor's cache. Few rows
+ * run as one part, because every thread would read all matrices and widen their codes.
  */
 record CacheReader(Decoder model) {
     /** Prompt tokens per part: few enough for the processor's cache, enough for fast matrix products. */

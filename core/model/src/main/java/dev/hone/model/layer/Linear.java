@@ -147,7 +147,7 @@ public final class Linear {
     }
 
     /** Whether the copy of {@link #layOut} holds codes, which each product must widen. */
-    public boolean widens() { return isLaidOut() && !suitsThreadsWith(1); }
+    public boolean widens() { return prepacked.filter(PrepackedMatrix::holdsCodes).isPresent(); }
 
     public boolean isLaidOut() { return prepacked.isPresent(); }
 

@@ -60,6 +60,8 @@ record CodedVectorMatrix(Numbers codes, Numbers scales, Optional<Numbers> leasts
     @Override
     public boolean suitsThreadsWith(int rows) { return NativeKernels.isLoaded() && rows >= LEAST_OWN_ROWS; }
 
+    @Override public boolean holdsCodes() { return true; }
+
     @Override public Tensor product(Tensor x, Optional<Tensor> bias) {
         Tensor y = NativeKernels.isLoaded() ? NativeProducts.product(this, x) : inJava(x);
         bias.ifPresent(y::addInPlace);

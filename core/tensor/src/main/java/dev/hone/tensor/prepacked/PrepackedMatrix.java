@@ -58,12 +58,15 @@ public interface PrepackedMatrix extends AutoCloseable {
 
     boolean supports(Tensor x);
 
+    /** Whether the copy holds quantised weights. */
+    default boolean holdsCodes() { return false; }
+
     /** The matrix [O, I], if this layout is an ordinary tensor. */
     default Optional<Tensor> dense() { return Optional.empty(); }
 
     /**
      * Whether each thread may multiply its own rows by the whole matrix, if it has this many. Otherwise all rows should
-     * be in one product, which widens the weights once for all of them.
+     * be in one product, which reads and widens the weights once for all of them.
      */
     default boolean suitsThreadsWith(int rows) { return true; }
 

@@ -12,6 +12,7 @@ import static jdk.incubator.vector.VectorOperators.LSHL;
 import module java.base;
 import module jdk.incubator.vector;
 import dev.hone.tensor.DType;
+import dev.hone.tensor.Engine;
 import dev.hone.tensor.ParallelFor;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.natives.NativeKernels;
@@ -33,6 +34,8 @@ record VectorMatrix(Numbers numbers, int outputs, int inputs, boolean narrow) im
     private static final int UPPER = 0xffff0000;
     /** With more rows the plain product is as fast. */
     private static final long MOST_ROWS = 32;
+    /** Smaller matrices stay in the processor's cache while several threads read them. */
+    private static final long CACHED_BYTES = 4 << 20;
     /** Bytes of a vector. */
     private static final long BYTES = (long) LANES * Integer.BYTES;
 
@@ -91,6 +94,13 @@ record VectorMatrix(Numbers numbers, int outputs, int inputs, boolean narrow) im
     }
 
     @Override public boolean supports(Tensor x) { return x.dtype() == DType.FLOAT32 && x.size(0) <= MOST_ROWS; }
+
+    /** With few rows, each thread would wait for the whole matrix to come from memory. */
+    @Override public boolean suitsThreadsWith(int rows) {
+        boolean fitsOneProduct = (rows + 1L) * Engine.threads() <= MOST_ROWS;
+        return rows >= (narrow ? 1 : 2) * LaneProducts.ROWS || numbers.memory().byteSize() <= CACHED_BYTES
+                || !fitsOneProduct;
+    }
 
     @Override public Tensor product(Tensor x, Optional<Tensor> bias) {
         Tensor y = NativeKernels.isLoaded() ? NativeProducts.product(this, x) : inJava(x);
