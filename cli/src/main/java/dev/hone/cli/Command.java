@@ -11,15 +11,18 @@ import dev.hone.train.settings.Methods;
  */
 public abstract class Command {
     private final String name;
-    private final List<Class<? extends Record>> settings;
+    private final Supplier<List<Class<? extends Record>>> settings;
 
     /**
      * @param name of the command
      * @param settings records that {@link #run} reads from the configuration
      */
-    protected Command(String name, List<Class<? extends Record>> settings) {
+    protected Command(String name, List<Class<? extends Record>> settings) { this(name, () -> settings); }
+
+    /** For settings that take long to list: each start creates all commands, but needs the settings of one. */
+    protected Command(String name, Supplier<List<Class<? extends Record>>> settings) {
         this.name = name;
-        this.settings = List.copyOf(settings);
+        this.settings = settings;
     }
 
     /** A call of a command with its arguments, including the command's name. */
@@ -29,10 +32,10 @@ public abstract class Command {
 
     public final String name() { return name; }
 
-    public final List<Class<? extends Record>> settings() { return settings; }
+    public final List<Class<? extends Record>> settings() { return List.copyOf(settings.get()); }
 
     /** A reader for the settings, with the command's defaults. */
-    public ConfigReader reader() { return Methods.reader(settings); }
+    public ConfigReader reader() { return Methods.reader(settings()); }
 
     public Manual manual() { return Manual.of(name, name, Optional.empty()); }
 

@@ -9,6 +9,10 @@ public abstract class StageCommand extends Command {
     private final Makes makes;
 
     protected StageCommand(String name, Makes makes, List<Class<? extends Record>> settings) {
+        this(name, makes, () -> settings);
+    }
+
+    protected StageCommand(String name, Makes makes, Supplier<List<Class<? extends Record>>> settings) {
         super(name, settings);
         this.makes = makes;
     }

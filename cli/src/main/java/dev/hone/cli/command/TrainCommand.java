@@ -29,7 +29,7 @@ public final class TrainCommand extends StageCommand {
 
     public TrainCommand(Objectives.Entry entry) {
         super(entry.name(), entry.kind() == MethodKind.REWARD_MODEL ? Makes.REWARD_MODEL : Makes.POLICY,
-                JobSettings.types(Methods.settings(entry)));
+                () -> JobSettings.types(Methods.settings(entry)));
         this.entry = entry;
     }
 

@@ -175,11 +175,14 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
         try (Scope scope = Scope.open()) {
             String spelled = storedName(name).orElseThrow();
             copy(stored.read(spelled), to, () -> stored.giveBack(spelled));
-            // NaN and infinite values show in the minimum or the maximum
-            if (to.count() > 0 && !(Double.isFinite(to.max().item()) && Double.isFinite(to.min().item()))) {
-                broken.add(name);
-            }
+            if (!isFinite(to)) { broken.add(name); }
         }
+    }
+
+    /** A finite sum needs only one pass. A sum can overflow, so the minimum and the maximum decide otherwise. */
+    private static boolean isFinite(Tensor values) {
+        return Double.isFinite(values.sum().item())
+                || Double.isFinite(values.max().item()) && Double.isFinite(values.min().item());
     }
 
     /** Copies a tensor in pieces, because an embedding can be a large part of a model. */
