@@ -39,7 +39,7 @@ public record Capability(String kernels, boolean bf16, String reason) {
      * @param limit user setting that disables bf16 instructions, if any
      */
     static Capability processor(String system, String cpuinfo, Optional<String> limit) {
-        List<String> has = List.of(Machine.field(cpuinfo, "flags", "").split(" "));
+        Set<String> has = Machine.instructions(cpuinfo);
         String widest = limit.orElseGet(() -> WIDEST_FIRST.stream().filter(has::contains).findFirst().orElse(system));
         String kernels = Machine.field(cpuinfo, "model name", System.getProperty("os.arch")) + ", " + widest;
         if (!has.contains("sse2")) {

@@ -35,12 +35,14 @@ public record Machine(int processors, String cpu, long memoryBytes, String os, S
     public static boolean fastProcessor() { return fastProcessor(text(Path.of("/proc/cpuinfo"))); }
 
     /** The instruction sets of an x86 processor, by their names in Linux; empty on other systems. */
-    public static Set<String> instructions() {
-        return Set.copyOf(List.of(field(Path.of("/proc/cpuinfo"), "flags", "").split(" ")));
+    public static Set<String> instructions() { return instructions(text(Path.of("/proc/cpuinfo"))); }
+
+    static Set<String> instructions(String cpuinfo) {
+        return Set.copyOf(List.of(field(cpuinfo, "flags", "").split(" ")));
     }
 
     static boolean fastProcessor(String cpuinfo) {
-        List<String> has = List.of(field(cpuinfo, "flags", "").split(" "));
+        Set<String> has = instructions(cpuinfo);
         return has.contains("avx2") || !has.contains("sse2");
     }
 
