@@ -139,7 +139,7 @@ public final class DoctorCommand extends Command {
         boolean loaded = choice.library().isPresent();
         boolean offered = Machine.instructions().contains("avx2");
         return Finding.check("kernels", (loaded ? "native, for " : "Java, because ") + choice.text(),
-                loaded || !offered, "Generation is up to twice as fast with the native kernels. Use a release archive,"
+                loaded || !offered, "Generation is faster with the native kernels. Use a release archive,"
                         + " or install gcc and run ./mvnw clean in the clone.");
     }
 

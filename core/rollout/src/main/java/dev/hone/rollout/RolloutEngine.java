@@ -91,7 +91,7 @@ public final class RolloutEngine {
     }
 
     /**
-     * An engine that computes with a copy of the weights in 8 bits. It is faster on a CPU, and its log-probs differ
+     * An engine that computes with a copy of the weights in 8 bits. It reads less memory, and its log-probs differ
      * from the model's by a few hundredths of a nat. On a GPU it is an ordinary engine.
      */
     public static RolloutEngine int8(Decoder model, EngineLimits limits, Optional<TokenText> text) {

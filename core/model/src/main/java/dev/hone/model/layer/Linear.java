@@ -19,6 +19,8 @@ import dev.hone.tensor.prepacked.PrepackedMatrix;
  * ({@link ModuleWeight}).
  */
 public final class Linear {
+    /** An upper limit for the bytes of a quantised weight in a copy, with its share of scales and offsets. */
+    public static final int CODE_LAYOUT_BYTES = 2;
     private final ModuleWeight weight;
     private final Optional<ModuleWeight> bias;
     private final boolean inOut;
@@ -111,7 +113,7 @@ public final class Linear {
 
     /** The maximum number of bytes that {@link #layOut} copies. */
     public long layoutBytes() {
-        return inputs() * outputs() * weight.codes().map(codes -> 2).orElseGet(() -> weight().value().dtype().bytes());
+        return inputs() * outputs() * weight.codes().map(codes -> CODE_LAYOUT_BYTES).orElseGet(() -> weight().value().dtype().bytes());
     }
 
     /**

@@ -5,6 +5,7 @@ import dev.hone.config.Checks;
 import dev.hone.tensor.kernel.KvCache;
 import dev.hone.model.backbone.TokenHead;
 import dev.hone.model.hub.ParameterCount;
+import dev.hone.model.layer.Linear;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.rollout.RolloutEngine.EngineLimits;
 import dev.hone.tensor.DType;
@@ -383,7 +384,7 @@ public final class Forecast {
         double dense = codes ? 0 : written() * policy.projected();
         double all = (dense + (double) policy.vocabulary() * policy.load().hidden()) * bytes;
         double packed = codes ? PACKED_CODE * policy.projected() : 0;
-        return (copied && all <= most ? all : 0) + (2.0 * policy.projected() <= most ? packed : 0);
+        return (copied && all <= most ? all : 0) + ((double) Linear.CODE_LAYOUT_BYTES * policy.projected() <= most ? packed : 0);
     }
 
     /**

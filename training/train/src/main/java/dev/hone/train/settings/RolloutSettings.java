@@ -104,7 +104,7 @@ public record RolloutSettings(
             Optional<Correction> importanceSamplingMode,
             @Setting(value = "3", above = 0, aliases = "importance_sampling_clip_max", doc = "Maximum importance weight.")
             double importanceSamplingCap,
-            @Setting(value = "false", doc = "Sample with a copy of the weights in 8 bits, which is faster on a CPU."
+            @Setting(value = "false", doc = "Sample with a copy of the weights in 8 bits, on a CPU."
                     + " Importance weights correct the difference. Evaluations use the exact weights.")
             boolean int8Rollouts) {
         /** With exact weights. */
