@@ -316,7 +316,7 @@ public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
                 settings.own(Advantage.class), bins(), objective.needs().contains(Need.REFERENCE),
                 settings.own(RewardSettings.class).scaleRewardsRunning(),
                 settings.find(CostSettings.class).flatMap(CostSettings::costPenalty).orElse(0.0), bounded(),
-                values, asynchronous, samplers.isOn());
+                values, asynchronous, samplers.isOn(), objective instanceof TrustRegionObjective);
     }
 
     /** Adds demonstrations to each step (PPO-ptx). */

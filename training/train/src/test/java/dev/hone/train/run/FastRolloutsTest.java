@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Rollouts with 8-bit weights, and steps that leave out groups without an advantage. */
+/** Rollouts with 8-bit weights, and passes that a step leaves out. */
 class FastRolloutsTest {
     private static final String GRPO = "grpo --num_generations 2 --max_steps 3 --learning_rate 3e-3";
     private static final String DIFFERENCE = "sampling/sampling_logp_difference/mean";
@@ -79,6 +79,19 @@ class FastRolloutsTest {
         assertThat(curve("some", "entropy")).isNotEqualTo(curve("all", "entropy"));
         for (String metric : List.of("loss", "grad_norm", "reward")) {
             assertThat(curve("some", metric)).as(metric).containsExactly(curve("all", metric), within(1e-4));
+        }
+    }
+
+    /** With two iterations, the policy reads its completions before the first one. */
+    @ParameterizedTest
+    @ValueSource(strings = {"ppo", "trpo"})
+    void aSingleIterationLearnsWhatTheFirstOfTwoLearns(String method) {
+        String line = method + " --critic separate --kl_coef 0.1 --max_steps 2 --num_iterations ";
+        run(line + 1, "one", OnlineRuns.EVEN, 0);
+        run(line + 2, "two", OnlineRuns.EVEN, 0);
+        for (String metric : List.of("loss", method.equals("ppo") ? "grad_norm" : "policy/step_kl")) {
+            assertThat(curve("one", metric)[0]).as(metric).isNotZero()
+                    .isCloseTo(curve("two", metric)[0], within(1e-4));
         }
     }
 

@@ -63,10 +63,19 @@ public final class AdvantageMaker implements ExperienceMaker {
      * @param expected values of the prompts, for methods without critics and groups
      * @param asynchronous whether earlier weights sample the completions
      * @param remote whether inference servers sample them
+     * @param searches whether one step tries several policies, as TRPO does
      */
     public record Method(RewardShaping shaping, KlController kl, Advantage advantage, ValueBins bins,
             boolean referenceInLoss, boolean scales, double costPrice, Optional<Lagrangian> costBound,
-            OptimalValues expected, Asynchronous asynchronous, boolean remote) {
+            OptimalValues expected, Asynchronous asynchronous, boolean remote, boolean searches) {
+        /** For steps without a search. */
+        public Method(RewardShaping shaping, KlController kl, Advantage advantage, ValueBins bins,
+                boolean referenceInLoss, boolean scales, double costPrice, Optional<Lagrangian> costBound,
+                OptimalValues expected, Asynchronous asynchronous, boolean remote) {
+            this(shaping, kl, advantage, bins, referenceInLoss, scales, costPrice, costBound, expected, asynchronous,
+                    remote, false);
+        }
+
         /** For completions of the current policy. */
         public Method(RewardShaping shaping, KlController kl, Advantage advantage, ValueBins bins,
                 boolean referenceInLoss,
@@ -166,12 +175,13 @@ public final class AdvantageMaker implements ExperienceMaker {
     }
 
     /**
-     * Whether the policy recomputes the log-probs of its completions. It does if several steps compare with them, or if
-     * critics need the forward pass anyway. If other weights or servers have sampled the completions, the KL
+     * Whether the policy recomputes the log-probs of its completions. It does if several policies are compared with
+     * them, or if a critic needs the forward pass anyway. If other weights or servers have sampled the completions, the KL
      * divergence in the rewards needs it, too. Otherwise the log-probs of the sampler are used.
      */
     private boolean readsAgain() {
-        return rollouts.steps() > 1 || !model.critics().isEmpty()
+        return rollouts.steps() > 1 || method.searches()
+                || model.critics().stream().anyMatch(critic -> critic.model().isEmpty())
                 || (method.asynchronous().isOn() || method.asynchronous().int8Rollouts() || method.remote())
                         && method.kl().beta() != 0;
     }
@@ -185,7 +195,7 @@ public final class AdvantageMaker implements ExperienceMaker {
 
     /** Adds the log-probs and values of policy, critics and reference. */
     private List<Example> read(List<Example> rows, Map<String, Double> metrics) {
-        Supplier<List<Example>> reading = readsAgain() ? reader().reading(rows) : () -> rows;
+        Supplier<List<Example>> reading = readsAgain() ? reader().reading(rows) : reader().valuing(rows);
         Supplier<List<float[]>> references = referenceReading(rows);
         List<Example> read = reading.get();
         if (readsAgain()) { compare(read, metrics); }

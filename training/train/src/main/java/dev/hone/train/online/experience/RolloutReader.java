@@ -54,10 +54,17 @@ public record RolloutReader(ActorCritic model, double temperature, ValueBins bin
                 : new RolloutReader(new ActorCritic(model.policy(), List.of()), temperature, bins, own);
         Supplier<List<Columns>> logProbs = placement.reads(ModelRole.POLICY, Columns.class,
                 () -> own.read(rows, Columns.class, first::columns));
-        Supplier<List<Columns>> values = together
-                ? List::of
-                : placement.reads(ModelRole.CRITIC, Columns.class, () -> own.read(rows, Columns.class, this::values));
-        return () -> with(with(rows, values.get()), logProbs.get());
+        Supplier<List<Example>> valued = together ? () -> rows : valuing(rows);
+        return () -> with(valued.get(), logProbs.get());
+    }
+
+    /** As {@link #reading}, without a pass of the policy. Each critic must be a separate model. */
+    Supplier<List<Example>> valuing(List<Example> rows) {
+        if (model.critics().isEmpty()) { return () -> rows; }
+        Microbatches own = new Microbatches(microbatches.tokens(), placement.peers());
+        Supplier<List<Columns>> values = placement.reads(ModelRole.CRITIC, Columns.class,
+                () -> own.read(rows, Columns.class, this::values));
+        return () -> with(rows, values.get());
     }
 
     private static List<Example> with(List<Example> rows, List<Columns> columns) {
