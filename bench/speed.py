@@ -89,10 +89,16 @@ def steps(given: argparse.Namespace) -> Iterator[Row]:
 
 def start(given: argparse.Namespace) -> Iterator[Row]:
     for turn in range(given.rounds + 1):  # the first start writes the class archive
+        command = [given.hone, "generate", *flags(model=given.model, prompt="Hello", max_new_tokens=8)]
         begun = time.perf_counter()
-        lines(given.hone, "generate", *flags(model=given.model, prompt="Hello", max_new_tokens=1))
+        with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, bufsize=0) as process:
+            written = process.stdout is not None and process.stdout.read(1)
+            seconds = time.perf_counter() - begun
+            process.communicate()
+        if process.returncode != 0 or not written:
+            sys.exit(f"{shlex.join(map(str, command))} failed or wrote no answer")
         if turn:
-            yield {"side": "hone", "seconds": time.perf_counter() - begun}
+            yield {"side": "hone", "seconds": seconds}
 
 
 def training(given: argparse.Namespace, data: Path, rows: int) -> list[str]:
@@ -116,6 +122,8 @@ def sft(given: argparse.Namespace) -> Iterator[Row]:
     for _ in range(given.rounds):
         yield {**result(given.run, "SftBench", *ours), "side": "hone"}
         yield {**result(sys.executable, BENCH / "sft/peer.py", given.model, data, *theirs), "side": "peer"}
+        if given.earlier:
+            yield {**result(given.earlier, "SftBench", *ours), "side": "earlier"}
 
 
 def rollouts(given: argparse.Namespace, answers: int, tokens: int) -> list[str]:
@@ -130,6 +138,8 @@ def grpo(given: argparse.Namespace) -> Iterator[Row]:
         yield {**result(given.run, "OnlineBench", "grpo", *ours), "side": "hone"}
         yield {**result(sys.executable, BENCH / "online/peer.py", given.model, given.prompts, *theirs), "side": "peer"}
         yield {**result(given.run, "OnlineBench", "grpo", *ours, "--int8_rollouts", "true"), "side": "int8"}
+        if given.earlier:
+            yield {**result(given.earlier, "OnlineBench", "grpo", *ours), "side": "earlier"}
 
 
 def ppo(given: argparse.Namespace) -> Iterator[Row]:
@@ -143,6 +153,8 @@ def ppo(given: argparse.Namespace) -> Iterator[Row]:
     for _ in range(given.rounds):
         yield {**result(given.run, "OnlineBench", "ppo", *ours), "side": "hone"}
         yield {**result(*theirs), "side": "peer"}
+        if given.earlier:
+            yield {**result(given.earlier, "OnlineBench", "ppo", *ours), "side": "earlier"}
 
 
 def operations(model: Path) -> dict[str, float]:
@@ -192,6 +204,9 @@ def table(rows: list[Row], work: dict[str, float]) -> Iterator[list[str]]:
         ("GRPO step", "grpo", "hone", "steps_per_s"),
         ("GRPO step, `int8_rollouts`", "grpo", "int8", "steps_per_s"),
         ("PPO step", "ppo", "hone", "steps_per_s"),
+        ("SFT, earlier build", "sft", "earlier", "tokens_per_s"),
+        ("GRPO step, earlier build", "grpo", "earlier", "steps_per_s"),
+        ("PPO step, earlier build", "ppo", "earlier", "steps_per_s"),
     ):
         if any((row["job"], row["side"]) == (job, side) for row in rows):
             memory = value(job, side, "peak_rss_mib") / value(job, "peer", "peak_rss_mib")
@@ -200,7 +215,7 @@ def table(rows: list[Row], work: dict[str, float]) -> Iterator[list[str]]:
         nf4, int8 = (value("steps", form, "step_ms") for form in ("nf4", "int8"))
         yield ["decode step in NF4, 16 rows", "Hone in int8", *times(nf4, int8, "ms")]
     if "start" in done:
-        yield ["`hone generate`, one token", "", f"{value('start', 'hone', 'seconds'):.1f} s", "", "", "", ""]
+        yield ["`hone generate`, first token", "", f"{value('start', 'hone', 'seconds'):.1f} s", "", "", "", ""]
 
 
 def doctor(given: argparse.Namespace) -> Iterator[Row]:
@@ -220,6 +235,7 @@ def main() -> None:
     parser.add_argument("--threads", type=int, default=2)
     parser.add_argument("--hone", default=BENCH.parent / "hone")
     parser.add_argument("--run", default=BENCH / "run", help="starts a class of this module")
+    parser.add_argument("--earlier", help="as --run, in another clone: its training runs are measured, too")
     given = parser.parse_args()
     given.prompts = given.work / "data/online/fixed.jsonl"
     if not given.prompts.exists():

@@ -387,8 +387,8 @@ public final class MethodOptions {
         }
         /** Maximum importance weight. A number above 0. Default: 3. Key: {@code importance_sampling_cap}. */
         default B importanceSamplingCap(double value) { return with("importance_sampling_cap", value); }
-        /** Sample with a copy of the weights in 8 bits, which is faster on a CPU. Importance weights correct the
-            difference. Evaluations use the exact weights. Default: false. Key: {@code int8_rollouts}. */
+        /** Sample with a copy of the weights in 8 bits, on a CPU. Importance weights correct the difference.
+            Evaluations use the exact weights. Default: false. Key: {@code int8_rollouts}. */
         default B int8Rollouts(boolean value) { return with("int8_rollouts", value); }
     }
 

@@ -113,7 +113,8 @@ public final class Linear {
 
     /** The maximum number of bytes that {@link #layOut} copies. */
     public long layoutBytes() {
-        return inputs() * outputs() * weight.codes().map(codes -> CODE_LAYOUT_BYTES).orElseGet(() -> weight().value().dtype().bytes());
+        return inputs() * outputs()
+                * weight.codes().map(codes -> CODE_LAYOUT_BYTES).orElseGet(() -> weight().value().dtype().bytes());
     }
 
     /**

@@ -384,7 +384,8 @@ public final class Forecast {
         double dense = codes ? 0 : written() * policy.projected();
         double all = (dense + (double) policy.vocabulary() * policy.load().hidden()) * bytes;
         double packed = codes ? PACKED_CODE * policy.projected() : 0;
-        return (copied && all <= most ? all : 0) + ((double) Linear.CODE_LAYOUT_BYTES * policy.projected() <= most ? packed : 0);
+        return (copied && all <= most ? all : 0)
+                + ((double) Linear.CODE_LAYOUT_BYTES * policy.projected() <= most ? packed : 0);
     }
 
     /**
