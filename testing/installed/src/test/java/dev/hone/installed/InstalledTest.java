@@ -67,14 +67,33 @@ class InstalledTest {
 
     @Test
     void archiveWithItsOwnJava() throws Exception {
+        run(project, command(unpackedHone(), DPO));
+        assertThat(project.resolve("run/model/model.safetensors")).isNotEmptyFile();
+    }
+
+    @Test
+    void archiveAndArtifactShipTheNativeKernels() throws Exception {
+        assumeTrue(Files.isExecutable(Path.of("/usr/bin/cc")) && Files.exists(Path.of("/proc/cpuinfo"))
+                && Files.readString(Path.of("/proc/cpuinfo")).contains(" avx2"), "needs Linux, AVX2 and a C compiler");
+        assertThat(run(project, command(unpackedHone(), "doctor"))).contains("native, for avx");
+        Path natives = REPOSITORY.resolve("dev/hone/hone-natives", VERSION, "hone-natives-" + VERSION + ".jar");
+        try (ZipFile jar = new ZipFile(natives.toFile())) {
+            for (String variant : List.of("avx2", "avx512", "avx512vnni")) {
+                assertThat(jar.getEntry("dev/hone/natives/linux-x86_64/libhone-" + variant + ".so")).as(variant)
+                        .isNotNull();
+            }
+        }
+    }
+
+    /** Unpacks the archive into the project, and returns its command. */
+    private List<String> unpackedHone() throws Exception {
         Path archive;
         try (Stream<Path> files = Files.list(CLONE.resolve("packaging/dist/target"))) {
             archive = files.filter(file -> file.toString().endsWith(".tar.gz")).findFirst().orElseThrow();
         }
         run(project, List.of("tar", "-xzf", archive.toString()));
         Path unpacked = project.resolve(archive.getFileName().toString().replace(".tar.gz", ""));
-        run(project, command(List.of(unpacked.resolve("hone").toString()), DPO));
-        assertThat(project.resolve("run/model/model.safetensors")).isNotEmptyFile();
+        return List.of(unpacked.resolve("hone").toString());
     }
 
     @Test
