@@ -176,8 +176,8 @@ public final class AdvantageMaker implements ExperienceMaker {
 
     /**
      * Whether the policy recomputes the log-probs of its completions. It does if several policies are compared with
-     * them, or if a critic needs the forward pass anyway. If other weights or servers have sampled the completions, the KL
-     * divergence in the rewards needs it, too. Otherwise the log-probs of the sampler are used.
+     * them, or if a critic needs the forward pass anyway. If other weights or servers have sampled the completions, the
+     * KL divergence in the rewards needs it, too. Otherwise the log-probs of the sampler are used.
      */
     private boolean readsAgain() {
         return rollouts.steps() > 1 || method.searches()
