@@ -176,14 +176,19 @@ public final class AdvantageMaker implements ExperienceMaker {
 
     /**
      * Whether the policy recomputes the log-probs of its completions. It does if several policies are compared with
-     * them, or if a critic needs the forward pass anyway. If other weights or servers have sampled the completions, the
+     * them, or if the critics need the forward pass, too. If other weights or servers have sampled the completions, the
      * KL divergence in the rewards needs it, too. Otherwise the log-probs of the sampler are used.
      */
     private boolean readsAgain() {
-        return rollouts.steps() > 1 || method.searches()
-                || model.critics().stream().anyMatch(critic -> critic.model().isEmpty())
+        return rollouts.steps() > 1 || method.searches() || readsWithCritics()
                 || (method.asynchronous().isOn() || method.asynchronous().int8Rollouts() || method.remote())
                         && method.kl().beta() != 0;
+    }
+
+    /** A shared critic needs the pass. With quantised weights, it keeps the sampler's rounding out of the returns. */
+    private boolean readsWithCritics() {
+        boolean rounds = !model.policy().quantised().isEmpty();
+        return model.critics().stream().anyMatch(critic -> critic.model().isEmpty() || rounds);
     }
 
     /** The column with the log-probs before the first step. */
