@@ -41,7 +41,7 @@
     <module>integrations/maven-plugin</module>
     <module>integrations/langchain4j</module>
     <module>packaging/compat</module>
-    <module>packaging/hone</module>
+    <module>api</module>
     <module>integrations/spark</module>
     <module>examples</module>
     <module>bench</module>

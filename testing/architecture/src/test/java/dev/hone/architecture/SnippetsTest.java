@@ -51,7 +51,7 @@ class SnippetsTest {
 
     /** A class of the package {@code dev.hone} comes before a class of the same name in a module. */
     private static Stream<Path> sources(String type) {
-        Path entry = Project.root().resolve("packaging/hone/src/main/java/dev/hone/" + type + ".java");
+        Path entry = Project.root().resolve("api/src/main/java/dev/hone/" + type + ".java");
         return Files.exists(entry)
                 ? Stream.of(entry)
                 : Project.MODULES.stream().flatMap(module -> Project.sources(module).stream())

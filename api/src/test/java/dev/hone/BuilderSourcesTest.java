@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /** The generated builders follow the settings records. {@code -Dhone.docs=write} rewrites them. */
 class BuilderSourcesTest {
-    private static final Path FOLDER = Clone.path("packaging/hone/src/main/java/dev/hone");
+    private static final Path FOLDER = Clone.path("api/src/main/java/dev/hone");
 
     @Test
     void theSourcesAreUpToDate() throws IOException {

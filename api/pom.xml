@@ -7,7 +7,7 @@
     <groupId>dev.hone</groupId>
     <artifactId>hone-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../pom.xml</relativePath>
   </parent>
   <artifactId>hone</artifactId>
   <name>hone</name>
