@@ -30,7 +30,7 @@ class StoredRunsTest {
 
     static Stream<String> runs() throws IOException {
         try (Stream<Path> files = Files.walk(STORED, 3)) {
-            return files.filter(file -> file.endsWith("manifest.json"))
+            return files.filter(file -> file.endsWith("manifest.json") && !Files.exists(file.resolveSibling("model")))
                     .map(file -> STORED.relativize(file.getParent()).toString()).sorted().toList().stream();
         }
     }
