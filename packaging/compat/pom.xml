@@ -43,6 +43,10 @@
       <!-- They are built first, because japicmp reads their jars. -->
       <dependencies>
         <dependency>
+          <groupId>dev.hone</groupId><artifactId>hone</artifactId><version>${project.version}</version><scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+        <dependency>
           <groupId>dev.hone</groupId><artifactId>hone-junit</artifactId><version>${project.version}</version><scope>test</scope>
           <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
         </dependency>
@@ -90,6 +94,7 @@
                 <configurationFile><path>${project.basedir}/../../integrations/langchain4j/target/hone-langchain4j-${project.version}.jar</path></configurationFile>
                 <configurationFile><path>${project.basedir}/../../integrations/spark/target/hone-spark-${project.version}.jar</path></configurationFile>
                 <configurationFile><path>${project.basedir}/../../cli/target/hone-cli-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>${project.basedir}/../../api/target/hone-${project.version}.jar</path></configurationFile>
                 <configurationFile><path>${project.build.directory}/hone-compat-${project.version}.jar</path></configurationFile>
               </newVersions>
               <parameter>

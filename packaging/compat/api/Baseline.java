@@ -1,4 +1,5 @@
 import module java.base;
+import java.lang.classfile.AttributedElement;
 import java.lang.classfile.Attributes;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;
@@ -12,7 +13,7 @@ import java.lang.reflect.AccessFlag;
 
 /**
  * Writes the public API of a build as a jar of classes without method bodies, which later builds are compared with. It
- * holds the packages of {@code packages.txt}, the types of {@code internal-types.txt}, and their supertypes. To write
+ * holds the types of {@code types.txt} and {@code internal-types.txt}, and their supertypes. To write
  * it after {@code ./mvnw package}:
  *
  * <pre>
@@ -20,7 +21,7 @@ import java.lang.reflect.AccessFlag;
  * </pre>
  *
  * <p>Constructors of records with settings are left out. Such records gain a component with each new setting, and programs
- * create them by the names of the settings.
+ * create them by the names of the settings. Methods marked {@code @Internal} are left out too.
  */
 final class Baseline {
     private static final ClassFile FORMAT = ClassFile.of(ClassFile.DebugElementsOption.DROP_DEBUG,
@@ -34,8 +35,8 @@ final class Baseline {
             System.err.println("Found " + args.length + " arguments, expected the folder api and folders of classes.");
             System.exit(2);
         }
-        Set<String> packages = Set.copyOf(Files.readAllLines(Path.of(args[0], "packages.txt")));
-        Set<String> types = Set.copyOf(Files.readAllLines(Path.of(args[0], "internal-types.txt")));
+        Set<String> types = new HashSet<>(Files.readAllLines(Path.of(args[0], "types.txt")));
+        types.addAll(Files.readAllLines(Path.of(args[0], "internal-types.txt")));
         Path baseline = Path.of(args[0], "baseline.jar");
         Map<String, ClassModel> all = new HashMap<>();
         for (String folder : List.of(args).subList(1, args.length)) {
@@ -48,9 +49,7 @@ final class Baseline {
         }
         SortedMap<String, ClassModel> api = new TreeMap<>();
         all.forEach((name, model) -> {
-            String owner = name.substring(0, Math.max(0, name.lastIndexOf('/'))).replace('/', '.');
-            boolean listed = packages.contains(owner) || types.contains(name.replace('/', '.'));
-            if (listed && isReachable(model, all)) { add(model, all, api); }
+            if (types.contains(name.replace('/', '.')) && isReachable(model, all)) { add(model, all, api); }
         });
         try (ZipOutputStream jar = new ZipOutputStream(Files.newOutputStream(baseline))) {
             jar.setLevel(Deflater.BEST_COMPRESSION);
@@ -84,9 +83,7 @@ final class Baseline {
 
     private static byte[] signatures(ClassModel model) {
         boolean settings = model.findAttribute(Attributes.record()).stream().flatMap(it -> it.components().stream())
-                .flatMap(it -> it.findAttribute(Attributes.runtimeVisibleAnnotations()).stream())
-                .flatMap(it -> it.annotations().stream())
-                .anyMatch(it -> it.className().stringValue().startsWith("Ldev/hone/config/Setting"));
+                .anyMatch(it -> isAnnotated(it, "Setting"));
         MethodTransform signature = (method, element) -> {
             if (!(element instanceof CodeModel)) { method.with(element); }
         };
@@ -95,7 +92,7 @@ final class Baseline {
                 case MethodModel method -> {
                     boolean constructor = method.methodName().equalsString("<init>");
                     // japicmp takes a class without constructors for one that programs can extend
-                    boolean needed = isVisible(method.flags().flags())
+                    boolean needed = isVisible(method.flags().flags()) && !isAnnotated(method, "Internal")
                             || constructor && !model.flags().has(AccessFlag.FINAL);
                     if (needed && !(settings && constructor)) { type.transformMethod(method, signature); }
                 }
@@ -108,6 +105,12 @@ final class Baseline {
             }
         };
         return FORMAT.transformClass(model, api);
+    }
+
+    private static boolean isAnnotated(AttributedElement element, String annotation) {
+        return element.findAttribute(Attributes.runtimeVisibleAnnotations()).stream()
+                .flatMap(it -> it.annotations().stream())
+                .anyMatch(it -> it.className().stringValue().startsWith("Ldev/hone/config/" + annotation));
     }
 
     private static boolean isVisible(Set<AccessFlag> flags) {

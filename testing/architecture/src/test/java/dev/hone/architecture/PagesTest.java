@@ -16,7 +16,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class PagesTest {
     private static final Pattern LINK = Pattern.compile("\\]\\((?!https?:)([^)#\\s]*)(?:#([^)\\s]+))?\\)");
     private static final Pattern SOURCE = Pattern.compile("`((?:[a-z]+/)+[A-Za-z0-9_.-]*)`");
-    private static final Set<String> FOLDERS = Set.of("api", "cli", "serve", "training", "core", "integrations", "packaging",
+    private static final Set<String> FOLDERS = Set.of("api", "cli", "serve", "training", "core", "integrations",
+            "packaging",
             "testing", "testkit", "docs", "examples");
     private static final Pattern COMMAND = Pattern.compile("(?:\\./|`)hone ([a-z][a-z0-9-]*)");
     private static final Pattern SETTING = Pattern.compile("(?<![\\w-])--([a-z][a-z0-9_]+)(?![\\w-]|\\.[a-z])");

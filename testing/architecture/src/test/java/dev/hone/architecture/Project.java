@@ -19,9 +19,14 @@ final class Project {
                 .filter(folder -> Files.exists(folder.resolve("pom.xml"))).findFirst().orElseThrow();
     }
 
-    /** The packages whose classes programs may use. */
+    /** The binary names of the types that programs may use. */
+    static List<String> publicTypes() {
+        return read(Clone.path("packaging/compat/api/types.txt")).lines().toList();
+    }
+
+    /** The packages that contain a public type. */
     static List<String> publicPackages() {
-        return read(Clone.path("packaging/compat/api/packages.txt")).lines().toList();
+        return publicTypes().stream().map(type -> type.substring(0, type.lastIndexOf('.'))).distinct().toList();
     }
 
     /** Every main source of a module, sorted. */

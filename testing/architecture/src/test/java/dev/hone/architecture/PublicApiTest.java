@@ -7,27 +7,30 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaMember;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.properties.HasModifiers;
+import dev.hone.config.Internal;
 import dev.hone.testkit.Clone;
 import org.junit.jupiter.api.Test;
 
-/** A type in a public signature is part of the API, whatever its package. So no further internal type may get there. */
+/** A type is public only if a list names it. So a public signature may contain only listed types. */
 class PublicApiTest {
     @Test
     void publicSignaturesHaveNoNewInternalTypes() {
-        Set<String> packages = Set.copyOf(Project.publicPackages());
+        Set<String> types = Set.copyOf(Project.publicTypes());
         List<String> listed = Project.read(Clone.path("packaging/compat/api/internal-types.txt")).lines().toList();
         Set<String> found = new TreeSet<>();
         for (JavaClass type : ArrowsTest.CLASSES) {
-            if (!packages.contains(type.getPackageName()) || !isReachable(type)) { continue; }
+            if (!types.contains(type.getName()) || !isReachable(type)) { continue; }
             for (JavaMember member : type.getMembers()) {
-                if (!isVisible(member)) { continue; }
+                if (!isVisible(member) || member.isAnnotatedWith(Internal.class)) { continue; }
                 member.getAllInvolvedRawTypes().stream()
                         .filter(used -> used.getName().startsWith("dev.hone.") && isReachable(used))
-                        .filter(used -> !packages.contains(used.getPackageName()) && !listed.contains(used.getName()))
+                        .filter(used -> !types.contains(used.getName()) && !listed.contains(used.getName()))
                         .forEach(used -> found.add(used.getName() + " in " + member.getFullName()));
             }
         }
-        assertThat(found).as("internal types in public signatures; move each to a public package").isEmpty();
+        assertThat(found)
+                .as("internal types in public signatures; mark the member @Internal, or list the type in types.txt")
+                .isEmpty();
     }
 
     private static boolean isReachable(JavaClass type) {
