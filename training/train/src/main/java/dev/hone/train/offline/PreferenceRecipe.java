@@ -3,6 +3,7 @@ package dev.hone.train.offline;
 import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.config.io.RowList;
+import dev.hone.model.ModelSpec;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.objective.Need;
 import dev.hone.objective.Objective;
@@ -70,7 +71,11 @@ public final class PreferenceRecipe extends OfflineRecipe<Decoder> {
 
     @Override public Training prepare(Run run, Decoder policy) {
         boolean shared = sharesPrompt(policy.sharesPrefixes(run.dropout()));
-        TrainingRows encoded = rows(examples -> rows(examples, shared));
+        Set<Need> needs = new HashSet<>(objective.needs());
+        if (policy.spec().architecture() instanceof ModelSpec.Architecture.EncoderDecoder) {
+            needs.remove(Need.PROMPT_TOKENS); // the encoder reads the prompt, and nothing predicts it
+        }
+        TrainingRows encoded = rows(examples -> rows(examples, needs, shared));
         boolean moves = needs(Need.REFERENCE) && sync.syncRefModel();
         Optional<FollowingCopy> moving = moves ? Optional.of(run.own(moving(policy))) : Optional.empty();
         StepPlan plan = run.plan(encoded.size(digestsSeparate(policy)));
@@ -89,13 +94,13 @@ public final class PreferenceRecipe extends OfflineRecipe<Decoder> {
                 .with(needs(Need.REFERENCE) ? Optional.of(new ChosenAlarm()) : Optional.empty());
     }
 
-    private List<Example> rows(List<Example> examples, boolean shared) {
+    private List<Example> rows(List<Example> examples, Set<Need> needs, boolean shared) {
         if (needs(Need.MISMATCHED)) {
             return KlCompletions.with(examples, settings.training().perDeviceTrainBatchSize(),
                     settings.data().maxLength());
         }
         return data.kind() == DataKind.PREFERENCES
-                ? RowList.map(examples, pair -> pair(pair, objective.needs()).shared(shared))
+                ? RowList.map(examples, pair -> pair(pair, needs).shared(shared))
                 : examples;
     }
 
