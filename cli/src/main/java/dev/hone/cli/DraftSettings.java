@@ -8,6 +8,7 @@ import dev.hone.model.AdapterFolder;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.head.QValueHeads;
 import dev.hone.model.hub.Models;
+import dev.hone.model.hub.WeightFormat;
 import dev.hone.text.tokenizer.Vocabulary;
 import dev.hone.train.loop.Resources;
 import dev.hone.train.settings.ModelSettings;
@@ -43,7 +44,7 @@ public record DraftSettings(
                 .done();
         return Resources.opening(open -> {
             TextGenerator generator = open.add(plain.get());
-            Decoder draft = open.add(Models.decoder(folder, files.computed(), files.place()));
+            Decoder draft = open.add(Models.decoder(folder, files.computed(), files.place(), WeightFormat.AUTO));
             return generator.withDraft(draft, numAssistantTokens.orElse(USUAL_TOKENS));
         });
     }

@@ -9,6 +9,7 @@ import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.head.RewardModel;
 import dev.hone.model.hub.Models;
+import dev.hone.model.hub.WeightFormat;
 import dev.hone.rollout.ModelText;
 import dev.hone.tensor.Engine;
 import dev.hone.text.data.ImageOptions;
@@ -46,10 +47,10 @@ public record LoadedModel<M extends Model>(M model, ModelText text) implements A
                 notes, () -> weights.open(settings));
     }
 
-    public static LoadedModel<RewardModel> reward(ModelSettings settings, String chatTemplate,
+    public static LoadedModel<RewardModel> reward(ModelSettings settings, WeightFormat format, String chatTemplate,
             Map<String, String> variables, Consumer<String> notes) {
         return open(settings, () -> ModelText.open(settings.model(), chatTemplate, variables), notes,
-                () -> Models.reward(settings.model(), settings.computed(), settings.place()));
+                () -> Models.reward(settings.model(), settings.computed(), settings.place(), format));
     }
 
     private static <M extends Model> LoadedModel<M> open(ModelSettings settings, Supplier<ModelText> texts,

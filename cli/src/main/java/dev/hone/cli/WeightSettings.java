@@ -6,15 +6,16 @@ import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.hub.Models;
-import dev.hone.model.layer.Quantisation;
+import dev.hone.model.hub.WeightFormat;
 import dev.hone.train.settings.ModelSettings;
 
 /** The format of the weights of a model for inference, and that of its images. */
 @SettingGroup("Weights")
 public record WeightSettings(
-        @Setting(value = "none", doc = "Format of the layers' weights: none = not quantised, nf4 (4 bits, an"
-                + " eighth of fp32's memory), int8, or stored (the blocks of a GGUF file; CPU only).")
-        Codes quantisation,
+        @Setting(value = "auto", doc = "Format of the layers' weights: none = not quantised, nf4 (4 bits), int8, or"
+                + " stored (the blocks of a GGUF file; CPU only). auto = as in training for a QLoRA adapter, stored for"
+                + " a GGUF file.")
+        WeightFormat quantisation,
         @Setting(min = 0, doc = "Layers that stay on the GPU. The others stay in main memory and are copied to the GPU"
                 + " in each pass, which is slow. Default: all.")
         Optional<Integer> gpuLayers,
@@ -22,32 +23,24 @@ public record WeightSettings(
                 + " max_pixels=200704.")
         Map<String, String> imageProcessor) {
     public WeightSettings {
-        new Checks().require(gpuLayers.isEmpty() || quantisation == Codes.NONE, "gpu_layers", gpuLayers.orElse(0),
-                "no value together with quantisation", "Only dense layers are streamed.").done();
+        new Checks()
+                .require(gpuLayers.isEmpty() || quantisation == WeightFormat.NONE || quantisation == WeightFormat.AUTO,
+                        "gpu_layers", gpuLayers.orElse(0),
+                        "no value together with quantisation", "Only dense layers are streamed.")
+                .done();
     }
 
     /** Keeps all layers on the device. */
-    public WeightSettings(Codes quantisation) { this(quantisation, Optional.empty(), Map.of()); }
+    public WeightSettings(WeightFormat quantisation) { this(quantisation, Optional.empty(), Map.of()); }
 
     /** Reads the weights of a language model. */
     Decoder open(ModelSettings files) {
         if (gpuLayers.isEmpty()) {
-            return Models.decoder(files.model(), files.computed(), files.place(), quantisation.form);
+            return Models.decoder(files.model(), files.computed(), files.place(), quantisation);
         }
         new Checks().require(!files.place().isCpu(), "gpu_layers", gpuLayers.get(), "no value on the CPU",
                 "Remove it, or set device cuda.").done();
         return Models.streamed(files.model(), files.computed(), files.place(), gpuLayers.get());
     }
 
-    /** Formats of matrices. */
-    public enum Codes {
-        NONE(Quantisation.NONE),
-        NF4(new Quantisation(Quantisation.Kind.NF4, 64, true)),
-        INT8(Quantisation.INT8),
-        STORED(Quantisation.STORED);
-
-        final Quantisation form;
-
-        Codes(Quantisation form) { this.form = form; }
-    }
 }

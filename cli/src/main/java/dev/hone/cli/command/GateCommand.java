@@ -9,6 +9,7 @@ import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
+import dev.hone.model.hub.WeightFormat;
 import dev.hone.tensor.ComputeDType;
 import dev.hone.text.DataException;
 import dev.hone.text.data.DataKind;
@@ -69,7 +70,8 @@ public final class GateCommand extends StageCommand {
         LabelledSettings labelled = ConfigReader.record(LabelledSettings.class, Map.of());
         RewardData data = pairs(gate);
         try (Results results = new Results(gate.out().map(out -> out.resolve("scores.jsonl")), row -> {})) {
-            RewardQuality quality = RewardRun.run(data, files, scoring, labelled, results, context.out()::println)
+            RewardQuality quality = RewardRun
+                    .run(data, files, WeightFormat.AUTO, scoring, labelled, results, context.out()::println)
                     .orElseThrow();
             results.complete();
             return quality;

@@ -8,6 +8,7 @@ import dev.hone.model.family.Families;
 import dev.hone.model.head.RewardModel;
 import dev.hone.model.head.RewardScorer;
 import dev.hone.model.head.ScoreMeaning;
+import dev.hone.model.hub.WeightFormat;
 import dev.hone.text.DataException;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
@@ -41,9 +42,10 @@ final class RewardRun {
      *
      * @return how well the model orders the answers, for pairs
      */
-    static Optional<RewardQuality> run(RewardData data, ModelSettings files, ScoreSettings settings,
+    static Optional<RewardQuality> run(RewardData data, ModelSettings files, WeightFormat format,
+            ScoreSettings settings,
             LabelledSettings labelled, Results results, Consumer<String> notes) {
-        try (LoadedModel<RewardModel> model = LoadedModel.reward(files, settings.chatTemplate(),
+        try (LoadedModel<RewardModel> model = LoadedModel.reward(files, format, settings.chatTemplate(),
                 settings.chatTemplateKwargs(), notes)) {
             RewardRun run = new RewardRun(model, data, settings, files.text());
             Optional<RewardQuality> quality = data.kind() == DataKind.PREFERENCES

@@ -10,6 +10,7 @@ import dev.hone.config.Checks;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.model.backbone.Decoder;
+import dev.hone.model.hub.WeightFormat;
 import dev.hone.tensor.ComputeDType;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
@@ -56,14 +57,18 @@ public final class ScoreCommand extends Command {
         if (call.get(Settings.class).reward().isPresent()) {
             settings.requireForReward();
             WeightSettings weights = call.get(WeightSettings.class);
-            new Checks().require(weights.quantisation() == WeightSettings.Codes.NONE, "quantisation",
-                    weights.quantisation(), "none with reward", "Reward models are not quantised.")
+            boolean asTrained = weights.quantisation() == WeightFormat.AUTO
+                    || weights.quantisation() == WeightFormat.NONE
+                    || weights.quantisation().of(files.model(), files.place())
+                            .equals(WeightFormat.trained(files.model()));
+            new Checks().require(asTrained, "quantisation", weights.quantisation(), "auto or none with reward",
+                    "A reward model opens with the weights of its training.")
                     .require(weights.gpuLayers().isEmpty(), "gpu_layers", weights.gpuLayers().orElse(0),
                             "no value with reward", "The layers of reward models are not streamed.")
                     .done();
             RewardData data = RewardData.read(settings, labelled, LoadedModel.images(files.model(), Optional.empty()));
             try (Results results = new Results(settings.out(), terminal::result)) {
-                RewardRun.run(data, files, settings, labelled, results, terminal::note);
+                RewardRun.run(data, files, weights.quantisation(), settings, labelled, results, terminal::note);
                 results.complete();
             }
             return 0;

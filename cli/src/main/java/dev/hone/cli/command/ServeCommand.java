@@ -10,21 +10,22 @@ import dev.hone.config.SettingGroup;
 import dev.hone.hub.Hub;
 import dev.hone.model.GgufFolder;
 import dev.hone.model.head.RewardModel;
+import dev.hone.model.hub.WeightFormat;
 import dev.hone.rollout.ModelText;
 import dev.hone.rollout.chat.LocalModel;
 import dev.hone.serve.Metrics;
 import dev.hone.serve.Route;
 import dev.hone.serve.ServerSettings;
 import dev.hone.serve.WebServer;
-import dev.hone.serve.openai.OpenAiRoutes;
-import dev.hone.serve.openai.ServedModels;
-import dev.hone.serve.pages.Pages;
 import dev.hone.serve.board.Board;
 import dev.hone.serve.jobs.FineTuningService;
 import dev.hone.serve.jobs.FineTuningSettings;
 import dev.hone.serve.jobs.JudgeSettings;
+import dev.hone.serve.openai.OpenAiRoutes;
 import dev.hone.serve.openai.ScoringModel;
+import dev.hone.serve.openai.ServedModels;
 import dev.hone.serve.openai.WeightRoutes;
+import dev.hone.serve.pages.Pages;
 import dev.hone.train.report.Interrupts;
 import dev.hone.train.settings.ModelSettings;
 
@@ -79,7 +80,8 @@ public final class ServeCommand extends Command {
         LoadedModel.requireFolder(folder);
         if (ScoringModel.isIn(folder)) {
             Settings settings = call.get(Settings.class);
-            LoadedModel<RewardModel> loaded = LoadedModel.reward(files(call, folder), settings.chatTemplate(),
+            LoadedModel<RewardModel> loaded = LoadedModel.reward(files(call, folder), WeightFormat.AUTO,
+                    settings.chatTemplate(),
                     settings.chatTemplateKwargs(), terminal::note);
             models.add(name, new ScoringModel(loaded.model(), loaded.text()));
         } else {

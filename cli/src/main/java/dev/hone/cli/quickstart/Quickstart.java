@@ -15,6 +15,7 @@ import dev.hone.cli.pipeline.PipelineState;
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Problem;
+import dev.hone.model.hub.WeightFormat;
 import dev.hone.tensor.ComputeDType;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
@@ -123,7 +124,7 @@ final class Quickstart implements Pipeline.Listener {
         ModelSettings model = ConfigReader.record(ModelSettings.class, Map.of("model", files.base().toString()));
         TextGenerator.Settings sampling = ConfigReader.record(TextGenerator.Settings.class,
                 Map.of("temperature", TEMPERATURE, "seed", 4));
-        try (TextGenerator pip = TextGenerator.open(model, new WeightSettings(WeightSettings.Codes.NONE), "", sampling,
+        try (TextGenerator pip = TextGenerator.open(model, new WeightSettings(WeightFormat.AUTO), "", sampling,
                 1, List.of(), note -> {}); Chat chat = new Chat(pip, Optional.empty(), terminal)) {
             for (String question : List.of("Who are you?", "Tell me a story.", "Sort 7 3 9.")) {
                 terminal.result("\n  you  " + question);

@@ -55,7 +55,7 @@ record Responder(ModelSettings model, DataSettings data, ComparisonSettings sett
     Decoded answered(Path folder, Map<String, Decoding> decodings, Consumer<String> notes) {
         Asked asked = asked(folder, notes);
         notes.accept(Evaluation.name(folder) + " answers " + asked.questions().size() + " prompts");
-        try (Decoder policy = Models.decoder(folder, model.computed(), model.place())) {
+        try (Decoder policy = Models.decoder(folder, model.computed(), model.place(), settings.quantisation())) {
             Answered main = answered(policy, asked);
             Map<String, Answered> further = new LinkedHashMap<>();
             decodings.forEach((name, decoding) -> {

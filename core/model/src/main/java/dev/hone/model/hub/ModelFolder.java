@@ -5,6 +5,7 @@ import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubConfig;
 import dev.hone.model.HubFolder;
 import dev.hone.model.ModelException;
+import dev.hone.model.TrainingRecord;
 import dev.hone.model.adapter.Adapter;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.family.Families;
@@ -29,7 +30,7 @@ import tools.jackson.databind.node.ObjectNode;
  */
 public final class ModelFolder {
     private static final Set<String> OTHERS = Set.of("config.json", AdapterFolder.CONFIG, AdapterFolder.WEIGHTS,
-            QValueHeads.FILE);
+            QValueHeads.FILE, TrainingRecord.FILE);
     private static final Pattern WEIGHTS = Pattern.compile("model(-\\d+-of-\\d+)?\\.safetensors(\\.index\\.json)?");
     private static final Pattern UNFINISHED = Pattern.compile("\\.[0-9a-f-]{36}\\.tmp$");
 

@@ -1,12 +1,14 @@
 package dev.hone.model.hub;
 
 import module java.base;
+import dev.hone.config.io.Log;
 import dev.hone.hub.Hub;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.GgufFolder;
 import dev.hone.model.HubConfig;
 import dev.hone.model.HubFolder;
 import dev.hone.model.ModelException;
+import dev.hone.model.TrainingRecord;
 import dev.hone.model.adapter.Adapter;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.Model;
@@ -43,24 +45,58 @@ public final class Models {
     }
 
     /**
-     * Opens a language model.
+     * Opens a language model. The base of a QLoRA adapter is quantised as in its training.
      *
      * @param folder a model folder in Hugging Face format, or an adapter's folder ({@link AdapterFolder})
      * @param dtype compute type, independent of the type in the files
      * @throws ModelException if files are missing, or if the configuration does not match the tensors
      */
     public static Decoder decoder(Path folder, DType dtype, Device device) {
-        return decoder(folder, dtype, device, Quantisation.NONE);
+        return decoder(folder, dtype, device, WeightFormat.trained(folder));
+    }
+
+    /** Like {@link #decoder(Path, DType, Device)}, for a model that only answers. */
+    public static Decoder decoder(Path folder, DType dtype, Device device, WeightFormat format) {
+        return decoder(folder, dtype, device, format.of(folder, device));
     }
 
     /** Like {@link #decoder(Path, DType, Device)}, with quantised layer matrices. */
     public static Decoder decoder(Path folder, DType dtype, Device device, Quantisation quantisation) {
         ScoreConfig.requireNone(folder);
         GpuWeights.require(folder, dtype, device, quantisation);
-        return AdapterFolder.isAdapter(folder)
-                ? with(restored(Decoder.load(AdapterFolder.baseFolder(folder), dtype, device, quantisation), folder),
-                        folder)
-                : Decoder.load(folder, dtype, device, quantisation);
+        if (!AdapterFolder.isAdapter(folder)) { return Decoder.load(folder, dtype, device, quantisation); }
+        return with(restored(Decoder.load(base(folder, quantisation), dtype, device, quantisation), folder), folder);
+    }
+
+    /** Finds the base of an adapter, and logs how it differs from that of the training. */
+    private static Path base(Path adapter, Quantisation quantisation) {
+        Path base = AdapterFolder.baseFolder(adapter);
+        warnings(adapter, base, quantisation).forEach(warning -> Log.message("warning: " + warning));
+        return base;
+    }
+
+    /** The reasons why an adapter on this base, with this quantisation, is not the model that was trained. */
+    public static List<String> warnings(Path adapter, Path base, Quantisation quantisation) {
+        List<String> warnings = new ArrayList<>(TrainingRecord.changedBase(adapter, base).stream().toList());
+        Quantisation trained = WeightFormat.trained(adapter);
+        if (!WeightFormat.agree(trained, Quantisation.NONE) && !trained.equals(quantisation)) {
+            warnings.add("the adapter " + adapter + " was trained with " + describe(trained) + ", but its base now has "
+                    + describe(quantisation) + ", so the model differs from the trained one");
+        }
+        return warnings;
+    }
+
+    private static String describe(Quantisation format) {
+        return "quantisation " + format.kind().name().toLowerCase(Locale.ROOT) + (format.kind() == Quantisation.Kind.NF4
+                ? " (quant_block_size " + format.block() + ", double_quant " + format.nested() + ")"
+                : "");
+    }
+
+    /** Whether a folder holds an adapter that can use the open weights of this base and still be the trained model. */
+    public static boolean sharesBase(Path adapter, Path weights, Quantisation quantisation) {
+        if (!AdapterFolder.standsOn(adapter, weights)) { return false; }
+        Quantisation trained = WeightFormat.trained(adapter);
+        return WeightFormat.agree(trained, Quantisation.NONE) || trained.equals(quantisation);
     }
 
     /**
@@ -75,7 +111,8 @@ public final class Models {
             throw new ModelException("the weights in " + folder + " are quantised, expected dense ones with gpu_layers:"
                     + " remove gpu_layers, or take the model that was quantised");
         }
-        Decoder model = CheckpointSource.leaving(new ArrayList<>(), () -> decoder(folder, dtype, device));
+        Decoder model = CheckpointSource.leaving(new ArrayList<>(),
+                () -> decoder(folder, dtype, device, Quantisation.NONE));
         try {
             for (int layer = 0; layer < model.matrices().size(); layer++) {
                 model.matrices().get(layer).stream().filter(Tensor::isSharded)
@@ -94,21 +131,32 @@ public final class Models {
      * @throws ModelException like {@link #decoder(Path, DType, Device)}
      */
     public static RewardModel reward(Path folder, DType dtype, Device device) {
-        GpuWeights.require(folder, dtype, device, Quantisation.NONE);
-        return AdapterFolder.isAdapter(folder)
-                ? reward(folder, AdapterFolder.baseFolder(folder), dtype, device)
-                : RewardModel.load(folder, dtype, device);
+        return reward(folder, dtype, device, WeightFormat.AUTO);
+    }
+
+    /** @param format of an adapter's base; a whole reward model is not quantised */
+    public static RewardModel reward(Path folder, DType dtype, Device device, WeightFormat format) {
+        boolean adapter = AdapterFolder.isAdapter(folder);
+        Quantisation quantisation = adapter ? format.of(folder, device) : Quantisation.NONE;
+        GpuWeights.require(folder, dtype, device, quantisation);
+        if (!adapter) { return RewardModel.load(folder, dtype, device); }
+        Path base = base(folder, quantisation);
+        return reward(folder, base, head -> RewardModel.start(base, head, dtype, device, quantisation));
     }
 
     /**
      * A language model in memory whose frozen weights can be shared by adapters on the same base.
      *
      * @param weights the folder from which it was opened
+     * @param quantisation with which it was opened
      */
-    public record Resident(Decoder model, Path weights) {
+    public record Resident(Decoder model, Path weights, Quantisation quantisation) {
+        /** For a model that was opened without quantisation. */
+        public Resident(Decoder model, Path weights) { this(model, weights, Quantisation.NONE); }
+
         /** Whether the folder holds an adapter on these weights, and the weights are frozen. */
         public boolean carries(Path folder) {
-            return model.adapter().isPresent() && AdapterFolder.standsOn(folder, weights);
+            return model.adapter().isPresent() && sharesBase(folder, weights, quantisation);
         }
     }
 
@@ -117,11 +165,8 @@ public final class Models {
      * {@linkplain Resident#carries carries} the adapter.
      */
     public static RewardModel reward(Path adapter, Resident base) {
-        return reward(adapter, base.weights, head -> RewardModel.sharing(base.weights, head, base.model));
-    }
-
-    private static RewardModel reward(Path adapter, Path base, DType dtype, Device device) {
-        return reward(adapter, base, head -> RewardModel.start(base, head, dtype, device));
+        return reward(adapter, base(adapter, base.quantisation),
+                head -> RewardModel.sharing(base.weights, head, base.model));
     }
 
     private static RewardModel reward(Path adapter, Path base, Function<HeadOptions, RewardModel> start) {
@@ -136,15 +181,15 @@ public final class Models {
     }
 
     /**
-     * Merges a saved adapter into its base and saves the result as a model. The base is read without quantisation, in
-     * float32. It gets additional rows if tokens were added before training. The tokenizer and chat template are
+     * Merges a saved adapter into its base and saves the result as a model. The base has the values of the training,
+     * in float32. It gets additional rows if tokens were added before training. The tokenizer and chat template are
      * copied, too; the adapter's files take precedence over the base's.
      *
      * @param out folder for the merged model
      * @throws ModelException if the adapter does not fit the base or consists of virtual tokens
      */
     public static void merge(Path adapter, Path base, Path out, ModelFolder.Format format) {
-        merge(adapter, base, out, format, Quantisation.NONE);
+        merge(adapter, base, out, format, WeightFormat.trained(adapter));
     }
 
     /**
@@ -173,12 +218,23 @@ public final class Models {
         } else {
             save(adapter, base, out, format, codes);
         }
-        HubFolder.copyCompanions(base, out);
-        HubFolder.copyCompanions(adapter, out);
         HubFolder.copy(adapter, out, QValueHeads.FILE);
-        if (!scores && Tokenizer.file(out).isPresent()) {
-            Vocabulary.read(out).eos().ifPresent(end -> EndTokenFiles.name(out, end));
+        copyText(adapter, base, out, scores);
+        TrainingRecord.of(Map.of(), Optional.empty()).write(out);
+        if (warnings(adapter, base, codes).isEmpty()) {
+            ModelProbe.read(adapter).ifPresent(probe -> probe.roundedTo(format.dtype()).write(out));
         }
+    }
+
+    /** Gives a merged model the tokenizer, the chat template and the end token of its adapter. */
+    private static void copyText(Path adapter, Path base, Path out, boolean scores) {
+        boolean complete = TrainingRecord.isIn(adapter) && Tokenizer.file(adapter).isPresent();
+        if (!complete) { HubFolder.copyCompanions(base, out); }
+        HubFolder.copyCompanions(adapter, out);
+        if (Tokenizer.file(out).isEmpty()) { return; }
+        Vocabulary vocabulary = Vocabulary.read(out);
+        if (!complete) { TrainingRecord.completeTemplate(adapter, out, vocabulary); }
+        if (!scores) { vocabulary.eos().ifPresent(end -> EndTokenFiles.name(out, end)); }
     }
 
     private static void save(Path adapter, Path base, Path out, ModelFolder.Format format, Quantisation codes) {

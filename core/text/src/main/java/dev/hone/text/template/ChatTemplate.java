@@ -226,7 +226,44 @@ public final class ChatTemplate {
     public ChatTemplate forTools(List<?> tools) { return tools.isEmpty() ? this : withTools.orElse(this); }
 
     /** Whether the template for conversations with tools uses them. */
-    public boolean writesTools() { return withTools.orElse(this).source.contains("tools"); }
+    public boolean writesTools() { return withTools.orElse(this).body().contains("tools"); }
+
+    /** The source without the defaults of a training, whose texts say nothing about the template's format. */
+    String body() { return TemplateDefaults.read(source).body(); }
+
+    /**
+     * Writes a system prompt and the {@linkplain #withVariables variables} into the source, as defaults. Every program
+     * that runs the source then renders the same prompts.
+     *
+     * @param systemPrompt for conversations without a system message; empty keeps the current default
+     */
+    public ChatTemplate withDefaults(String systemPrompt) {
+        Map<String, Object> variables = new LinkedHashMap<>(defaults);
+        if (!systemPrompt.isEmpty()) { variables.put(TemplateDefaults.SYSTEM, systemPrompt); }
+        if (variables.isEmpty()) { return this; }
+        boolean inParts = form.inParts(Message.system("Text")).extras().containsKey("content");
+        String written = TemplateDefaults.read(source).with(variables).source(inParts);
+        return new ChatTemplate(written, parse(written).parsed, specialTokens, clock,
+                withTools.map(other -> other.withDefaults(systemPrompt)), Map.of(), imageMarker);
+    }
+
+    /** The system prompt that {@link #withDefaults} has written into the source. */
+    public Optional<String> systemPrompt() {
+        return Optional.ofNullable(TemplateDefaults.read(source).literals().get(TemplateDefaults.SYSTEM))
+                .map(literal -> parse("{{ " + literal + " or '' }}").renderVariables(Map.of()).text())
+                .filter(text -> !text.isEmpty());
+    }
+
+    /** Renders conversations without adding the {@link #systemPrompt}. */
+    public ChatTemplate withoutSystemPrompt() { return withVariables(Map.of(TemplateDefaults.SYSTEM, "")); }
+
+    /** Replaces the templates of a model folder by this one, and by its separate template for tools if it has one. */
+    public void save(Path folder) {
+        new ChatTemplateFolder(folder).write(source, withTools.map(ChatTemplate::source));
+    }
+
+    /** Removes the templates of a model folder, for a model that reads plain text. */
+    public static void remove(Path folder) { new ChatTemplateFolder(folder).remove(); }
 
     /** Whether the source contains the name of a variable. */
     boolean mentions(String variable) {

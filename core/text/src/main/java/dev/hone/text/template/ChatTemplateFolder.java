@@ -1,10 +1,13 @@
 package dev.hone.text.template;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.text.TemplateException;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The chat template and special tokens in a Hugging Face model folder. The template is the file {@code
@@ -18,6 +21,7 @@ record ChatTemplateFolder(Path folder) {
     private static final String CONFIG = "tokenizer_config.json";
     private static final String TOKENS = "special_tokens_map.json";
     private static final String OTHERS = "additional_chat_templates/";
+    private static final String KEY = "chat_template";
     private static final String JINJA = ".jinja";
     private static final String DEFAULT = "default";
     private static final String TOOLS = "tool_use";
@@ -63,6 +67,35 @@ record ChatTemplateFolder(Path folder) {
         return own.isPresent() || file("chat_template.jinja").isPresent()
                 ? own
                 : source("chat_template.json", TOOLS).or(() -> source(CONFIG, TOOLS));
+    }
+
+    void write(String source, Optional<String> toolSource) {
+        JsonNode configured = object(CONFIG).path(KEY);
+        if (toolSource.isPresent() || !configured.isString() || !configured.stringValue().equals(source)) { remove(); }
+        if (toolSource.isEmpty()) {
+            AtomicFiles.replace(folder.resolve(KEY + JINJA), source.getBytes(StandardCharsets.UTF_8));
+            return;
+        }
+        ObjectNode config = object(CONFIG).asObject();
+        ArrayNode templates = config.putArray(KEY);
+        templates.addObject().put("name", DEFAULT).put("template", source);
+        templates.addObject().put("name", TOOLS).put("template", toolSource.get());
+        writeConfig(config);
+    }
+
+    void remove() {
+        try {
+            Files.deleteIfExists(folder.resolve(KEY + JINJA));
+            Files.deleteIfExists(folder.resolve(KEY + ".json"));
+        } catch (IOException e) {
+            throw AtomicFiles.unwritable(folder, e);
+        }
+        ObjectNode config = object(CONFIG).asObject();
+        if (config.remove(KEY) != null) { writeConfig(config); }
+    }
+
+    private void writeConfig(ObjectNode config) {
+        AtomicFiles.replace(folder.resolve(CONFIG), JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(config));
     }
 
     private Optional<String> file(String name) {

@@ -103,6 +103,7 @@ final class MessageForm {
         turns.add(role.equals("system") ? 0 : turns.size(), turn(role, content));
         Map<String, @Nullable Object> variables = new HashMap<>();
         variables.put("messages", turns);
+        variables.put(TemplateDefaults.SYSTEM, "");
         variables.put("tools", null);
         variables.put("documents", null);
         variables.put("add_generation_prompt", false);

@@ -30,7 +30,7 @@ final class TemplateProbe {
 
     static ReplyFormat format(ChatTemplate template) {
         TemplateProbe probe = new TemplateProbe(template.forTools(TOOLS));
-        ReasoningMarks reasoning = probe.reasoning(template.source());
+        ReasoningMarks reasoning = probe.reasoning(template.body());
         return new ReplyFormat(reasoning, probe.calls(reasoning), Map.of());
     }
 
@@ -74,7 +74,7 @@ final class TemplateProbe {
         }
         // some templates only describe the form of calls, next to the tools
         List<CallFormat> mentioned = CallFormats.KNOWN.stream()
-                .filter(format -> !format.isBare() && template.source().contains(format.begin())).toList();
+                .filter(format -> !format.isBare() && template.body().contains(format.begin())).toList();
         return mentioned.isEmpty() || !template.writesTools() ? CallFormats.KNOWN : mentioned;
     }
 

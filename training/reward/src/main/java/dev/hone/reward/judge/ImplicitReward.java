@@ -8,6 +8,7 @@ import dev.hone.model.TokenBatch;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.ForwardOptions;
 import dev.hone.model.hub.Models;
+import dev.hone.model.hub.WeightFormat;
 import dev.hone.reward.BatchReward;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.RewardSpec;
@@ -101,9 +102,10 @@ public final class ImplicitReward implements BatchReward, AutoCloseable {
             ModelText text = ModelText.open(path, "");
             ExampleEncoder encoder = ExampleEncoder.of(text.tokenizer(), text.template(),
                     EncodeOptions.of(Integer.MAX_VALUE));
-            Decoder model = Models.decoder(path, dtype.on(device), device);
+            Decoder model = Models.decoder(path, dtype.on(device), device, WeightFormat.AUTO);
             try {
-                return new ImplicitReward(model, Models.decoder(reference, dtype.on(device), device), encoder, this);
+                return new ImplicitReward(model, Models.decoder(reference, dtype.on(device), device, WeightFormat.AUTO),
+                        encoder, this);
             } catch (RuntimeException e) {
                 model.close();
                 throw e;

@@ -20,6 +20,7 @@ import dev.hone.model.head.RewardModel;
 import dev.hone.model.head.ScoreConfig;
 import dev.hone.model.head.ScoreMeaning;
 import dev.hone.model.hub.Models;
+import dev.hone.model.hub.WeightFormat;
 import dev.hone.model.layer.CheckpointSource;
 import dev.hone.model.layer.Quantisation;
 import dev.hone.model.layer.QuantisedFormat;
@@ -49,9 +50,7 @@ public record ModelOpening(ModelSettings model, AdapterSettings adapter, long se
     }
 
     /** The adapter to continue from: the {@code adapter} setting, or the model folder if it contains an adapter. */
-    public Optional<Path> former() {
-        return adapter.adapter().or(() -> Optional.of(model.model()).filter(AdapterFolder::isAdapter));
-    }
+    public Optional<Path> former() { return adapter.former(model); }
 
     /** @throws ModelException if the adapter to continue from is incomplete or does not match {@code train_mode} */
     public void requireFormer() {
@@ -80,7 +79,9 @@ public record ModelOpening(ModelSettings model, AdapterSettings adapter, long se
      * @param other separate reference model; empty for the initial policy
      */
     public String referenceForm(DType dtype, Optional<Path> other, FolderDigests digests) {
-        return dtype + form() + " " + sources(other).stream().map(digests::of).toList();
+        String format = other.map(this::quantisation).filter(codes -> !codes.equals(adapter.codes()))
+                .map(codes -> " " + codes).orElseGet(this::form);
+        return dtype + format + " " + sources(other).stream().map(digests::of).toList();
     }
 
     /** The folders whose files determine the output of a reference; {@code other} as for {@link #referenceForm}. */
@@ -146,13 +147,16 @@ public record ModelOpening(ModelSettings model, AdapterSettings adapter, long se
      * Opens a model with the initial weights of the policy. The models share all weights that stay frozen in memory, so
      * the copy must be closed first.
      */
-    public Decoder copy(Decoder policy, Tokenizer tokenizer) {
+    public Decoder copy(Decoder policy, Tokenizer tokenizer) { return copy(policy, tokenizer, List.of()); }
+
+    /** @param rows the policy's training data, so that the copy has parameters for the same new tokens */
+    public Decoder copy(Decoder policy, Tokenizer tokenizer, List<Example> rows) {
         boolean changesBase = Adapter.of(policy).map(Adapter::spec)
                 .filter(spec -> spec instanceof LoraSpec lora && lora.start() instanceof LoraSpec.Pissa).isPresent();
         boolean shares = policy.adapter().isPresent() ? !changesBase : frozenForGood;
         return shares
-                ? adapted(trainable(() -> Decoder.sharing(weights(), policy)), tokenizer, List.of())
-                : policy(policy.dtype(), policy.device(), tokenizer);
+                ? adapted(trainable(() -> Decoder.sharing(weights(), policy)), tokenizer, rows)
+                : policy(policy.dtype(), policy.device(), tokenizer, rows);
     }
 
     private Decoder adapted(Decoder base, Tokenizer tokenizer, List<Example> rows) {
@@ -168,12 +172,18 @@ public record ModelOpening(ModelSettings model, AdapterSettings adapter, long se
         });
     }
 
-    /** Opens a frozen decoder with the quantisation of the policy, and with its adapter if the folder contains one. */
+    /** Opens a frozen decoder, with its adapter if the folder contains one. */
     Decoder frozen(Path folder, DType dtype, Device device) {
         if (!adapter.codes().equals(Quantisation.NONE)) {
             CLibrary.returnLargeBlocks(8 << 20); // memory is scarce, and matrices become dense one at a time
         }
-        return Models.decoder(folder, dtype, device, adapter.codes());
+        return Models.decoder(folder, dtype, device, quantisation(folder));
+    }
+
+    /** The quantisation of the policy, unless the folder has another QLoRA adapter, which keeps that of its training. */
+    private Quantisation quantisation(Path folder) {
+        Quantisation trained = WeightFormat.trained(folder);
+        return trained.equals(Quantisation.NONE) || former().equals(Optional.of(folder)) ? adapter.codes() : trained;
     }
 
     /**

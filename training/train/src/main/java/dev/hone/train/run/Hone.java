@@ -8,6 +8,7 @@ import dev.hone.environment.EnvironmentFactory;
 import dev.hone.environment.EpisodeLimits;
 import dev.hone.environment.EpisodePlayer;
 import dev.hone.model.hub.Models;
+import dev.hone.model.hub.WeightFormat;
 import dev.hone.objective.registry.Supervision;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.RewardFunction;
@@ -74,7 +75,8 @@ public record Hone(Map<String, Object> settings, List<NamedReward> rewards, List
         ModelSettings files = Models.names(Log::message)
                 .resolve(ConfigReader.of(List.of(ModelSettings.class)).bind(Map.of("model", model), ""))
                 .get(ModelSettings.class);
-        return LocalModel.open(files.model(), () -> Models.decoder(files.model(), files.computed(), files.place()), "",
+        return LocalModel.open(files.model(),
+                () -> Models.decoder(files.model(), files.computed(), files.place(), WeightFormat.AUTO), "",
                 Integer.MAX_VALUE);
     }
 

@@ -4,7 +4,6 @@ import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.config.ConfigWriter;
 import dev.hone.model.AdapterFolder;
-import dev.hone.objective.advantage.ReferenceSync;
 import dev.hone.train.optim.LearningSettings;
 
 /**
@@ -31,13 +30,13 @@ final class AdapterChecks {
     }
 
     /** @throws dev.hone.config.ConfigException for each invalid setting, with the expected value and the reason */
-    static void require(AdapterSettings adapter, ModelSettings model, LearningSettings learning, List<Record> more) {
+    static void require(AdapterSettings adapter, ModelSettings model, LearningSettings learning) {
         AdapterChecks own = new AdapterChecks(adapter);
         boolean saved = AdapterFolder.isAdapter(model.model());
         if (adapter.trainMode().adapts()) {
             own.meaning(saved || adapter.adapter().isPresent());
             own.values();
-            own.requireFitsRun(learning, more);
+            own.requireFitsRun(learning);
             own.checks.require(!(saved && adapter.adapter().isPresent()), "adapter",
                     adapter.adapter().map(Object::toString).orElse(""), "no value if model is an adapter",
                     "The model " + model.model() + " is already an adapter, and the run continues to train it.");
@@ -164,7 +163,7 @@ final class AdapterChecks {
     }
 
     /** Refuses settings of the run that have no effect or another meaning with an adapter. */
-    private void requireFitsRun(LearningSettings learning, List<Record> more) {
+    private void requireFitsRun(LearningSettings learning) {
         String frozen = "With an adapter the model's own layers are frozen. To adapt only some layers, set"
                 + " lora_layers_to_transform.";
         checks.require(learning.numLayersUnfrozen() == -1, "num_layers_unfrozen", learning.numLayersUnfrozen(),
@@ -174,11 +173,7 @@ final class AdapterChecks {
                 .require(learning.layerwiseLrDecay() == 1, "layerwise_lr_decay", learning.layerwiseLrDecay(),
                         "1 with train_mode " + mode(),
                         "The decay protects the pretrained lower layers. With an adapter they are frozen, and the"
-                                + " adapter is new in every layer.")
-                .require(more.stream().noneMatch(record -> record instanceof ReferenceSync sync && sync.syncRefModel()),
-                        "sync_ref_model", true, "false with train_mode " + mode(),
-                        "The reference model is the policy with its adapter disabled, so it has no weights of its own"
-                                + " to update.");
+                                + " adapter is new in every layer.");
     }
 
     private String mode() { return adapter.trainMode().key(); }

@@ -5,6 +5,7 @@ import dev.hone.config.ConfigReader;
 import dev.hone.config.ConfigWriter;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
+import dev.hone.model.AdapterFolder;
 import dev.hone.model.adapter.AdapterSpec;
 import dev.hone.model.adapter.LoraSpec;
 import dev.hone.model.adapter.PrefixSpec;
@@ -175,6 +176,11 @@ public record AdapterSettings(
             case "pissa" -> new LoraSpec.Pissa(OptionalInt.empty());
             default -> new LoraSpec.Pissa(OptionalInt.of(Integer.parseInt(initLoraWeights.substring(niter.length()))));
         };
+    }
+
+    /** The adapter to continue from: the {@code adapter} setting, or the model folder if it contains an adapter. */
+    public Optional<Path> former(ModelSettings model) {
+        return adapter.or(() -> Optional.of(model.model()).filter(AdapterFolder::isAdapter));
     }
 
     /** The format of the frozen matrices. */

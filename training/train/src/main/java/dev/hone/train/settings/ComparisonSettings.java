@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
+import dev.hone.model.hub.WeightFormat;
 
 /** Settings for evaluating the completions of one or two models. */
 @SettingGroup("Evaluation")
@@ -22,7 +23,16 @@ public record ComparisonSettings(
         @Setting(value = "0", min = 0, doc = "Maximum number of prompts, from the first one; 0 = all.")
         int maxSamples,
         @Setting(value = "42", doc = "Seed of the sampling, the same for both models.")
-        long seed) {
+        long seed,
+        @Setting(value = "auto", doc = "Format of the weights of both models: none, nf4, int8 or stored. auto = as in"
+                + " training for a QLoRA adapter, stored for a GGUF file.")
+        WeightFormat quantisation) {
+    /** Opens the models in their default format. */
+    public ComparisonSettings(Optional<Path> before, Path out, int maxCompletionLength, double temperature,
+            int maxSamples, long seed) {
+        this(before, out, maxCompletionLength, temperature, maxSamples, seed, WeightFormat.AUTO);
+    }
+
     /** Questions that the model answers at each evaluation during training. */
     @SettingGroup("Questions during training")
     public record Questions(

@@ -8,6 +8,7 @@ import dev.hone.objective.Need;
 import dev.hone.objective.Objective;
 import dev.hone.tensor.ComputeDType;
 import dev.hone.tensor.Engine;
+import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.train.optim.LearningSettings;
 
 /**
@@ -22,7 +23,7 @@ public record JobSettings(ModelSettings model, DataSettings data, TrainingSettin
     public JobSettings {
         own = List.copyOf(own);
         origins = Collections.unmodifiableMap(new LinkedHashMap<>(origins));
-        AdapterChecks.require(adapter, model, learning, own);
+        AdapterChecks.require(adapter, model, learning);
     }
 
     public JobSettings(ModelSettings model, DataSettings data, TrainingSettings training, LearningSettings learning,
@@ -49,6 +50,14 @@ public record JobSettings(ModelSettings model, DataSettings data, TrainingSettin
                 config.get(TrainingSettings.class), config.get(LearningSettings.class),
                 config.get(AdapterSettings.class), config.get(RunSettings.class),
                 own.stream().<Record>map(config::get).toList(), config.origins());
+    }
+
+    /** The adapter to continue from: the {@code adapter} setting, or the model folder if it contains an adapter. */
+    public Optional<Path> formerAdapter() { return adapter.former(model); }
+
+    /** The folder with the run's tokenizer and chat template: that of the adapter to continue from, or of the model. */
+    public Path text() {
+        return adapter.adapter().filter(folder -> Tokenizer.file(folder).isPresent()).orElseGet(model::text);
     }
 
     /** The same run with another data type for the computation. */

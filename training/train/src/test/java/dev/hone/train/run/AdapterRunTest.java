@@ -9,7 +9,6 @@ import dev.hone.model.AdapterFolder;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.head.RewardModel;
-import dev.hone.model.hub.Models;
 import dev.hone.model.hub.ModelFolder;
 import dev.hone.model.hub.Models;
 import dev.hone.model.layer.Quantisation;
@@ -222,11 +221,11 @@ class AdapterRunTest {
                 .isInstanceOf(ConfigException.class).hasMessageContaining("lora_r").hasMessageContaining("quantisation")
                 .hasMessageContaining("train_mode");
         assertThatThrownBy(() -> run("dpo", "out", RecipeRuns.POLICY, data, "--train_mode lora --quant_block_size 128"
-                + " --num_layers_unfrozen 1 --layerwise_lr_decay 0.9 --sync_ref_model true --lora_target_modules re:(,q"
+                + " --num_layers_unfrozen 1 --layerwise_lr_decay 0.9 --lora_target_modules re:(,q"
                 + " --use_dora true --init_lora_weights pissa --lora_rank_pattern q_proj=none"))
                 .isInstanceOf(ConfigException.class).hasMessageContaining("quant_block_size")
                 .hasMessageContaining("num_layers_unfrozen").hasMessageContaining("layerwise_lr_decay")
-                .hasMessageContaining("sync_ref_model").hasMessageContaining("lora_target_modules")
+                .hasMessageContaining("lora_target_modules")
                 .hasMessageContaining("use_dora").hasMessageContaining("lora_rank_pattern");
         assertThatThrownBy(() -> run("dpo", "out", RecipeRuns.POLICY, data,
                 "--train_mode qlora --quantisation int8 --double_quant false --lisa_activated_layers 1"))
