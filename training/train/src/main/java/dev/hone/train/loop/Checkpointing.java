@@ -199,6 +199,9 @@ public final class Checkpointing implements AutoCloseable {
     /** Waits for the first rank, which reads the parts of all ranks until it has saved a checkpoint. */
     void meet() { optimizer.shards().meet(); }
 
+    /** Whether this rank writes a checkpoint without parts of other ranks. */
+    boolean savesAlone() { return store.writes() && !optimizer.shards().split(); }
+
     /** Whether this rank needs the final weights. */
     boolean restores() { return store.writes() || optimizer.shards().split(); }
 
