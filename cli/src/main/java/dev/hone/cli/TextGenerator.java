@@ -13,16 +13,17 @@ import dev.hone.rollout.ModelText;
 import dev.hone.rollout.RolloutEngine;
 import dev.hone.rollout.sampling.AllowedTokens;
 import dev.hone.rollout.sampling.Choices;
-import dev.hone.rollout.sampling.DraftModel;
+import dev.hone.rollout.sampling.DecodingStrategy;
 import dev.hone.rollout.sampling.Perturbed;
 import dev.hone.rollout.sampling.Sampling;
+import dev.hone.rollout.sampling.SpeculativeDecoding;
 import dev.hone.text.encode.PromptEncoder;
 import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.train.settings.ModelSettings;
 
 /** A model with its sampling settings. If {@code hone ilql} trained it, its Q heads influence the sampling. */
 public record TextGenerator(LoadedModel<Decoder> model, PromptEncoder prompts, GenerationConfig config,
-        Optional<QValueHeads> heads) implements AutoCloseable {
+        Optional<QValueHeads> heads, Optional<SpeculativeDecoding> draft) implements AutoCloseable {
     /** Default weight of the Q heads, as in trlX. */
     private static final double USUAL_BETA = 1;
 
@@ -105,12 +106,12 @@ public record TextGenerator(LoadedModel<Decoder> model, PromptEncoder prompts, G
         try {
             PromptEncoder prompts = model.prompts().asking(sampling.properties(), model.template());
             GenerationConfig config = among(choices, sampling.generation(model.text(), samples), model.tokenizer());
-            if (beta == 0) { return new TextGenerator(model, prompts, config, Optional.empty()); }
+            if (beta == 0) { return new TextGenerator(model, prompts, config, Optional.empty(), Optional.empty()); }
             QValueHeads heads = QValueHeads.forWriting(files.model(), model.model());
             AllowedTokens allowed = config.support();
             return new TextGenerator(model, prompts,
                     config.with(allowed.withConstraint(new Perturbed(heads, beta, allowed.constraint()))),
-                    Optional.of(heads));
+                    Optional.of(heads), Optional.empty());
         } catch (RuntimeException refused) {
             model.close();
             throw refused;
@@ -148,23 +149,19 @@ public record TextGenerator(LoadedModel<Decoder> model, PromptEncoder prompts, G
     }
 
     /** Adds speculative decoding. The result owns the draft model and replaces this generator. */
-    TextGenerator withDraft(Decoder draft, int tokens) {
-        AllowedTokens allowed = config.support();
-        return new TextGenerator(model, prompts, config.with(
-                allowed.withConstraint(new DraftModel(model.model(), draft, tokens, allowed.constraint()))), heads);
-    }
-
-    public Optional<DraftModel> draft() {
-        return config.support().constraint() instanceof DraftModel draft ? Optional.of(draft) : Optional.empty();
+    TextGenerator withDraft(Decoder small, int tokens) {
+        return new TextGenerator(model, prompts, config, heads,
+                Optional.of(new SpeculativeDecoding(model.model(), small, tokens)));
     }
 
     public RolloutEngine engine() {
-        return new RolloutEngine(model.model(), model.tokenizer()::decodeWithoutSpecialTokens);
+        return RolloutEngine.builder(model.model()).text(model.tokenizer()::decodeWithoutSpecialTokens)
+                .decoding(draft.isPresent() ? draft.get() : DecodingStrategy.STANDARD).build();
     }
 
     @Override public void close() {
         heads.ifPresent(QValueHeads::close);
-        draft().flatMap(DraftModel::guide).ifPresent(Decoder::close);
+        draft.flatMap(DecodingStrategy::draft).ifPresent(small -> small.model().close());
         model.close();
     }
 }

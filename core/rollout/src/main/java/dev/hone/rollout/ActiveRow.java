@@ -5,7 +5,6 @@ import dev.hone.rollout.sampling.LogitsProcessor;
 import dev.hone.rollout.sampling.LogitsProcessor.Written;
 import dev.hone.rollout.sampling.Sampler;
 import dev.hone.rollout.sampling.Uniform;
-import dev.hone.text.image.ImageTokens;
 import dev.hone.text.tokenizer.TokenSet;
 
 /** A completion that waits for a slot or is being generated. Only the thread that drives the engine changes it. */
@@ -13,7 +12,7 @@ final class ActiveRow {
     private static final int ROOM = 16;
 
     private final DecodingRules rules;
-    private final int[] prompt;
+    private final Prompt prompt;
     private final DrawKey key;
     private final int limit;
     private final ReportedLogProbs reported;
@@ -35,7 +34,7 @@ final class ActiveRow {
      * @param conversation the conversation that the row continues
      * @param queue contains the row until it gets a slot
      */
-    ActiveRow(DecodingRules rules, int[] prompt, DrawKey key, int limit, ReportedLogProbs reported,
+    ActiveRow(DecodingRules rules, Prompt prompt, DrawKey key, int limit, ReportedLogProbs reported,
             TokenListener listener, Optional<Conversation> conversation, RequestQueue queue) {
         this.rules = rules;
         this.prompt = prompt;
@@ -49,7 +48,12 @@ final class ActiveRow {
 
     DecodingRules rules() { return rules; }
 
-    int[] prompt() { return prompt; }
+    int[] prompt() { return prompt.ids(); }
+
+    boolean hasImages() { return !prompt.images().isEmpty(); }
+
+    /** As {@link Prompt#boundary}. */
+    int boundary(int at) { return prompt.boundary(at); }
 
     ReportedLogProbs reported() { return reported; }
 
@@ -60,10 +64,10 @@ final class ActiveRow {
     PendingRollout result() { return result; }
 
     /** The maximum number of tokens in prompt and completion. */
-    int longest() { return prompt.length + limit; }
+    int longest() { return prompt().length + limit; }
 
     /** The current number of tokens in prompt and completion. */
-    int length() { return prompt.length + count; }
+    int length() { return prompt().length + count; }
 
     /** The number of generated tokens. */
     int count() { return count; }
@@ -98,8 +102,9 @@ final class ActiveRow {
         int position = count + proposed.length;
         boolean early = position < rules.generation().support().minNewTokens();
         int[] seen = rules.sampler().penalises()
-                ? IntStream.concat(Arrays.stream(sequence()), Arrays.stream(proposed))
-                        .filter(id -> !ImageTokens.isImage(id)).toArray()
+                ? IntStream
+                        .concat(prompt.text(), IntStream.concat(Arrays.stream(ids, 0, count), Arrays.stream(proposed)))
+                        .toArray()
                 : new int[0];
         return new Sampler.Question(allowed, early ? rules.ends() : TokenSet.of(), seen,
                 Uniform.of(rules.generation().sampling().seed(), key.prompt(), key.sample(), key.drawn() + position));
@@ -117,7 +122,7 @@ final class ActiveRow {
         versions[count] = version;
         policyLogProbs[count++] = choice.policyLogProb();
         if (rules.generation().support().kept()) { supports.add(choice.support()); }
-        stop = rules.stop().reason(prompt, ids, count, limit);
+        stop = rules.stop().reason(prompt(), ids, count, limit);
         LogitsProcessor constraint = rules.constraint();
         boolean goesOn = stop.filter(reason -> reason != StopReason.LENGTH).isEmpty();
         if (constraint != LogitsProcessor.NONE && goesOn && constraint.complete(written(Optional.empty()))) {
@@ -126,7 +131,7 @@ final class ActiveRow {
     }
 
     Written written(Optional<float[]> guideScores) {
-        return new Written(key.prompt(), key.sample(), prompt, Arrays.copyOf(ids, count), guideScores);
+        return new Written(key.prompt(), key.sample(), prompt(), Arrays.copyOf(ids, count), guideScores);
     }
 
     /** Whether the row needs no further token, because it is complete, was cancelled or has failed. */
@@ -134,8 +139,8 @@ final class ActiveRow {
 
     /** The tokens of prompt and completion. */
     int[] sequence() {
-        int[] all = Arrays.copyOf(prompt, prompt.length + count);
-        System.arraycopy(ids, 0, all, prompt.length, count);
+        int[] all = Arrays.copyOf(prompt(), prompt().length + count);
+        System.arraycopy(ids, 0, all, prompt().length, count);
         return all;
     }
 
@@ -154,9 +159,9 @@ final class ActiveRow {
         try {
             int[] written = Arrays.copyOf(ids, count);
             StopReason reason = stop.orElseThrow();
-            Rollout rollout = new Rollout(key.prompt(), key.sample(), prompt, written, Arrays.copyOf(logProbs, count),
+            Rollout rollout = new Rollout(key.prompt(), key.sample(), prompt(), written, Arrays.copyOf(logProbs, count),
                     Arrays.copyOf(policyLogProbs, count), List.copyOf(supports), reason,
-                    rules.stop().text(prompt, written, reason), new int[0], Arrays.copyOf(versions, count));
+                    rules.stop().text(prompt(), written, reason), new int[0], Arrays.copyOf(versions, count));
             listener.onFinished(rollout);
             result.complete(rollout);
         } catch (RuntimeException | Error failure) {

@@ -1,8 +1,10 @@
 package dev.hone.rollout;
 
 import module java.base;
+import dev.hone.model.ModelException;
 import dev.hone.model.adapter.Adapter;
 import dev.hone.model.backbone.Decoder;
+import dev.hone.rollout.sampling.DecodingStrategy;
 import dev.hone.rollout.sampling.DeviceSampler;
 import dev.hone.rollout.sampling.LogitsProcessor;
 import dev.hone.rollout.sampling.Sampler;
@@ -17,7 +19,8 @@ import dev.hone.text.tokenizer.TokenSet;
  * @param ends tokens that end a completion
  * @param batch identifies requests that can run in the same batch
  */
-record DecodingRules(GenerationConfig generation, Sampler sampler, Optional<DeviceSampler> device, StopRule stop,
+record DecodingRules(GenerationConfig generation, DecodingStrategy decoding, Sampler sampler,
+        Optional<DeviceSampler> device, StopRule stop,
         TokenSet ends, BatchKey batch) {
     /**
      * The properties that all requests of a batch share.
@@ -25,19 +28,43 @@ record DecodingRules(GenerationConfig generation, Sampler sampler, Optional<Devi
      * @param guide second model that reads the same tokens
      * @param reader constraint with a separate head on the policy's hidden states
      */
-    record BatchKey(Optional<Decoder> guide, Optional<LogitsProcessor> reader, Optional<Adapter> adapter) {}
+    record BatchKey(Optional<Decoder> guide, Optional<LogitsProcessor> reader, Optional<Adapter> adapter) {
+        static final BatchKey PLAIN = new BatchKey(Optional.empty(), Optional.empty(), Optional.empty());
+    }
 
-    static DecodingRules of(GenerationConfig generation, Optional<TokenText> text, boolean onDevice,
+    /** @param usual the engine's way to draw tokens */
+    static DecodingRules of(GenerationConfig generation, DecodingStrategy usual, Optional<TokenText> text,
+            boolean onDevice,
             Optional<Adapter> adapter) {
         LogitsProcessor constraint = generation.support().constraint();
-        return new DecodingRules(generation, new Sampler(generation.sampling(), generation.support().kept()),
-                onDevice && DeviceSampler.supports(generation.sampling(), generation.support())
-                        ? Optional.of(new DeviceSampler(generation.sampling(), generation.support().kept()))
-                        : Optional.empty(),
+        DecodingStrategy decoding = constraint.decoding().orElse(usual);
+        List<Decoder> guides = Stream.of(decoding.draft().map(DecodingStrategy.Draft::model), constraint.guide())
+                .flatMap(Optional::stream).distinct().toList();
+        if (guides.size() + constraint.reader().stream().count() > 1) {
+            throw new IllegalArgumentException(
+                    "a request has several of a draft model, a guide and a reader: expected one of them");
+        }
+        return new DecodingRules(generation, decoding, new Sampler(generation.sampling(), generation.support().kept()),
+                onDevice && decoding == DecodingStrategy.STANDARD
+                        && DeviceSampler.supports(generation.sampling(), generation.support())
+                                ? Optional.of(new DeviceSampler(generation.sampling(), generation.support().kept()))
+                                : Optional.empty(),
                 new StopRule(generation.stop(), text),
                 TokenSet.of(generation.stop().tokens().stream().mapToInt(Integer::intValue).toArray()),
-                new BatchKey(constraint.guide(), constraint.reader().map(any -> constraint), adapter));
+                new BatchKey(guides.stream().findFirst(), constraint.reader().map(any -> constraint), adapter));
     }
 
     LogitsProcessor constraint() { return generation.support().constraint(); }
+
+    /** Whether the sampler alone chooses the tokens. */
+    boolean onlySamples() { return constraint() == LogitsProcessor.NONE && decoding == DecodingStrategy.STANDARD; }
+
+    /** A guide must have the policy's vocabulary. A draft model may differ from it in unused rows. */
+    void requireVocabulary(int size) {
+        int guide = batch.guide().map(Decoder::vocabulary).orElse(size);
+        if (guide != size && decoding.draft().isEmpty()) {
+            throw new ModelException("the guide has " + guide + " tokens, expected " + size
+                    + ", the policy's vocabulary: take a model with the same tokenizer");
+        }
+    }
 }

@@ -90,7 +90,8 @@ final class GenerationRun implements AutoCloseable {
     }
 
     private SlotModels open(ActiveRow first, int slots, int capacity) {
-        SlotModels models = new SlotModels(model, first.rules().constraint(), slots, capacity, limits.layoutBytes(),
+        first.rules().requireVocabulary(model.vocabulary());
+        SlotModels models = new SlotModels(model, first.rules().batch(), slots, capacity, limits.layoutBytes(),
                 led.map(ranks -> new RankCommands(ranks, opened++)));
         if (layout.isEmpty()) {
             int usual = limits.joinsAtOnce() ? Math.max(slots, SERVED) : slots; // more clients usually follow the first
@@ -112,9 +113,9 @@ final class GenerationRun implements AutoCloseable {
     }
 
     /** The smallest value of all ranks. */
-    static long least(Collective ranks, long own) {
+    static long least(Collective ranks, long value) {
         try (Scope scope = Scope.open()) {
-            return (long) ranks.gather(Tensors.of(new long[]{own}, 1)).min().item();
+            return (long) ranks.gather(Tensors.of(new long[]{value}, 1)).min().item();
         }
     }
 
@@ -152,7 +153,7 @@ final class GenerationRun implements AutoCloseable {
         batches.clear();
         parked.forgetRequests();
         layout.ifPresent(PrepackedWeights::close);
-        use(new BatchKey(Optional.empty(), Optional.empty(), Optional.empty()));
+        use(BatchKey.PLAIN);
         queue.putBack(unfinished);
         led.ifPresent(ranks -> new RankCommands(ranks, 0).leave());
         meter.count(0, 0);

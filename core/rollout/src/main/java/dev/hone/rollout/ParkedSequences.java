@@ -3,7 +3,6 @@ package dev.hone.rollout;
 import module java.base;
 import dev.hone.rollout.DecodingRules.BatchKey;
 import dev.hone.tensor.kernel.DecodeCache.Parked;
-import dev.hone.text.image.ImageTokens;
 
 /**
  * Cached keys and values of sequences that may be continued. A request that starts with the same tokens reads only the
@@ -43,7 +42,7 @@ final class ParkedSequences {
             if (!batch.equals(other)) { return 0; }
             int end = Math.min(ids.length, sequence.length - 1);
             int differs = Arrays.mismatch(ids, 0, end, sequence, 0, end);
-            int common = ImageTokens.boundary(sequence, differs < 0 ? end : differs);
+            int common = differs < 0 ? end : differs;
             return common == ids.length || shortens ? common : 0;
         }
 

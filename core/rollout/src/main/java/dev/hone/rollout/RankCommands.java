@@ -3,7 +3,6 @@ package dev.hone.rollout;
 import module java.base;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.PrepackedWeights;
-import dev.hone.rollout.sampling.LogitsProcessor;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.collective.Collective;
@@ -70,7 +69,7 @@ record RankCommands(Collective ranks, int batch) {
                 Command command = Command.values()[message[0]];
                 int[] numbers = Arrays.copyOfRange(message, 2, message.length);
                 if (command == Command.OPEN) {
-                    open.put(message[1], new SlotModels(part, LogitsProcessor.NONE, numbers[0], numbers[1], 0,
+                    open.put(message[1], new SlotModels(part, DecodingRules.BatchKey.PLAIN, numbers[0], numbers[1], 0,
                             Optional.empty()));
                     if (layout.isEmpty()) { layout = Optional.of(PrepackedWeights.of(part, numbers[0], layoutBytes)); }
                 } else if (command == Command.CLOSE) {

@@ -3,7 +3,6 @@ package dev.hone.rollout;
 import module java.base;
 import dev.hone.rollout.sampling.LogitsProcessor;
 import dev.hone.rollout.sampling.Sampler;
-import dev.hone.text.image.ImageTokens;
 import dev.hone.text.tokenizer.TokenSet;
 
 /** Passes the requests of an engine to a {@link RemoteSampler} while a thread drives the engine. */
@@ -41,7 +40,7 @@ final class RemoteRun implements AutoCloseable {
             row.result().completeExceptionally(new IllegalArgumentException("remote samplers return only free text and"
                     + " the log-probs of its tokens: leave out schemas, forced tool calls and top log-probs, or train"
                     + " without samplers"));
-        } else if (ImageTokens.any(row.prompt(), 0, row.prompt().length)) {
+        } else if (row.hasImages()) {
             row.result().completeExceptionally(new IllegalArgumentException(
                     "remote samplers get only token ids: leave out images, or train without samplers"));
         } else if (!row.result().isDone()) { send(row); }

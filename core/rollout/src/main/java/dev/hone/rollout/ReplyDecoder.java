@@ -24,7 +24,7 @@ public record ReplyDecoder(Tokenizer tokenizer, ReplyFormat format) {
         int[] ids = rollout.stop() == StopReason.END_TOKEN && all.length > 0 ? Arrays.copyOf(all, all.length - 1) : all;
         String text = text(ids);
         if (rollout.stop() == StopReason.STOP_STRING && rollout.text().isPresent()) {
-            int cut = tokenizer.decodeWithoutSpecialTokens(known(ids)).length() - rollout.text().get().length();
+            int cut = tokenizer.decodeWithoutSpecialTokens(ids).length() - rollout.text().get().length();
             text = text.substring(0, Math.clamp(text.length() - cut, 0, text.length()));
         }
         ReplyParser parser = parser(rollout.promptIds(), ids, List.of());
@@ -50,7 +50,8 @@ public record ReplyDecoder(Tokenizer tokenizer, ReplyFormat format) {
 
     /** The end of a prompt with its special tokens. */
     public String promptEnd(int[] prompt) {
-        return tokenizer.decode(known(Arrays.copyOfRange(prompt, Math.max(0, prompt.length - OPENING), prompt.length)));
+        return tokenizer.decode(tokenizer.vocabulary()
+                .known(Arrays.copyOfRange(prompt, Math.max(0, prompt.length - OPENING), prompt.length)));
     }
 
     /** The name of a special token that the format needs; empty for other tokens. */
@@ -63,17 +64,11 @@ public record ReplyDecoder(Tokenizer tokenizer, ReplyFormat format) {
 
     /** The text of tokens, with the special tokens that the format needs. */
     public String text(int[] tokens) {
-        int[] ids = known(tokens);
+        int[] ids = tokenizer.vocabulary().known(tokens);
         if (Arrays.stream(ids).noneMatch(id -> mark(id).isPresent())) {
             return tokenizer.decodeWithoutSpecialTokens(ids);
         }
         return tokenizer.decode(Arrays.stream(ids)
                 .filter(id -> !tokenizer.vocabulary().isSpecial(id) || mark(id).isPresent()).toArray());
-    }
-
-    /** The head of a model can have more ids than the tokenizer. They have no text. */
-    private int[] known(int[] ids) {
-        int size = tokenizer.vocabulary().size();
-        return Arrays.stream(ids).filter(id -> id < size).toArray();
     }
 }

@@ -1,14 +1,15 @@
 package dev.hone.rollout;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.model.ModelException;
 import dev.hone.model.backbone.Decoder;
+import dev.hone.rollout.sampling.DecodingStrategy;
 import dev.hone.rollout.sampling.Sampling;
 import dev.hone.rollout.sampling.TokenText;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Machine;
 import dev.hone.tensor.collective.Collective;
-import dev.hone.text.image.ImageTokens;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,16 +34,118 @@ public final class RolloutEngine {
     private final EngineLoad.Meter meter = new EngineLoad.Meter();
     private final AtomicInteger version = new AtomicInteger();
     private final ParkedSequences parked;
-    private Optional<RemoteSampler> remote = Optional.empty();
-    private boolean int8;
+    private final Optional<RemoteSampler> remote;
+    private final boolean int8;
+    private final DecodingStrategy decoding;
+
+    private RolloutEngine(Builder builder) {
+        this.model = builder.model;
+        this.text = builder.text;
+        this.remote = builder.remote;
+        this.decoding = builder.decoding;
+        this.limits = builder.limits.orElseGet(() -> EngineLimits.of(builder.model.device()));
+        this.joint = builder.ranks.filter(ranks -> ranks.size() > 1);
+        this.onDevice = builder.onDevice && remote.isEmpty();
+        this.int8 = builder.int8 && model.device().isCpu();
+        this.parked = new ParkedSequences(limits.cacheBytes() / 2, !limits.readsAlone());
+    }
+
+    /** Starts to describe an engine. The constructors and the other factories are short forms of this. */
+    public static Builder builder(Decoder model) { return new Builder(model); }
+
+    /** The options of an engine. */
+    public static final class Builder {
+        private final Decoder model;
+        private Optional<EngineLimits> limits = Optional.empty();
+        private Optional<TokenText> text = Optional.empty();
+        private Optional<Collective> ranks = Optional.empty();
+        private Optional<RemoteSampler> remote = Optional.empty();
+        private DecodingStrategy decoding = DecodingStrategy.STANDARD;
+        private boolean int8;
+        private boolean onDevice;
+
+        private Builder(Decoder model) {
+            this.model = model;
+            this.onDevice = !model.device().isCpu();
+        }
+
+        /** The default follows the free memory of the model's device. */
+        public Builder limits(EngineLimits value) {
+            limits = Optional.of(value);
+            return this;
+        }
+
+        /** Gives completions their text. Without it they contain only ids, and stop strings are refused. */
+        public Builder text(TokenText value) { return text(Optional.of(value)); }
+
+        private Builder text(Optional<TokenText> value) {
+            text = value;
+            return this;
+        }
+
+        /** How tokens are drawn, for example with a draft model. */
+        public Builder decoding(DecodingStrategy value) {
+            decoding = value;
+            return this;
+        }
+
+        /**
+         * Splits the model between several ranks, which all have the same model. Each rank computes a part of every
+         * layer, and the smallest cache applies to all. All ranks call {@link RolloutEngine#drive}, and requests go to
+         * the first rank. When the call returns there, it returns on the others, too. The parts use memory only during
+         * the call.
+         *
+         * @throws ModelException if the model cannot be split between the ranks
+         */
+        public Builder ranks(Collective value) {
+            if (!model.splits(value.size())) {
+                throw new ModelException("the model cannot be split among " + value.size() + " ranks: expected a"
+                        + " transformer whose key-value heads can be divided among them, without virtual tokens");
+            }
+            ranks = Optional.of(value);
+            return this;
+        }
+
+        /**
+         * Lets another process sample the tokens. The model gives only the vocabulary and the context length. Requests
+         * with images, a constraint, an adapter or additional log-probs fail. {@link Rollout#logProbs} equal
+         * {@link Rollout#policyLogProbs}. An exception of the sampler is thrown on the driving thread.
+         */
+        public Builder remote(RemoteSampler value) {
+            remote = Optional.of(value);
+            return this;
+        }
+
+        /**
+         * Computes with a copy of the weights in 8 bits. Log-probs then differ from the model's by a few hundredths of
+         * a nat. It has no effect on a GPU.
+         */
+        public Builder int8(boolean value) {
+            int8 = value;
+            return this;
+        }
+
+        /** Chooses tokens with tensor operations, as on a GPU. */
+        Builder onDevice() {
+            onDevice = true;
+            return this;
+        }
+
+        /** @throws IllegalArgumentException if a remote sampler is combined with ranks or a draft model */
+        public RolloutEngine build() {
+            if (remote.isPresent() && (ranks.isPresent() || decoding != DecodingStrategy.STANDARD)) {
+                throw new IllegalArgumentException(
+                        "an engine with a remote sampler computes nothing itself: remove its ranks and its decoding");
+            }
+            return new RolloutEngine(this);
+        }
+    }
 
     /** An engine without text: completions contain only ids, and stop strings are refused. */
-    public RolloutEngine(Decoder model) { this(model, EngineLimits.of(model.device()), Optional.empty()); }
+    public RolloutEngine(Decoder model) { this(builder(model)); }
 
     /** An engine that returns text and supports stop strings. */
-    public RolloutEngine(Decoder model, TokenText text) {
-        this(model, EngineLimits.of(model.device()), Optional.of(text));
-    }
+    public RolloutEngine(Decoder model, TokenText text) { this(builder(model).text(text)); }
 
     /** Accepts a wrapper of a decoder. */
     public RolloutEngine(Supplier<Decoder> model) { this(model.get()); }
@@ -51,68 +154,27 @@ public final class RolloutEngine {
     public RolloutEngine(Supplier<Decoder> model, TokenText text) { this(model.get(), text); }
 
     public RolloutEngine(Decoder model, EngineLimits limits, Optional<TokenText> text) {
-        this(model, limits, text, !model.device().isCpu(), Optional.empty());
+        this(builder(model).limits(limits).text(text));
     }
 
-    /**
-     * An engine that splits a model between several ranks, for models that are too large or too slow for one. Each rank
-     * computes a part of every layer. All ranks call {@link #drive}, and requests go to the first rank. When the call
-     * returns on the first rank, it returns on the others, too. The parts use memory only during the call.
-     *
-     * @param whole the same model on every rank
-     * @throws ModelException if the model cannot be split between the ranks
-     */
+    /** See {@link Builder#ranks}. */
     public static RolloutEngine joint(Decoder whole, TokenText text, Collective ranks) {
-        return joint(whole, EngineLimits.of(whole.device()), Optional.of(text), ranks);
+        return builder(whole).text(text).ranks(ranks).build();
     }
 
-    /**
-     * Like {@link #joint(Decoder, TokenText, Collective)}, with limits. The smallest cache of all ranks applies to all.
-     */
+    /** See {@link Builder#ranks}. */
     public static RolloutEngine joint(Decoder whole, EngineLimits limits, Optional<TokenText> text, Collective ranks) {
-        if (!whole.splits(ranks.size())) {
-            throw new ModelException("the model cannot be split among " + ranks.size() + " ranks: expected a"
-                    + " transformer whose key-value heads can be divided among them, without virtual tokens");
-        }
-        return new RolloutEngine(whole, limits, text, !whole.device().isCpu(), Optional.of(ranks));
+        return builder(whole).limits(limits).text(text).ranks(ranks).build();
     }
 
-    /**
-     * An engine whose tokens are sampled elsewhere. Requests with images, a constraint, an adapter or additional
-     * log-probs fail. {@link Rollout#logProbs} equal {@link Rollout#policyLogProbs}. An exception of the sampler is
-     * thrown on the driving thread.
-     *
-     * @param model gives the vocabulary and the context length; its weights are not read
-     */
+    /** See {@link Builder#remote}. */
     public static RolloutEngine remote(Decoder model, TokenText text, RemoteSampler sampler) {
-        RolloutEngine engine = new RolloutEngine(model, new EngineLimits(1, 1, 0), Optional.of(text), false);
-        engine.remote = Optional.of(sampler);
-        return engine;
+        return builder(model).text(text).remote(sampler).build();
     }
 
-    /**
-     * An engine that computes with a copy of the weights in 8 bits. It reads less memory, and its log-probs differ
-     * from the model's by a few hundredths of a nat. On a GPU it is an ordinary engine.
-     */
+    /** See {@link Builder#int8}. */
     public static RolloutEngine int8(Decoder model, EngineLimits limits, Optional<TokenText> text) {
-        RolloutEngine engine = new RolloutEngine(model, limits, text);
-        engine.int8 = model.device().isCpu();
-        return engine;
-    }
-
-    /** @param onDevice whether to choose tokens on the device if only the scores are needed */
-    RolloutEngine(Decoder model, EngineLimits limits, Optional<TokenText> text, boolean onDevice) {
-        this(model, limits, text, onDevice, Optional.empty());
-    }
-
-    private RolloutEngine(Decoder model, EngineLimits limits, Optional<TokenText> text, boolean onDevice,
-            Optional<Collective> joint) {
-        this.joint = joint.filter(ranks -> ranks.size() > 1);
-        this.model = model;
-        this.limits = limits;
-        this.text = text;
-        this.onDevice = onDevice;
-        this.parked = new ParkedSequences(limits.cacheBytes() / 2, !limits.readsAlone());
+        return builder(model).limits(limits).text(text).int8(true).build();
     }
 
     /** Accepts a wrapper of a configuration. */
@@ -145,14 +207,14 @@ public final class RolloutEngine {
             GenerationListener listener) {
         queue.requireNotDriving("generate");
         requireFirst();
-        DecodingRules rules = DecodingRules.of(generation, text, onDevice, Optional.empty());
+        DecodingRules rules = DecodingRules.of(generation, decoding, text, onDevice, Optional.empty());
         List<ActiveRow> rows = new ArrayList<>();
         for (PromptTokens prompt : prompts) {
-            requireKnown(prompt);
+            Prompt accepted = accept(prompt);
             int room = roomAfter(prompt);
             if (room < generation.maxNewTokens()) { listener.onShortened(prompt.index(), room); }
             for (int sample = 0; sample < generation.samplesPerPrompt(); sample++) {
-                rows.add(new ActiveRow(rules, prompt.ids(), new DrawKey(prompt.index(), sample, 0),
+                rows.add(new ActiveRow(rules, accepted, new DrawKey(prompt.index(), sample, 0),
                         Math.min(generation.limit(prompt.index(), sample), room), ReportedLogProbs.CHOSEN,
                         listening(listener, prompt.index(), sample), Optional.empty(), queue));
             }
@@ -215,7 +277,7 @@ public final class RolloutEngine {
      * @param key identifies the random numbers of all turns
      */
     public Conversation converse(int[] prompt, DrawKey key) {
-        requireKnown(new PromptTokens(key.prompt(), prompt));
+        accept(new PromptTokens(key.prompt(), prompt));
         return new Conversation(this, text, prompt, key);
     }
 
@@ -223,7 +285,7 @@ public final class RolloutEngine {
     CompletableFuture<Rollout> submit(Request request, TokenListener listener, Optional<Conversation> conversation) {
         requireFirst();
         PromptTokens prompt = new PromptTokens(request.key().prompt(), request.ids());
-        requireKnown(prompt);
+        Prompt accepted = accept(prompt);
         int room = roomAfter(prompt);
         GenerationConfig generation = request.generation();
         if (request.adapter().filter(other -> !other.isOf(model)).isPresent()) {
@@ -235,7 +297,8 @@ public final class RolloutEngine {
                     + " request: activate the adapter for all requests before calling drive");
         }
         if (room < generation.maxNewTokens()) { listener.onShortened(room); }
-        ActiveRow row = new ActiveRow(DecodingRules.of(generation, text, onDevice, request.adapter()), request.ids(),
+        ActiveRow row = new ActiveRow(DecodingRules.of(generation, decoding, text, onDevice, request.adapter()),
+                accepted,
                 request.key(), Math.min(generation.limit(request.key().prompt(), request.key().sample()), room),
                 request.reported(), listener, conversation, queue);
         queue.add(List.of(row), limits.waiting());
@@ -277,8 +340,8 @@ public final class RolloutEngine {
         return true;
     }
 
-    private void run(Decoder own, EngineLimits most, BooleanSupplier until) {
-        try (GenerationRun run = new GenerationRun(own, most, queue, parked, meter, version.get(), joint, int8)) {
+    private void run(Decoder part, EngineLimits most, BooleanSupplier until) {
+        try (GenerationRun run = new GenerationRun(part, most, queue, parked, meter, version.get(), joint, int8)) {
             run.run(until);
         }
     }
@@ -331,27 +394,17 @@ public final class RolloutEngine {
         return positions - length;
     }
 
-    private void requireKnown(PromptTokens prompt) {
+    private Prompt accept(PromptTokens prompt) {
         if (prompt.ids().length == 0) {
             throw new ModelException(
                     "prompt " + prompt.index() + " is empty, expected at least one token: start it with"
                             + " the tokenizer's begin token or some text");
         }
-        requireKnown(prompt.index(), prompt.ids());
+        return Prompt.of(prompt.index(), prompt.ids(), model);
     }
 
     /** @param prompt index of the prompt that contains the tokens */
-    void requireKnown(int prompt, int[] ids) {
-        for (int position = 0; position < ids.length; position++) {
-            int id = ids[position];
-            if (ImageTokens.isImage(id) && model.vision().exists()) { continue; }
-            if (id < 0 || id >= model.vocabulary()) {
-                throw new ModelException("token id " + id + " at position " + position + " of prompt " + prompt
-                        + ": expected 0 to " + (model.vocabulary() - 1)
-                        + ", the model's vocabulary. The tokenizer does not belong to this model");
-            }
-        }
-    }
+    void requireKnown(int prompt, int[] ids) { Prompt.of(prompt, ids, model); }
 
     /**
      * Limits of a {@link RolloutEngine}.
@@ -404,7 +457,8 @@ public final class RolloutEngine {
         public static EngineLimits of(Device device) { return of(device, Machine.memoryAvailable(device)); }
 
         /** @param free bytes of free memory */
-        static EngineLimits of(Device device, long free) {
+        @Internal
+        public static EngineLimits of(Device device, long free) {
             long gibibytes = free >> 30;
             int slots = device.isCpu() ? SLOTS : Math.clamp(8 * gibibytes, SLOTS, MOST_SLOTS);
             int read = device.isCpu() ? READ_TOKENS : Math.clamp(256 * gibibytes, READ_TOKENS, MOST_READ_TOKENS);

@@ -5,7 +5,6 @@ import dev.hone.rollout.DecodingRules.BatchKey;
 import dev.hone.rollout.RolloutEngine.EngineLimits;
 import dev.hone.rollout.SlotModels.Scores;
 import dev.hone.tensor.Scope;
-import dev.hone.text.image.ImageTokens;
 
 /** Requests that are decoded together. Row i is in slot i of the caches; other requests wait for a slot. */
 final class RunningBatch implements AutoCloseable {
@@ -213,7 +212,7 @@ final class RunningBatch implements AutoCloseable {
     /** The number of tokens of a row that are cached from another sequence. */
     private int parkedTokens(ActiveRow row) {
         boolean looks = (limits.joinsAtOnce() || row.conversation().isPresent()) && models.extendsSequences();
-        return looks ? parked.known(key(row), row.owner(), row.sequence(), models.shortens()) : 0;
+        return looks ? row.boundary(parked.known(key(row), row.owner(), row.sequence(), models.shortens())) : 0;
     }
 
     /** Fills free slots. New prompts are read together; other samples of a known prompt copy its slot. */
@@ -247,8 +246,8 @@ final class RunningBatch implements AutoCloseable {
         }
         int slot = rows.size();
         int[] sequence = row.sequence();
-        int end = ImageTokens.boundary(sequence, limit);
-        if (end <= known) { return false; } // a tile is read as a whole
+        int end = row.boundary(limit);
+        if (end <= known) { return false; }
         try {
             if (known > 0 && parked.resume(key(row), row.owner(), sequence, known, models)) {
                 models.extend(Arrays.copyOfRange(sequence, known, end));

@@ -1,19 +1,18 @@
 package dev.hone.rollout;
 
 import module java.base;
-import dev.hone.model.ModelException;
 import dev.hone.model.backbone.Decoder;
+import dev.hone.rollout.DecodingRules.BatchKey;
+import dev.hone.rollout.sampling.LogitsProcessor;
 import dev.hone.tensor.kernel.DecodeCache;
 import dev.hone.tensor.kernel.DecodeCache.Parked;
 import dev.hone.model.backbone.PrepackedWeights;
-import dev.hone.rollout.sampling.DraftModel;
-import dev.hone.rollout.sampling.LogitsProcessor;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.collective.Collective;
 
 /**
- * The policy and, if a constraint needs one, a second model as its guide. Both read the same tokens into the same
+ * The policy and, if a request needs one, a guide or a draft model. Both read the same tokens into the same
  * slots. Instead of a guide, a constraint can use a head on the policy's hidden states.
  */
 final class SlotModels implements AutoCloseable {
@@ -66,26 +65,18 @@ final class SlotModels implements AutoCloseable {
      * @param layoutBytes memory for a copy of the guide's weights; the caller copies the policy's weights
      * @param others sends commands to ranks with other parts of the policy
      */
-    SlotModels(Decoder policy, LogitsProcessor constraint, int slots, int capacity, long layoutBytes,
+    SlotModels(Decoder policy, BatchKey key, int slots, int capacity, long layoutBytes,
             Optional<RankCommands> others) {
         this.others = others;
-        this.reader = constraint.reader();
+        this.reader = key.reader().flatMap(LogitsProcessor::reader);
         this.capacity = capacity;
-        if (reader.isPresent() && constraint.guide().isPresent()) {
-            throw new IllegalArgumentException("a constraint with a guide and a reader: expected one of them");
-        }
         others.ifPresent(ranks -> ranks.open(slots, capacity));
         parts.add(new Part(policy, policy.cache(slots, capacity), Optional.empty(), false));
-        constraint.guide().ifPresent(model -> {
-            if (model.vocabulary() != policy.vocabulary() && !(constraint instanceof DraftModel)) {
-                close();
-                throw new ModelException("the guide has " + model.vocabulary() + " tokens, expected "
-                        + policy.vocabulary() + ", the policy's vocabulary: take a model with the same tokenizer");
-            }
+        key.guide().ifPresent(model -> {
             boolean split = others.isEmpty() && ranks().size() > 1 && model.splits(ranks().size());
-            Decoder own = split ? model.part(ranks()) : model;
-            parts.add(new Part(own, own.cache(slots, capacity),
-                    Optional.of(PrepackedWeights.of(own, slots, layoutBytes)), split));
+            Decoder guide = split ? model.part(ranks()) : model;
+            parts.add(new Part(guide, guide.cache(slots, capacity),
+                    Optional.of(PrepackedWeights.of(guide, slots, layoutBytes)), split));
         });
     }
 

@@ -2,28 +2,24 @@ package dev.hone.rollout;
 
 import module java.base;
 import dev.hone.rollout.SlotModels.Scores;
-import dev.hone.rollout.sampling.DraftModel;
+import dev.hone.rollout.sampling.DecodingStrategy.Draft;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.kernel.LogitRows;
 import dev.hone.text.tokenizer.TokenSet;
 
 /**
- * A step of the only running row, in which the policy checks several proposals of a {@link DraftModel} in one pass.
+ * A step of the only running row, in which the policy checks several proposals of a {@link Draft} in one pass.
  *
  * @param proposals at least 1; they fit into the row and its slot
  */
-record Speculation(DraftModel draft, ActiveRow row, SlotModels models, int proposals) {
+record Speculation(Draft draft, ActiveRow row, SlotModels models, int proposals) {
     /** Empty if the next step must add one token to every row. */
     static Optional<Speculation> of(List<ActiveRow> rows, SlotModels models) {
-        if (rows.size() != 1 || !(rows.getFirst().rules().constraint() instanceof DraftModel draft)
-                || !models.extendsSequences()) {
-            return Optional.empty();
-        }
+        if (rows.size() != 1) { return Optional.empty(); }
         ActiveRow row = rows.getFirst();
         int room = Math.min(row.longest() - 1, models.capacity()) - row.length();
-        return room < 1
-                ? Optional.empty()
-                : Optional.of(new Speculation(draft, row, models, Math.min(draft.tokens(), room)));
+        return row.rules().decoding().draft().filter(draft -> room >= 1 && models.extendsSequences())
+                .map(draft -> new Speculation(draft, row, models, Math.min(draft.tokens(), room)));
     }
 
     /** Adds the accepted proposals and one more token to the row, and returns their number. */

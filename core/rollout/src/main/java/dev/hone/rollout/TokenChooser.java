@@ -2,7 +2,6 @@ package dev.hone.rollout;
 
 import module java.base;
 import dev.hone.rollout.SlotModels.Scores;
-import dev.hone.rollout.sampling.DraftModel;
 import dev.hone.rollout.sampling.LogitsProcessor;
 import dev.hone.rollout.sampling.Sampler;
 import dev.hone.rollout.sampling.Sampler.Choice;
@@ -75,11 +74,12 @@ record TokenChooser(int version) {
                 .collect(Collectors.groupingBy(i -> rows.get(i).rules().generation().sampling().withSeed(0),
                         LinkedHashMap::new, Collectors.toList()));
         groups.forEach((sampling, places) -> {
-            Tensor own = places.size() == rows.size()
+            Tensor selected = places.size() == rows.size()
                     ? scores
                     : scores.indexSelect(0, Tensors.indices(places.stream().mapToInt(i -> i).toArray())
                             .to(scores.device()));
-            List<Optional<Choice>> chosen = rows.get(places.getFirst()).rules().device().orElseThrow().tryChoose(own,
+            List<Optional<Choice>> chosen = rows.get(places.getFirst()).rules().device().orElseThrow().tryChoose(
+                    selected,
                     places.stream().map(i -> rows.get(i).question(TokenSet.ALL)).toList());
             for (int i = 0; i < chosen.size(); i++) {
                 int place = places.get(i);
@@ -93,7 +93,7 @@ record TokenChooser(int version) {
     private static void onHost(List<ActiveRow> rows, int[] places, Scores scores, @Nullable Choice[] choices) {
         LogitRows policy = LogitRows.of(scores.policy());
         Optional<LogitRows> guide = scores.guide().map(LogitRows::of);
-        int[] free = IntStream.of(places).filter(i -> rows.get(i).rules().constraint() == LogitsProcessor.NONE)
+        int[] free = IntStream.of(places).filter(i -> rows.get(i).rules().onlySamples())
                 .toArray();
         ParallelFor.each(free.length, n -> {
             ActiveRow row = rows.get(free[n]);
@@ -103,29 +103,27 @@ record TokenChooser(int version) {
         for (int i : places) {
             ActiveRow row = rows.get(i);
             LogitsProcessor constraint = row.rules().constraint();
-            if (constraint == LogitsProcessor.NONE) { continue; }
+            if (row.rules().onlySamples()) { continue; }
             guarded(row, () -> {
                 LogitsProcessor.Written written = row.written(guide.map(all -> all.row(i)));
-                float[] own = constraint.scores(policy.row(i), written);
-                float[] biased = constraint.biased(own, written);
+                float[] changed = constraint.scores(policy.row(i), written);
+                float[] biased = constraint.biased(changed, written);
                 Sampler.Question question = row.question(constraint.allowed(written));
-                Sampler sampler = row.rules().sampler();
-                choices[i] = constraint instanceof DraftModel draft
-                        ? draft.choose(sampler, own, biased, written.guideScores().orElseThrow(), question)
-                        : sampler.choose(own, biased, question);
+                choices[i] = row.rules().decoding().choose(row.rules().sampler(), changed, biased,
+                        written.guideScores(), question);
             });
         }
     }
 
     /** Uses the choices of the first rank on all ranks. Every rank must have a choice, or the ranks would diverge. */
     private static void agree(List<ActiveRow> rows, @Nullable Choice[] choices, Collective ranks) {
-        List<Choice> own = new ArrayList<>();
+        List<Choice> local = new ArrayList<>();
         for (int i = 0; i < choices.length; i++) {
             Choice choice = choices[i];
             if (choice == null) { throw failure(rows.get(i)); }
-            own.add(choice);
+            local.add(choice);
         }
-        List<Choice> first = Choice.ofFirst(ranks, own);
+        List<Choice> first = Choice.ofFirst(ranks, local);
         for (int i = 0; i < choices.length; i++) { choices[i] = first.get(i); }
     }
 

@@ -67,7 +67,7 @@ class GenerationRunTest {
                     .with(AllowedTokens.WHOLE.withMinNewTokens(10));
             for (int slots : new int[]{3, 64}) { // fewer than a prompt has samples, and enough for all
                 EngineLimits limits = new EngineLimits(slots, Long.MAX_VALUE, Long.MAX_VALUE);
-                same(new RolloutEngine(model, limits, Optional.empty(), true).generate(SmallModel.prompts(7),
+                same(RolloutEngine.builder(model).limits(limits).onDevice().build().generate(SmallModel.prompts(7),
                         generation), SmallModel.engine(model, slots).generate(SmallModel.prompts(7), generation));
             }
         }

@@ -12,6 +12,7 @@ import dev.hone.rollout.sampling.AllowedTokens;
 import dev.hone.rollout.sampling.DraftModel;
 import dev.hone.rollout.sampling.LogitsProcessor;
 import dev.hone.rollout.sampling.Sampling;
+import dev.hone.rollout.sampling.SpeculativeDecoding;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.testkit.Golden;
@@ -167,6 +168,18 @@ class SpeculationTest {
         try (Decoder policy = Decoder.load(Golden.path("models", "rwkv7"), DType.FLOAT32, Device.CPU)) {
             assertThatThrownBy(() -> new DraftModel(policy, policy, 2, LogitsProcessor.NONE))
                     .isInstanceOf(ModelException.class).hasMessageContainingAll("rwkv7", "recurrent layers");
+        }
+    }
+
+    @Test
+    void anEngineWithADraftEqualsRequestsWithOne() {
+        GenerationConfig plain = new GenerationConfig(20, 1, Sampling.of(1, 7),
+                new StoppingCriteria(Set.of(), List.of()));
+        try (Decoder policy = SmallModel.make(1); Decoder draft = similar()) {
+            SpeculativeDecoding decoding = new SpeculativeDecoding(policy, draft, 3);
+            assertThat(texts(RolloutEngine.builder(policy).decoding(decoding).build().generate(ONE, plain)))
+                    .isEqualTo(texts(new RolloutEngine(policy).generate(ONE, drafted(plain, policy, draft, 3))));
+            assertThat(decoding.acceptance().orElseThrow()).isPositive();
         }
     }
 }

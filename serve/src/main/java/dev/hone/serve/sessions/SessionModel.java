@@ -60,12 +60,7 @@ final class SessionModel implements AutoCloseable {
                             generation);
         }
 
-        /** Decodes completions. An untrained policy can sample ids that the vocabulary does not have. */
-        TokenText words() {
-            int known = policy.tokenizer().vocabulary().size();
-            return ids -> policy.tokenizer()
-                    .decodeWithoutSpecialTokens(Arrays.stream(ids).filter(id -> id < known).toArray());
-        }
+        TokenText words() { return policy.tokenizer()::decodeWithoutSpecialTokens; }
     }
 
     /** A prompt left no room for a reply within the longest completion. */

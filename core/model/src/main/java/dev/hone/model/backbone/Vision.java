@@ -87,7 +87,7 @@ public final class Vision {
         try (CheckpointSource source = CheckpointSource.open(folder(), names, dtype, device, Quantisation.NONE)) {
             if (source.shape(own.patches().name() + ".weight").isEmpty()) {
                 throw new ModelException("the weights in " + folder() + " have no vision tower, which images need: use"
-                        + " a complete model, such as the folder model of a run instead of its checkpoint");
+                        + " a complete model, such as the folder model of a run");
             }
             Weights read = new Weights(new Tower(own, source, dtype, device), new Projectors(own, source));
             source.finish();

@@ -58,7 +58,7 @@ public record DataReport(Schema schema, Map<String, String> facts, Map<String, D
             case STEPS -> found.steps();
             case PROMPTS -> found.length("prompt", found.rows.stream().mapToInt(Example::promptLength));
         }
-        if (ImageTokenizer.hasEncodedImages(tokenizer)) { found.images(); }
+        if (ImageTokenizer.of(tokenizer).isPresent()) { found.images(); }
         int count = Math.min(kind == DataKind.DEMONSTRATIONS ? ROWS : ROWS - 1, encoded.size());
         IntStream.range(0, count) // the first, the last and one between them
                 .mapToObj(i -> found.rows.get((int) ((long) i * (encoded.size() - 1) / Math.max(1, count - 1))))

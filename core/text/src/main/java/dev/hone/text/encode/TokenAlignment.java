@@ -31,7 +31,7 @@ public record TokenAlignment(int[] ids, List<Span> spans) {
         NavigableMap<Integer, Integer> cuts = new TreeMap<>(); // number of tokens before each position
         StreamDecoder decoder = new StreamDecoder(one);
         Deque<ImageTokenizer.Piece> images = new ArrayDeque<>(
-                one instanceof ImageTokenizer seeing ? seeing.pieces(ids) : List.of());
+                ImageTokenizer.of(one).map(tokenizer -> tokenizer.pieces(ids)).orElse(List.of()));
         for (int i = 0; i < ids.length; i++) {
             if (!images.isEmpty() && i >= images.element().from()) {
                 if (i + 1 == images.element().to()) {

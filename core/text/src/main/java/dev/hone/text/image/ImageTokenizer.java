@@ -27,9 +27,14 @@ public final class ImageTokenizer implements Tokenizer {
         this.processor = processor;
     }
 
+    /** The tokenizer with its methods for images; empty for a model that reads only text. */
+    public static Optional<ImageTokenizer> of(Tokenizer tokenizer) {
+        return tokenizer instanceof ImageTokenizer images ? Optional.of(images) : Optional.empty();
+    }
+
     /** The processor of a tokenizer; empty for a model that reads only text. */
     public static Optional<ImageProcessor> processor(Tokenizer tokenizer) {
-        return tokenizer instanceof ImageTokenizer own ? Optional.of(own.processor) : Optional.empty();
+        return of(tokenizer).map(images -> images.processor);
     }
 
     /** Whether a tokenizer has encoded an image. */
@@ -39,7 +44,7 @@ public final class ImageTokenizer implements Tokenizer {
 
     /** @throws DataException if the text has an image that the tokenizer's model cannot see */
     public static void requireSupport(Tokenizer tokenizer, String text) {
-        if (!(tokenizer instanceof ImageTokenizer) && Image.occursIn(text)) {
+        if (of(tokenizer).isEmpty() && Image.occursIn(text)) {
             throw new DataException("found an image, but the model reads only text: choose a model that sees, with"
                     + " its preprocessor_config.json (docs/vision.md)");
         }

@@ -10,6 +10,9 @@ import dev.hone.text.image.ImageProcessor.Grid;
 /**
  * The token ids of images. They are negative, and they spell a digest of image, processor and tile. So they are equal
  * in every process, and all code that compares or hashes ids tells images apart. The model finds a tile by its ids.
+ *
+ * <p>The index from ids to tiles belongs to the process, like the tags of images. Programs pass the bare ids of
+ * {@code Tokenizer.encode} to any model, and checkpoints store only ids.
  */
 public final class ImageTokens {
     /** Marks the first id of a tile. The lower bits are a part of the digest. */
@@ -57,13 +60,6 @@ public final class ImageTokens {
     }
 
     public static boolean any(int[] ids) { return any(ids, 0, ids.length); }
-
-    /** The last index up to {@code at} where the ids can be cut without cutting a tile. */
-    public static int boundary(int[] ids, int at) {
-        int cut = at;
-        while (cut > 0 && cut < ids.length && continues(ids[cut])) { cut--; }
-        return cut;
-    }
 
     /** The ids that transformers has: the placeholder for each row of an image. */
     public static int[] withPlaceholders(int[] ids) {

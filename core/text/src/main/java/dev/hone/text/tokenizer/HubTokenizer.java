@@ -68,7 +68,7 @@ public final class HubTokenizer implements Tokenizer {
 
     @Override public String decode(int[] ids) { return decode(ids, false); }
 
-    @Override public String decodeWithoutSpecialTokens(int[] ids) { return decode(ids, true); }
+    @Override public String decodeWithoutSpecialTokens(int[] ids) { return decode(vocabulary.known(ids), true); }
 
     @Override public Vocabulary vocabulary() { return vocabulary; }
 

@@ -50,7 +50,7 @@ public interface Tokenizer {
      */
     String decode(int[] ids);
 
-    /** The text of ids, without special tokens. */
+    /** The text of ids, without special tokens. Sampled ids beyond the vocabulary have no text either. */
     String decodeWithoutSpecialTokens(int[] ids);
 
     Vocabulary vocabulary();

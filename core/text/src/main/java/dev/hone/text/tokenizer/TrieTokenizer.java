@@ -71,7 +71,8 @@ public final class TrieTokenizer implements Tokenizer {
     @Override public String decodeWithoutSpecialTokens(int[] ids) {
         int last = ids.length - 1;
         boolean ended = last >= 0 && isPiece(ids[last]) && vocabulary.eos().equals(OptionalInt.of(ids[last]));
-        return decode(ended ? Arrays.copyOf(ids, last) : ids, id -> !isPiece(id) && vocabulary.isSpecial(id));
+        return decode(vocabulary.known(ended ? Arrays.copyOf(ids, last) : ids),
+                id -> !isPiece(id) && vocabulary.isSpecial(id));
     }
 
     @Override public Vocabulary vocabulary() { return vocabulary; }

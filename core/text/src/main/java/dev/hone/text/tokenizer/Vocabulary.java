@@ -1,6 +1,7 @@
 package dev.hone.text.tokenizer;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.text.DataException;
 import org.jspecify.annotations.Nullable;
 
@@ -71,6 +72,10 @@ public final class Vocabulary {
 
     /** The token for unknown text. */
     public OptionalInt unk() { return role("unk_token", OptionalInt.empty()); }
+
+    /** Leaves out the ids beyond the vocabulary. A model whose head has unused rows can sample them. */
+    @Internal
+    public int[] known(int[] ids) { return Arrays.stream(ids).filter(id -> id < tokens.length).toArray(); }
 
     /** @throws DataException if an id does not exist */
     void require(int id, int position) {

@@ -43,7 +43,7 @@ final class LocalJudge implements Judge {
         Map<Integer, Reply> replies = new TreeMap<>();
         List<PromptTokens> read = new ArrayList<>();
         for (int i = 0; i < asked.size(); i++) {
-            int[] ids = prompts.encode(tokenizer instanceof ImageTokenizer
+            int[] ids = prompts.encode(ImageTokenizer.of(tokenizer).isPresent()
                     ? asked.get(i)
                     : Image.replace(asked.get(i), image -> "[image]"));
             if (ids.length >= model.longest()) {

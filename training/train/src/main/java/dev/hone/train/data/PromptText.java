@@ -14,6 +14,7 @@ import dev.hone.text.encode.EncodeOptions;
 import dev.hone.text.encode.EncodedDataset;
 import dev.hone.text.encode.ExampleEncoder;
 import dev.hone.text.encode.Truncation;
+import dev.hone.text.image.ImageTokens;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.train.checkpoint.FileDigest;
@@ -61,6 +62,12 @@ public record PromptText(ModelText modelText, List<PromptRow> training,
     }
 
     private static List<Sample> samples(List<PromptRow> rows) { return RowList.map(rows, PromptRow::prompt); }
+
+    /** Whether a prompt for training or evaluation has an image. */
+    public boolean hasImages() {
+        return modelText.seesImages()
+                && Stream.concat(training.stream(), evaluation.stream()).anyMatch(row -> ImageTokens.any(row.ids()));
+    }
 
     public Tokenizer tokenizer() { return modelText.tokenizer(); }
 
@@ -121,11 +128,8 @@ public record PromptText(ModelText modelText, List<PromptRow> training,
                 encoded.examples().get(i).packed().ids()), read.samples(), encoded.examples());
     }
 
-    /** Decodes completions. An untrained policy can sample ids that the vocabulary does not have; they are ignored. */
-    public TokenText words() {
-        int known = tokenizer().vocabulary().size();
-        return ids -> tokenizer().decodeWithoutSpecialTokens(Arrays.stream(ids).filter(id -> id < known).toArray());
-    }
+    /** Decodes completions. */
+    public TokenText words() { return tokenizer()::decodeWithoutSpecialTokens; }
 
     /** A digest of the prompts and their fields. */
     public static String digest(List<PromptRow> rows) {

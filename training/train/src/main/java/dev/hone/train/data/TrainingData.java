@@ -18,6 +18,7 @@ import dev.hone.text.encode.Example;
 import dev.hone.text.encode.ExampleEncoder;
 import dev.hone.text.encode.LossMode;
 import dev.hone.text.encode.Packer;
+import dev.hone.text.image.ImageTokens;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.train.settings.DataSettings;
@@ -76,6 +77,12 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
     public static TrainingData load(DataKind kind, Path model, DataSettings data, LabelledSettings labelled,
             SampleOrder.Reads reads) {
         return load(kind, model, data, labelled, reads, Long.MAX_VALUE);
+    }
+
+    /** Whether a row for training or evaluation has an image. */
+    public boolean hasImages() {
+        return modelText.seesImages() && Stream.concat(Stream.of(training), evaluation.stream())
+                .flatMap(rows -> rows.examples().stream()).anyMatch(row -> ImageTokens.any(row.packed().ids()));
     }
 
     public Tokenizer tokenizer() { return modelText.tokenizer(); }

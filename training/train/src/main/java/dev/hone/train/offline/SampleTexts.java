@@ -109,13 +109,8 @@ public final class SampleTexts {
         GenerationConfig generation = new GenerationConfig(newTokens, 1, Sampling.GREEDY,
                 modelText.stop(stopStrings))
                 .with(AllowedTokens.WHOLE.withConstraint(constraint));
-        return new RolloutEngine(model, this::decoded).generate(PromptTokens.of(prompts), generation).stream()
+        return new RolloutEngine(model, tokenizer::decodeWithoutSpecialTokens)
+                .generate(PromptTokens.of(prompts), generation).stream()
                 .map(rollout -> rollout.text().orElseThrow().strip()).toList();
-    }
-
-    /** An untrained policy can choose ids that the vocabulary does not have. */
-    private String decoded(int[] ids) {
-        int known = tokenizer.vocabulary().size();
-        return tokenizer.decodeWithoutSpecialTokens(Arrays.stream(ids).filter(id -> id < known).toArray());
     }
 }
