@@ -1,16 +1,12 @@
 package dev.hone.train.online;
 
 import module java.base;
-import dev.hone.config.Checks;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.objective.LossDivisors;
 import dev.hone.objective.Metrics;
-import dev.hone.objective.Need;
 import dev.hone.objective.Objective;
 import dev.hone.objective.PairInputs;
 import dev.hone.objective.XpoInputs;
-import dev.hone.objective.advantage.MissingEosPenalty;
-import dev.hone.objective.registry.Objectives;
 import dev.hone.rollout.sampling.LogitsProcessor;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
@@ -29,36 +25,21 @@ import dev.hone.train.loop.Training;
 import dev.hone.train.offline.ChosenAlarm;
 import dev.hone.train.offline.CompletionReader;
 import dev.hone.train.offline.PairInputBuilder;
-import dev.hone.train.online.collect.Given;
+import dev.hone.train.offline.ReferenceModel;
 import dev.hone.train.online.collect.RolloutCollector;
-import dev.hone.train.online.collect.RolloutCollectors;
 import dev.hone.train.online.experience.ComparisonMaker;
 import dev.hone.train.online.experience.ExperienceMaker;
-import dev.hone.train.settings.JobSettings;
-import dev.hone.train.settings.RolloutSettings;
+import dev.hone.train.plan.PlannedModel.Use;
+import dev.hone.train.plan.RunPlan;
 
 /** Trains a policy on comparisons of its completions. */
 public final class OnlinePreferenceRecipe extends OnlineRecipe<Decoder> {
-    private static final double TEMPERATURE = 0.9;
-
     private final Objective<?> objective;
-    private final boolean rivals;
 
-    /**
-     * @param objective for pairs of two completions of the policy, or one of the policy and one of the reference
-     * @param given rewards and episodes defined by the program
-     */
-    public OnlinePreferenceRecipe(JobSettings settings, Objective<?> objective, Given given) {
-        super(settings, settings.own(RolloutSettings.class).usually(TEMPERATURE), given,
-                () -> require(objective));
+    /** @param objective for pairs of two completions of the policy, or one of the policy and one of the reference */
+    public OnlinePreferenceRecipe(RunPlan plan, Objective<?> objective) {
+        super(plan);
         this.objective = objective;
-        this.rivals = Objectives.inputs(objective.getClass()) == XpoInputs.class;
-    }
-
-    private static void require(Objective<?> objective) {
-        new Checks().require(!objective.needs().contains(Need.WHOLE_STEP), "loss_type",
-                "a loss that ranks the pairs of a step", "another",
-                "The number of pairs in a step is not known until the completions are scored.").done();
     }
 
     @Override public String title() { return "Learning from comparisons of its own answers"; }
@@ -67,33 +48,25 @@ public final class OnlinePreferenceRecipe extends OnlineRecipe<Decoder> {
 
     @Override public Training prepare(Run run, Decoder policy) {
         boolean shared = sharesPrompt(run, policy);
-        boolean near = objective.needs().contains(Need.REFERENCE);
-        Optional<Decoder> reference = near
-                ? Optional.of(run.frozen(() -> reference(policy, true)).decoder())
-                : Optional.empty();
-        RolloutCollectors collectors = collectors(run, policy);
-        StepPlan plan = run.plan(size(shared, 2, rivals ? samples() : 1, List.of()));
-        RolloutCollector collector = collectors.of(policy);
-        ExperienceMaker maker = new ComparisonMaker(settings.own(MissingEosPenalty.class),
-                rollouts.maskTruncatedCompletions(),
-                rivals
-                        ? Optional.of(collectors.rival(reference.orElseThrow(), LogitsProcessor.NONE))
-                        : Optional.empty(),
+        Optional<ReferenceModel> reference = plan.model(Use.REFERENCE).map(model -> frozen(run, model, policy));
+        Sources sources = sources(run, policy);
+        StepPlan steps = run.plan(size(shared, List.of()));
+        Optional<RolloutCollector> rival = reference.filter(model -> online.rival())
+                .map(model -> sources.rival(model.decoder(), LogitsProcessor.NONE));
+        ExperienceMaker maker = new ComparisonMaker(online.comparison().orElseThrow(),
+                rollouts.maskTruncatedCompletions(), rival,
                 Optional.empty(), shared,
-                rows -> reference.isEmpty() || rows.isEmpty()
-                        ? rows
-                        : new CompletionReader(reference.get(), rollouts.drawnAt()).withReference(rows,
-                                plan.microbatches()));
-        TrainStep step = step(new CompletionReader(policy, plan.options(), Optional.empty(), rollouts.drawnAt())
+                rows -> reference.isEmpty() || rows.isEmpty() ? rows : withReference(rows, reference.get(), steps));
+        TrainStep step = step(new CompletionReader(policy, steps.options(), Optional.empty(), rollouts.drawnAt())
                 .serving(objective));
-        return new Training(batches(policy, order(), collector, List.of(), maker, plan, run), step,
-                evaluation(collector), samples(policy)).with(near ? Optional.of(new ChosenAlarm()) : Optional.empty());
+        return new Training(batches(run, sources, maker, steps), step, evaluation(sources.of(policy)), samples(policy))
+                .with(reference.map(model -> new ChosenAlarm()));
     }
 
     @SuppressWarnings("unchecked") // the input class is the type argument of the objective
     private TrainStep step(CompletionReader reader) {
         PairInputBuilder pairs = new PairInputBuilder(reader);
-        return rivals
+        return online.rival()
                 ? new SequenceStep<>(new XpoInputBuilder(pairs), (Objective<XpoInputs>) objective)
                 : new SequenceStep<>(pairs, (Objective<PairInputs>) objective);
     }

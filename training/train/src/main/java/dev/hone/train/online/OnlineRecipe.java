@@ -1,20 +1,20 @@
 package dev.hone.train.online;
 
 import module java.base;
-import dev.hone.config.ConfigException;
-import dev.hone.config.Problem;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.hub.Models;
-import dev.hone.objective.advantage.Selection;
-import dev.hone.rollout.StoppingCriteria;
+import dev.hone.rollout.RolloutEngine;
+import dev.hone.rollout.sampling.LogitsProcessor;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
+import dev.hone.tensor.collective.Collective;
 import dev.hone.text.DataException;
 import dev.hone.text.encode.EncodeOptions;
 import dev.hone.text.encode.Example;
 import dev.hone.text.encode.ExampleEncoder;
 import dev.hone.train.checkpoint.RunFolder;
+import dev.hone.train.data.ModelPlacement;
 import dev.hone.train.data.PromptOrder;
 import dev.hone.train.data.PromptRow;
 import dev.hone.train.data.PromptText;
@@ -25,24 +25,30 @@ import dev.hone.train.loop.Run;
 import dev.hone.train.loop.StepPlan;
 import dev.hone.train.loop.StepSize;
 import dev.hone.train.loop.Training;
+import dev.hone.train.offline.CompletionReader;
+import dev.hone.train.offline.FollowingCopy;
 import dev.hone.train.offline.ModelOpening;
 import dev.hone.train.offline.ReferenceModel;
 import dev.hone.train.offline.SampleTexts;
+import dev.hone.train.online.collect.BackgroundSource;
+import dev.hone.train.online.collect.CompletionSource;
 import dev.hone.train.online.collect.EpisodeStore;
-import dev.hone.train.online.collect.Given;
-import dev.hone.train.online.collect.Judges;
-import dev.hone.train.online.collect.OnlinePlan;
+import dev.hone.train.online.collect.Episodes;
+import dev.hone.train.online.collect.LocalSource;
+import dev.hone.train.online.collect.RemoteSource;
+import dev.hone.train.online.collect.RewardFunctions;
 import dev.hone.train.online.collect.RolloutCollector;
-import dev.hone.train.online.collect.RolloutCollectors;
+import dev.hone.train.online.collect.RolloutSampling;
 import dev.hone.train.online.experience.ExperienceMaker;
 import dev.hone.train.online.remote.Samplers;
-import dev.hone.train.settings.CostSettings;
+import dev.hone.train.plan.OnlinePlan;
+import dev.hone.train.plan.PlannedModel;
+import dev.hone.train.plan.PlannedModel.Weights;
+import dev.hone.train.plan.RunPlan;
 import dev.hone.train.settings.ForecastSettings.Sharding;
-import dev.hone.train.settings.FrozenReference;
 import dev.hone.train.settings.JobSettings;
-import dev.hone.train.settings.RewardSettings;
+import dev.hone.train.settings.ModelRole;
 import dev.hone.train.settings.RolloutSettings;
-import dev.hone.train.settings.SamplerSettings;
 
 /** Base class of recipes that learn from completions of the policy. It provides prompts, rewards and sampling. */
 public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
@@ -50,62 +56,26 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
     final RolloutSettings rollouts;
     final ModelOpening opening;
     final PromptText text;
-    private final Given given;
-    private final Optional<RolloutCollectors.Episodes> episodes;
+    final RunPlan plan;
+    final OnlinePlan online;
+    private final Optional<Episodes> episodes;
 
-    /**
-     * @param rollouts the settings with the defaults of the method
-     * @param rules checks of the method; they throw a {@link ConfigException}
-     * @throws ConfigException with all errors in the settings
-     */
-    OnlineRecipe(JobSettings settings, RolloutSettings rollouts, Given given, Runnable... rules) {
-        List<Runnable> all = new ArrayList<>(List.of(rules));
-        all.add(() -> require(settings, given));
-        all.add(() -> PromptText.require(settings.data()));
-        together(all);
-        this.settings = settings;
-        this.rollouts = rollouts;
+    OnlineRecipe(RunPlan plan) {
+        this.plan = plan;
+        this.online = plan.online().orElseThrow();
+        this.settings = plan.settings();
+        this.rollouts = online.rollouts();
         this.opening = ModelOpening.of(settings);
-        this.given = given.withEnvironment(settings);
-        this.text = PromptText.load(settings.model().text(), settings.data());
-        this.episodes = given.plays(settings)
-                ? Optional.of(new RolloutCollectors.Episodes(
-                        given.episodes().or(() -> settings.own(RolloutSettings.Environment.class).source())
-                                .orElseThrow(),
-                        text.tokenizer(), text.template().orElseThrow(() -> new DataException(
+        this.text = PromptText.load(settings.text(), settings.data());
+        this.episodes = online.rewards().program().episodes().or(online.rewards().environment()::source)
+                .map(source -> new Episodes(
+                        source, text.tokenizer(), text.template().orElseThrow(() -> new DataException(
                                 "environments need a chat template to format tool results: choose one with"
                                         + " chat_template")),
-                        new EpisodeStore(new RunFolder(settings.run().out()), rollouts.steps())))
-                : Optional.empty();
+                        new EpisodeStore(new RunFolder(settings.run().out()), rollouts.steps())));
     }
 
-    /** @throws ConfigException with all errors that can be found without reading files */
-    public static void require(JobSettings settings, Given given) {
-        RewardSettings rewards = settings.own(RewardSettings.class);
-        List<Runnable> rules = new ArrayList<>(List.of(
-                () -> rewards.require(given.withEnvironment(settings).rewards()), rewards::chosen,
-                () -> OnlinePlan.require(settings), () -> OnlinePlan.requireAsynchronous(settings),
-                () -> OnlinePlan.requireSamplers(settings)));
-        if (given.plays(settings)) { rules.add(() -> OnlinePlan.requireEpisodes(settings)); }
-        settings.find(CostSettings.class).ifPresent(costs -> {
-            rules.add(() -> costs.require(given.costs()));
-            rules.add(costs::chosen);
-        });
-        together(rules);
-    }
-
-    /** Runs all checks and reports their errors together. */
-    private static void together(List<Runnable> rules) {
-        List<Problem> problems = new ArrayList<>();
-        for (Runnable rule : rules) {
-            try {
-                rule.run();
-            } catch (ConfigException e) {
-                problems.addAll(e.problems());
-            }
-        }
-        if (!problems.isEmpty()) { throw new ConfigException(problems); }
-    }
+    @Override public final Set<ModelRole> models() { return plan.placeable(); }
 
     @Override public final Reading reading() {
         return new Reading(text.tokenizer(), text.template(), text.describe(), text.warnings());
@@ -115,25 +85,69 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
 
     Decoder policy(DType dtype, Device device) { return opening.policy(dtype, device, text.tokenizer()); }
 
-    /**
-     * The initial policy, or {@code ref_model}.
-     *
-     * @param apart whether the reference must be a separate model, because it is read while the policy generates
-     */
-    ReferenceModel reference(Decoder policy, boolean apart) {
-        Optional<Path> named = settings.own(FrozenReference.class).refModel();
-        return named.isEmpty() && policy.adapter().isPresent() && !apart
-                ? ReferenceModel.within(policy, opening.former())
-                : ReferenceModel.of(opening.reference(named.orElse(settings.model().model()), policy));
+    /** A second model with all initial weights of the policy. */
+    Decoder copy(Decoder policy) { return policy(policy.dtype(), policy.device()); }
+
+    /** Opens the initial policy, or {@code ref_model}. */
+    ReferenceModel frozen(Run run, PlannedModel model, Decoder policy) {
+        if (model.weights() == Weights.NONE) {
+            return run.frozen(() -> ReferenceModel.within(policy, opening.former()));
+        }
+        return run.frozen(() -> ReferenceModel.of(model.named().isEmpty() && settings.adapter().adapter().isPresent()
+                ? copy(policy)
+                : opening.reference(plan.folder(model), policy)));
     }
 
-    /** Opens the rewards and prepares the rollout collectors. */
-    RolloutCollectors collectors(Run run, Decoder policy) {
-        Judges judges = run.frozen(() -> Judges.open(settings, given,
-                new Models.Resident(policy, opening.weights())));
-        StoppingCriteria stop = text.modelText().stop(rollouts.stopStrings());
+    /** Opens the rewards and the sources of completions. Call it before {@link Run#plan}, because they need memory. */
+    Sources sources(Run run, Decoder policy) {
+        RewardFunctions functions = run
+                .frozen(() -> RewardFunctions.open(online.rewards(), new Models.Resident(policy, opening.weights())));
         episodes.ifPresent(each -> run.own(each.source()));
-        return RolloutCollectors.of(run, rollouts, text.words(), stop, judges, settings.training().seed(), episodes);
+        int parallel = rollouts.tensorParallelSize();
+        Collective group = parallel == 1 ? Collective.ALONE : run.ranks().split(run.ranks().rank() / parallel);
+        Function<Decoder, RolloutEngine.Builder> exact = model -> RolloutEngine.builder(model).text(text.words());
+        Function<Decoder, RolloutEngine.Builder> engines = exact
+                .andThen(each -> each.int8(online.asynchronous().int8Rollouts()));
+        CompletionSource current = online.source() == OnlinePlan.Source.REMOTE
+                ? new RemoteSource(run.own(
+                        new Samplers(settings, online.samplers(), policy, text, rollouts.sampling(0), run.ranks())))
+                : new LocalSource(policy, engines, group);
+        List<CompletionSource> ahead = new ArrayList<>();
+        while (ahead.size() < online.staleness()) {
+            ahead.add(online.source() == OnlinePlan.Source.BACKGROUND
+                    ? new BackgroundSource(run.own(samplerCopy(policy)), engines, online.staleness())
+                    : current);
+        }
+        boolean models = !functions.backbones().isEmpty();
+        boolean placed = models && run.placement().isApart();
+        boolean sharded = models && settings.training().sharding() == Sharding.ZERO3;
+        RolloutSampling sampling = new RolloutSampling(rollouts, text.modelText().stop(rollouts.stopStrings()),
+                settings.training().seed());
+        return new Sources(new RolloutCollector(current, sampling, episodes, functions, run.ranks(),
+                placed ? run.placement() : ModelPlacement.everywhere(run.ranks())),
+                new RolloutBatches.Background(ahead, !placed && !sharded),
+                model -> new LocalSource(model, exact, group));
+    }
+
+    /** The trainer gathers and frees sharded matrices at any time, so a copy cannot share them. */
+    private FollowingCopy samplerCopy(Decoder policy) {
+        Decoder weights = policy.sharded().isEmpty() ? opening.copy(policy, text.tokenizer()) : copy(policy);
+        return new FollowingCopy("sampler", weights, policy, 1, 0);
+    }
+
+    /**
+     * The opened sources of a run.
+     *
+     * @param training collects the completions that the policy learns from
+     * @param exact makes a source that computes like the saved model
+     */
+    record Sources(RolloutCollector training, RolloutBatches.Background background,
+            Function<Decoder, CompletionSource> exact) {
+        RolloutCollector of(Decoder model) { return training.with(exact.apply(model)); }
+
+        RolloutCollector rival(Decoder model, LogitsProcessor change) {
+            return of(model).with(training.sampling().rival(change));
+        }
     }
 
     /**
@@ -146,22 +160,18 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
 
     /**
      * @param shared whether completions share the forward pass of their prompt
-     * @param completions number of completions per row
-     * @param rows maximum number of rows per prompt
      * @param demonstrations additional training rows in each step
      */
-    StepSize size(boolean shared, int completions, int rows, List<Example> demonstrations) {
+    StepSize size(boolean shared, List<Example> demonstrations) {
+        int completions = plan.completionsPerRow();
         int prompt = longestPrompt();
         int completion = rollouts.maxCompletionLength();
         int demonstrationTokens = demonstrations.stream().mapToInt(row -> row.packed().tokens()).max().orElse(1);
         int longest = Math.max(demonstrationTokens,
                 (shared ? prompt : completions * prompt) + completions * completion);
-        OnlinePlan plan = OnlinePlan.of(settings);
-        long steps = Math.ceilDiv(order().size(), plan.prompts()) * rollouts.steps()
-                * settings.find(Selection.class).map(Selection::cycle).orElse(1);
         return new StepSize(longest, Math.max(demonstrationTokens, prompt + completion),
-                (long) longest * rows * Math.ceilDiv(settings.training().rowsPerStep(), plan.samples()),
-                Math.max(1, steps), content(demonstrations));
+                (long) longest * plan.rowsPerPrompt() * Math.ceilDiv(settings.training().rowsPerStep(), plan.samples()),
+                online.stepsPerEpoch(order().size()), content(demonstrations));
     }
 
     /** The tools of an environment make prompts longer. */
@@ -185,16 +195,8 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
 
     PromptOrder order() { return text.order(settings.data().shuffleDataset(), settings.training().seed()); }
 
-    /** @param copies of the policy for generations in the background */
-    RolloutBatches batches(Decoder policy, PromptOrder prompts, RolloutCollector collector,
-            List<RolloutBatches.BackgroundSampler> copies, ExperienceMaker maker, StepPlan plan, Run run) {
-        Optional<Samplers> samplers = SamplerSettings.of(settings).isOn()
-                ? Optional.of(run.own(new Samplers(settings, policy, text, rollouts.sampling(0), run.ranks())))
-                : Optional.empty();
-        boolean spread = settings.training().sharding() == Sharding.ZERO3 || run.placement().isApart();
-        RolloutBatches.Elsewhere elsewhere = new RolloutBatches.Elsewhere(samplers,
-                OnlinePlan.asynchronous(settings).maxStaleness(), copies, !(spread && Judges.readModels(settings)));
-        return run.own(new RolloutBatches(prompts, collector, elsewhere, maker, OnlinePlan.of(settings), rollouts, plan,
+    RolloutBatches batches(Run run, Sources sources, ExperienceMaker maker, StepPlan steps) {
+        return run.own(new RolloutBatches(online, order(), sources.training(), sources.background(), maker, steps,
                 run.listener()));
     }
 
@@ -213,13 +215,16 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
         return new ModelEvaluation.Result(loss, metrics);
     }
 
+    /** Adds the log-probs of the reference. */
+    List<Example> withReference(List<Example> rows, ReferenceModel reference, StepPlan steps) {
+        return reference.reading(() -> new CompletionReader(reference.decoder(), rollouts.drawnAt()).withReference(rows,
+                steps.microbatches()));
+    }
+
     /** An encoder without a length limit. */
     ExampleEncoder encoder() {
         return ExampleEncoder.of(text.tokenizer(), text.template(), EncodeOptions.of(Integer.MAX_VALUE));
     }
-
-    /** The number of completions per prompt. */
-    int samples() { return OnlinePlan.of(settings).samples(); }
 
     Training.Samples samples(Decoder policy) {
         return new SampleTexts(text.modelText())

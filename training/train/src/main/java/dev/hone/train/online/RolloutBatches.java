@@ -2,24 +2,23 @@ package dev.hone.train.online;
 
 import module java.base;
 import dev.hone.text.encode.Example;
-import dev.hone.text.DataException;
 import dev.hone.train.checkpoint.StateDict;
 import dev.hone.train.data.Batch;
 import dev.hone.train.data.BatchSource;
-import dev.hone.train.data.PromptOrder;
 import dev.hone.train.data.EpochBatches;
+import dev.hone.train.data.PromptOrder;
+import dev.hone.train.data.PromptRow;
 import dev.hone.train.data.RowColumns;
+import dev.hone.train.data.UnavailableException;
 import dev.hone.train.loop.StepPlan;
-import dev.hone.train.offline.FollowingCopy;
+import dev.hone.train.online.collect.CompletionSource;
+import dev.hone.train.online.collect.Generation;
 import dev.hone.train.online.collect.GenerationsAhead;
-import dev.hone.train.online.collect.GroupCollector.Collected;
-import dev.hone.train.online.collect.GroupCollector.StoredGeneration;
-import dev.hone.train.online.collect.GroupCollector;
-import dev.hone.train.online.collect.OnlinePlan;
 import dev.hone.train.online.collect.RolloutCollector;
 import dev.hone.train.online.collect.RolloutGroup;
+import dev.hone.train.online.collect.StoredGeneration;
 import dev.hone.train.online.experience.ExperienceMaker;
-import dev.hone.train.online.remote.Samplers;
+import dev.hone.train.plan.OnlinePlan;
 import dev.hone.train.report.RolloutPicks;
 import dev.hone.train.report.RunListener;
 import dev.hone.train.settings.RolloutSettings;
@@ -34,11 +33,10 @@ final class RolloutBatches implements BatchSource, AutoCloseable {
     private static final String BACKGROUND = "background/";
     private static final String STALENESS = "sampling/staleness";
 
+    private static final int MOST_TRIES = 8;
     private final PromptOrder prompts;
     private final RolloutCollector collector;
-    private final Optional<Samplers> samplers;
-    private final GroupCollector groups;
-    private final Optional<GenerationsAhead<Collected>> ahead;
+    private final Optional<GenerationsAhead<Generation>> ahead;
     private final ExperienceMaker maker;
     private final OnlinePlan plan;
     private final RolloutSettings rollouts;
@@ -49,76 +47,98 @@ final class RolloutBatches implements BatchSource, AutoCloseable {
     private List<Example> rows = List.of();
     private Map<String, Double> generationMetrics = Map.of();
 
-    /** A copy of the policy that completes generations in the background. */
-    record BackgroundSampler(FollowingCopy copy, RolloutCollector collector) {
-        /** The collector, after the copy has got the current weights. */
-        RolloutCollector updated() {
-            copy.follow(1);
-            return collector;
-        }
-    }
-
     /**
-     * Where completions are generated, other than by the policy itself.
+     * The sources of the generations that are completed during the steps.
      *
-     * @param staleness number of generations in the background; 0 if generation and training take turns
-     * @param copies one for each generation in the background; empty with samplers
-     * @param scores whether each rank can score completions in the background, without the other ranks
+     * @param sources one for each generation; empty if generation and training take turns
+     * @param scores whether each rank can score completions without the other ranks
      */
-    record Elsewhere(Optional<Samplers> samplers, int staleness, List<BackgroundSampler> copies, boolean scores) {}
+    record Background(List<CompletionSource> sources, boolean scores) {}
 
     /**
-     * @param collector of the policy
+     * @param collector for completions of the current weights
      * @param steps micro-batches and end of the run
      */
-    RolloutBatches(PromptOrder prompts, RolloutCollector collector, Elsewhere elsewhere, ExperienceMaker maker,
-            OnlinePlan plan, RolloutSettings rollouts, StepPlan steps, RunListener listener) {
+    RolloutBatches(OnlinePlan plan, PromptOrder prompts, RolloutCollector collector, Background background,
+            ExperienceMaker maker, StepPlan steps, RunListener listener) {
+        this.plan = plan;
+        this.rollouts = plan.rollouts();
         this.prompts = prompts;
         this.collector = collector;
-        this.samplers = elsewhere.samplers();
-        this.groups = new GroupCollector(prompts, plan, rollouts.dynamicSampling(), maker.cycle());
-        this.ahead = elsewhere.staleness() == 0
-                ? Optional.empty()
-                : Optional.of(new GenerationsAhead<>(
-                        IntStream.range(0, elsewhere.staleness()).mapToObj(i -> place(elsewhere, i)).toList(),
-                        Math.ceilDiv(steps.to(), rollouts.steps())));
         this.maker = maker;
-        this.plan = plan;
-        this.rollouts = rollouts;
         this.microbatchTokens = steps.microbatches().tokens();
         this.listener = listener;
+        this.next = steps.from();
+        List<GenerationsAhead.Place<Generation>> places = new ArrayList<>();
+        for (CompletionSource source : background.sources()) {
+            places.add(
+                    (generation, version) -> start(collector.with(source), generation, version, background.scores()));
+        }
+        this.ahead = places.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new GenerationsAhead<>(places, Math.ceilDiv(steps.to(), rollouts.steps())));
     }
 
-    private GenerationsAhead.Place<Collected> place(Elsewhere elsewhere, int index) {
-        return (generation, version) -> groups.start(
-                samplers.isPresent() ? collector(version) : elsewhere.copies().get(index).updated(), generation,
-                elsewhere.scores());
+    /** With several ranks, each does its part of the first attempt in the background. The training thread does the rest. */
+    private Callable<Supplier<Generation>> start(RolloutCollector from, long generation, long version, boolean scores) {
+        from.source().update(version);
+        if (from.ranks().size() == 1) {
+            return () -> {
+                Generation all = collect(from, generation, Generation.NONE);
+                return () -> all;
+            };
+        }
+        RolloutCollector.Round first = from.round(prompts.at(position(generation), plan.prompts()), plan.samples(),
+                generation, 0);
+        return () -> {
+            first.generate();
+            if (scores) { first.score(); }
+            return () -> collect(from, generation, Generation.NONE.plus(first.finish(), this::isWanted));
+        };
     }
 
-    /** The collector for the current weights, which have learned from this number of generations. */
-    private RolloutCollector collector(long version) {
-        return samplers.map(each -> collector.onSamplers(each.engine(version))).orElse(collector);
+    /** Tries other prompts until there is a group, or with dynamic sampling until no group is missing. */
+    private Generation collect(RolloutCollector from, long generation, Generation before) {
+        Generation all = before;
+        while (all.attempts() < MOST_TRIES && all.groups().size() < (rollouts.dynamicSampling() ? plan.prompts() : 1)) {
+            List<PromptRow> chosen = prompts.at(position(generation) + (long) all.attempts() * (prompts.size() / 2 + 1),
+                    plan.prompts() - all.groups().size());
+            all = all.plus(from.collect(chosen, plan.samples(), generation, all.attempts()), this::isWanted);
+        }
+        return all;
     }
 
-    @Override public long stepsPerEpoch() {
-        return Math.max(1, Math.ceilDiv(prompts.size(), plan.prompts()) * rollouts.steps() * maker.cycle());
+    private Generation collectNow(long generation, Generation before) {
+        collector.source().update(generation);
+        return collect(collector, generation, before);
     }
+
+    private boolean isWanted(RolloutGroup group) {
+        return group.usable() && !(rollouts.dynamicSampling() && group.flat());
+    }
+
+    /** The number of prompts that the run has used before a generation. */
+    private long position(long generation) { return generation / plan.cycle() * plan.prompts(); }
+
+    @Override public long stepsPerEpoch() { return plan.stepsPerEpoch(prompts.size()); }
 
     @Override public Batch batch(long step) {
         long generation = step / rollouts.steps();
         if (generation != current) { generate(generation, step); }
         next = step + 1;
         int within = (int) (step % rollouts.steps());
-        List<Example> own = part(within / rollouts.numMiniBatches(), within % rollouts.numMiniBatches());
-        double seen = (double) (generation / maker.cycle() + 1) * plan.prompts() / prompts.size();
-        return new Batch(microbatches(own), seen,
+        List<Example> examples = part(within / rollouts.numMiniBatches(), within % rollouts.numMiniBatches());
+        double seen = (double) (position(generation) + plan.prompts()) / prompts.size();
+        return new Batch(microbatches(examples), seen,
                 List.of("completions of generation " + (generation + 1)),
                 within == 0 ? generationMetrics : untimed(generationMetrics));
     }
 
     /** Puts groups without an advantage last, in separate micro-batches, because they need no backward pass. */
-    private List<List<Example>> microbatches(List<Example> own) {
-        return Stream.of(own.stream().filter(row -> !RowColumns.isFlat(row)), own.stream().filter(RowColumns::isFlat))
+    private List<List<Example>> microbatches(List<Example> examples) {
+        return Stream
+                .of(examples.stream().filter(row -> !RowColumns.isFlat(row)),
+                        examples.stream().filter(RowColumns::isFlat))
                 .flatMap(part -> EpochBatches.inOrder(part.toList(), microbatchTokens).stream()).toList();
     }
 
@@ -139,55 +159,54 @@ final class RolloutBatches implements BatchSource, AutoCloseable {
     }
 
     private void generate(long generation, long step) {
-        samplers.ifPresent(each -> each.write(generation)); // while the samplers work on earlier generations
-        Collected collected = ahead.isPresent()
+        collector.source().prepare(generation);
+        Generation collected = ahead.isPresent()
                 ? taken(ahead.get(), generation)
-                : groups.collect(collector(generation), generation, Collected.NONE);
+                : collectNow(generation, Generation.NONE);
         ExperienceMaker.Result made = make(collected, generation);
-        while (made.rows().isEmpty() && !collected.isLast()) { // no training signal: try other prompts
-            collected = groups.collect(collector(generation), generation, collected);
+        while (made.rows().isEmpty() && collected.attempts() < MOST_TRIES) { // no training signal: try other prompts
+            collected = collectNow(generation, collected.withoutGroups());
             made = make(collected, generation);
         }
         if (made.rows().isEmpty()) {
-            throw new DataException("no completion to learn from in " + GroupCollector.MOST_TRIES
+            throw new UnavailableException("no completion to learn from in " + MOST_TRIES
                     + " tries of " + plan.prompts() + " prompts: "
-                    + cause(collected) + ". The weights from before this step are intact");
+                    + cause(collected));
         }
         current = generation;
         rows = made.rows();
         generationMetrics = new LinkedHashMap<>(collected.metrics());
         generationMetrics.putAll(made.metrics());
-        if (samplers.isPresent()) {
-            generationMetrics.putAll(samplers.get().metrics());
-            generationMetrics.put(STALENESS, (double) generation - collected.groups().stream()
-                    .flatMap(group -> group.rollouts().stream())
-                    .flatMapToInt(rollout -> IntStream.of(rollout.versions()))
-                    .min().orElseThrow());
-        }
+        generationMetrics.putAll(collector.source().metrics());
+        collected.groups().stream().flatMap(group -> group.rollouts().stream())
+                .flatMapToInt(rollout -> collector.source().version(rollout).stream()).min()
+                .ifPresent(oldest -> generationMetrics.put(STALENESS, (double) generation - oldest));
         listener.answers(step + 1, answers(step + 1, collected.groups(), made));
     }
 
-    private String cause(Collected collected) {
+    private String cause(Generation collected) {
         if (rollouts.maskTruncatedCompletions()
                 && collected.metrics().getOrDefault("completions/clipped_ratio", 0.0) == 1) {
             return "every completion was truncated at max_completion_length, and mask_truncated_completions leaves"
                     + " such completions out. Raise max_completion_length";
         }
-        return (collected.unusable().isEmpty()
+        String reasons = collected.unusable().entrySet().stream().map(each -> each.getKey() + ": " + each.getValue())
+                .collect(Collectors.joining("; "));
+        return (reasons.isEmpty()
                 ? "all rewards of every group are equal"
-                : "the rewards were unusable: " + collected.unusable()) + ". Check the reward, or rollouts.jsonl";
+                : "the rewards were unusable: " + reasons) + ". Check the reward, or rollouts.jsonl";
     }
 
-    private ExperienceMaker.Result make(Collected collected, long generation) {
+    private ExperienceMaker.Result make(Generation collected, long generation) {
         return collected.groups().isEmpty()
                 ? new ExperienceMaker.Result(List.of(), Map.of(), List.of())
                 : maker.make(collected.groups(), new ExperienceMaker.Turn(generation, collected.attempts() - 1));
     }
 
     /** The time of this step is the time that the trainer waits. */
-    private static Collected taken(GenerationsAhead<Collected> ahead, long generation) {
+    private static Generation taken(GenerationsAhead<Generation> ahead, long generation) {
         long begun = System.nanoTime();
-        GenerationsAhead.Result<Collected> result = ahead.take(generation);
+        GenerationsAhead.Result<Generation> result = ahead.take(generation);
         Map<String, Double> metrics = new LinkedHashMap<>();
         result.value().metrics().forEach((name, value) -> metrics.put(name.replaceFirst("^time/", BACKGROUND), value));
         metrics.put(STALENESS, (double) result.staleness());
@@ -202,10 +221,8 @@ final class RolloutBatches implements BatchSource, AutoCloseable {
             for (int i = 0; i < groups.get(g).rollouts().size(); i++) {
                 boolean logged = g < made.log().size() && i < made.log().get(g).size();
                 Map<String, Object> row = groups.get(g).row(step, i, logged ? made.log().get(g).get(i) : Map.of());
-                if (samplers.isPresent()) { // the oldest version, if an episode has several
-                    IntStream.of(groups.get(g).rollouts().get(i).versions()).min()
-                            .ifPresent(version -> row.put("version", version));
-                }
+                collector.source().version(groups.get(g).rollouts().get(i))
+                        .ifPresent(version -> row.put("version", version));
                 rows.add(row);
             }
             if (!made.rivals().isEmpty()) {
@@ -232,7 +249,9 @@ final class RolloutBatches implements BatchSource, AutoCloseable {
         StateDict state = learnedAgain.with("maker", maker.stateDict());
         return ahead.isEmpty()
                 ? state
-                : state.withRecords(AHEAD, ahead.get().finished().stream().map(StoredGeneration::of).toList());
+                : state.withRecords(AHEAD, ahead.get().finished().stream()
+                        .filter(each -> !each.value().groups().isEmpty()) // a resumed run asks the rewards again
+                        .map(StoredGeneration::of).toList());
     }
 
     @Override public void loadStateDict(StateDict state) {

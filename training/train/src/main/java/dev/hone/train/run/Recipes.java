@@ -10,20 +10,19 @@ import dev.hone.objective.registry.MethodKind;
 import dev.hone.reward.NamedReward;
 import dev.hone.train.checkpoint.CheckpointException;
 import dev.hone.train.data.PromptText;
-import dev.hone.train.loop.Recipe;
 import dev.hone.train.distillation.DistillationRecipe;
+import dev.hone.train.loop.Recipe;
 import dev.hone.train.offline.OfflineRlRecipe;
 import dev.hone.train.offline.PreferenceRecipe;
 import dev.hone.train.offline.RewardModelRecipe;
 import dev.hone.train.offline.SftRecipe;
-import dev.hone.train.online.OnlineRecipe;
 import dev.hone.train.online.OnlinePreferenceRecipe;
 import dev.hone.train.online.PolicyGradientRecipe;
 import dev.hone.train.online.SelectionRecipe;
-import dev.hone.train.online.collect.Given;
-import dev.hone.train.settings.CostSettings;
+import dev.hone.train.plan.ProgramInputs;
+import dev.hone.train.plan.RunPlan;
+import dev.hone.train.plan.SharedVocabulary;
 import dev.hone.train.settings.JobSettings;
-import dev.hone.train.settings.RolloutSettings;
 
 /** Creates the training job for an objective. The recipe follows from the {@link MethodKind}. */
 public final class Recipes {
@@ -34,9 +33,7 @@ public final class Recipes {
      *
      * @throws dev.hone.config.ConfigException with all problems
      */
-    public static void require(JobSettings settings) {
-        if (kind(settings).isOnline()) { OnlineRecipe.require(settings, Given.NOTHING); }
-    }
+    public static void require(JobSettings settings) { RunPlan.of(settings).require(); }
 
     /**
      * Reads the data of a run as the run would, without opening a model.
@@ -44,11 +41,11 @@ public final class Recipes {
      * @throws dev.hone.text.DataException if the run would refuse it
      */
     public static void requireData(JobSettings settings) {
-        boolean plays = Given.NOTHING.plays(settings); // its recipe would start the environment
-        if (plays) {
-            PromptText.load(settings.model().text(), settings.data());
+        RunPlan plan = RunPlan.of(settings);
+        if (plan.online().filter(online -> online.rewards().hasEnvironment()).isPresent()) { // its recipe would start it
+            PromptText.load(settings.text(), settings.data());
         } else {
-            recipe(settings, Given.NOTHING);
+            recipe(plan);
         }
     }
 
@@ -80,36 +77,35 @@ public final class Recipes {
     public static TrainingJob<?> job(JobSettings given, TrainingJob.RunContext context,
             List<NamedReward> rewards, List<NamedReward> costs) {
         JobSettings settings = given.resolved(Models.names(context.out()::println));
-        if (!costs.isEmpty() && settings.find(CostSettings.class).isEmpty()) {
+        RunPlan plan = RunPlan.of(settings, new ProgramInputs(rewards, costs, context.episodes()));
+        if (!costs.isEmpty() && plan.online().flatMap(each -> each.rewards().costSettings()).isEmpty()) {
             throw new IllegalArgumentException("costs for a method that uses only rewards: expected none");
         }
-        boolean online = kind(settings).isOnline();
+        boolean online = plan.kind().isOnline();
         if (!online && context.episodes().isPresent()) {
             throw new IllegalArgumentException("an environment for an objective on labelled data: expected none");
         }
         if (!online && !rewards.isEmpty()) {
             throw new IllegalArgumentException("rewards for an objective on labelled data: expected none");
         }
-        return new TrainingJob<>(settings, () -> recipe(settings, new Given(rewards, costs, context.episodes())),
-                context);
-    }
-
-    private static MethodKind kind(JobSettings settings) {
-        return MethodKind.of(settings.objective().getClass(), settings.find(RolloutSettings.class).isPresent());
+        return new TrainingJob<>(settings, () -> recipe(plan), context);
     }
 
     @SuppressWarnings("unchecked") // the kind follows from the objective's type argument
-    private static Recipe<?> recipe(JobSettings settings, Given given) {
+    private static Recipe<?> recipe(RunPlan plan) {
+        plan.require();
+        SharedVocabulary.require(plan);
+        JobSettings settings = plan.settings();
         Objective<?> objective = settings.objective();
-        return switch (kind(settings)) {
+        return switch (plan.kind()) {
             case DEMONSTRATIONS -> new SftRecipe(settings, (Objective<TokenInputs>) objective);
             case DISTILLATION -> new DistillationRecipe(settings, objective);
             case PAIRS, LABELS -> new PreferenceRecipe(settings, objective);
             case OFFLINE_RL -> new OfflineRlRecipe(settings, (Objective<IlqlInputs>) objective);
             case REWARD_MODEL -> new RewardModelRecipe<>(settings, objective);
-            case POLICY_GRADIENT -> new PolicyGradientRecipe(settings, (Objective<RolloutInputs>) objective, given);
-            case SELECTION -> new SelectionRecipe(settings, (Objective<TokenInputs>) objective, given);
-            case ONLINE_PAIRS -> new OnlinePreferenceRecipe(settings, objective, given);
+            case POLICY_GRADIENT -> new PolicyGradientRecipe(plan, (Objective<RolloutInputs>) objective);
+            case SELECTION -> new SelectionRecipe(plan, (Objective<TokenInputs>) objective);
+            case ONLINE_PAIRS -> new OnlinePreferenceRecipe(plan, objective);
         };
     }
 }

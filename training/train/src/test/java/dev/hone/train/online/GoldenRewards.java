@@ -1,17 +1,16 @@
 package dev.hone.train.online;
 
 import module java.base;
-import dev.hone.objective.advantage.ValueBins;
-import dev.hone.train.data.Microbatches;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.head.ActorCritic;
 import dev.hone.objective.advantage.Experience;
+import dev.hone.objective.advantage.ValueBins;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.RewardScores;
+import dev.hone.reward.Rewards;
 import dev.hone.reward.Rewards.MissingScores;
 import dev.hone.reward.Rewards.RewardLimits;
-import dev.hone.reward.Rewards;
 import dev.hone.reward.Score;
 import dev.hone.rollout.Rollout;
 import dev.hone.rollout.StopReason;
@@ -20,11 +19,12 @@ import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.Origin;
 import dev.hone.text.encode.Column;
 import dev.hone.text.encode.Example;
+import dev.hone.train.data.Microbatches;
 import dev.hone.train.data.PromptRow;
 import dev.hone.train.offline.CompletionReader;
 import dev.hone.train.online.collect.RolloutGroup;
-import dev.hone.train.online.experience.AdvantageMaker;
 import dev.hone.train.online.experience.RolloutReader;
+import dev.hone.train.plan.AdvantagePlan;
 
 /**
  * The answers of a step with the rewards that TRL's run gave them. TRL shuffles answers after it has judged them: which
@@ -51,7 +51,7 @@ record GoldenRewards(List<RolloutGroup> groups, RewardScores scores) {
     /** What reads the answers. */
     record Models(ActorCritic policy, Decoder reference) {}
 
-    static GoldenRewards of(GoldenRollouts step, Table table, Models models, AdvantageMaker.Method method) {
+    static GoldenRewards of(GoldenRollouts step, Table table, Models models, AdvantagePlan method) {
         List<List<Integer>> groups = step.groups();
         List<Example> rows = step.rows(true);
         List<Example> said = new RolloutReader(models.policy, 1, ValueBins.NONE,
@@ -100,7 +100,7 @@ record GoldenRewards(List<RolloutGroup> groups, RewardScores scores) {
     }
 
     /** For each answer, groups end to end, the row of its rewards. */
-    private static int[] places(GoldenRollouts step, Table table, double[] prices, AdvantageMaker.Method method) {
+    private static int[] places(GoldenRollouts step, Table table, double[] prices, AdvantagePlan method) {
         List<Integer> answers = step.groups().stream().flatMap(List::stream).toList();
         List<int[]> orders = orders(List.of(0, 1, 2, 3));
         int[] best = {};
@@ -124,7 +124,7 @@ record GoldenRewards(List<RolloutGroup> groups, RewardScores scores) {
         return best;
     }
 
-    private static double[][] advantages(int[] places, Table table, double[] prices, AdvantageMaker.Method method) {
+    private static double[][] advantages(int[] places, Table table, double[] prices, AdvantagePlan method) {
         int[] groups = new int[places.length];
         double[][] rewards = new double[places.length][1];
         for (int i = 0; i < places.length; i++) {

@@ -4,11 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import module java.base;
-import dev.hone.objective.advantage.ValueBins;
-import dev.hone.tensor.TestDevice;
-import dev.hone.tensor.collective.Collective;
-import dev.hone.train.data.Microbatches;
-import dev.hone.train.data.ModelPlacement;
 import dev.hone.config.ConfigReader;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.ForwardOptions;
@@ -20,18 +15,22 @@ import dev.hone.objective.Objective;
 import dev.hone.objective.RolloutInputs;
 import dev.hone.objective.advantage.Advantage;
 import dev.hone.objective.advantage.Advantage.GroupRelative;
-import dev.hone.objective.advantage.KlController;
 import dev.hone.objective.advantage.Advantage.LeaveOneOut;
+import dev.hone.objective.advantage.KlController;
 import dev.hone.objective.advantage.RewardShaping;
+import dev.hone.objective.advantage.ValueBins;
 import dev.hone.objective.registry.Objectives;
-import dev.hone.reward.Rewards;
 import dev.hone.tensor.DType;
+import dev.hone.tensor.TestDevice;
+import dev.hone.tensor.collective.Collective;
 import dev.hone.tensor.safetensors.Fixture;
 import dev.hone.testkit.Golden;
 import dev.hone.text.encode.Column;
 import dev.hone.text.encode.Example;
 import dev.hone.train.data.Batch;
 import dev.hone.train.data.EpochBatches;
+import dev.hone.train.data.Microbatches;
+import dev.hone.train.data.ModelPlacement;
 import dev.hone.train.loop.SequenceStep;
 import dev.hone.train.loop.StepReport;
 import dev.hone.train.loop.Trainer;
@@ -42,6 +41,8 @@ import dev.hone.train.online.experience.ExperienceMaker;
 import dev.hone.train.online.experience.OptimalValues;
 import dev.hone.train.online.step.RolloutInputBuilder;
 import dev.hone.train.optim.Optimizer;
+import dev.hone.train.plan.AdvantagePlan;
+import dev.hone.train.plan.Corrections;
 import dev.hone.train.settings.RolloutSettings;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -111,12 +112,13 @@ class RolloutGoldenTest {
                 Fixture batches = Fixture.open(run.resolve("batches.safetensors"));
                 Fixture rewards = Fixture.open(run.resolve("rewards.safetensors"))) {
             Replay replay = Replay.of(model, golden);
-            AdvantageMaker.Method method = method(golden);
+            AdvantagePlan method = method(golden);
             AdvantageMaker maker = new AdvantageMaker(model,
                     method.kl().beta() > 0 || method.referenceInLoss()
                             ? Optional.of(ReferenceModel.itself(reference))
                             : Optional.empty(),
-                    method, rollouts(golden), new Microbatches(50), ModelPlacement.everywhere(Collective.ALONE),
+                    method, Corrections.NONE, OptimalValues.NONE, rollouts(golden), new Microbatches(50),
+                    ModelPlacement.everywhere(Collective.ALONE),
                     true);
             try (Optimizer optimizer = replay.optimizer) {
                 ExperienceMaker.Result made = null;
@@ -214,7 +216,7 @@ class RolloutGoldenTest {
                 options.path("num_iterations").asInt(1)));
     }
 
-    private static AdvantageMaker.Method method(JsonNode golden) {
+    private static AdvantagePlan method(JsonNode golden) {
         JsonNode options = golden.get("options");
         boolean compares = command(golden).equals("grpo");
         List<Double> range = new ArrayList<>();
@@ -223,11 +225,11 @@ class RolloutGoldenTest {
                 ? new GroupRelative(GroupRelative.Scale.valueOf(
                         options.path("scale_rewards").asString("group").toUpperCase(java.util.Locale.ROOT)))
                 : new LeaveOneOut(options.path("normalize_advantages").asBoolean(false));
-        return new AdvantageMaker.Method(
+        return new AdvantagePlan(
                 new RewardShaping(KlEstimator.K1, Optional.empty(), range, Optional.empty()),
                 KlController.fixed(compares ? 0 : options.path("beta").asDouble(0.05)), advantage, ValueBins.NONE,
                 objective(golden).needs().contains(Need.REFERENCE), false, 0, Optional.empty(),
-                OptimalValues.NONE);
+                false);
     }
 
     private static void compare(List<Example> rows, GoldenRollouts expected, String where) {

@@ -4,10 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import module java.base;
-import dev.hone.objective.advantage.ValueBins;
-import dev.hone.tensor.collective.Collective;
-import dev.hone.train.data.Microbatches;
-import dev.hone.train.data.ModelPlacement;
 import dev.hone.config.ConfigReader;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.backbone.Decoder;
@@ -24,6 +20,7 @@ import dev.hone.objective.RolloutInputs;
 import dev.hone.objective.advantage.Advantage.MeanBaseline;
 import dev.hone.objective.advantage.KlController;
 import dev.hone.objective.advantage.RewardShaping;
+import dev.hone.objective.advantage.ValueBins;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.reward.Score;
 import dev.hone.rollout.Rollout;
@@ -35,6 +32,7 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
+import dev.hone.tensor.collective.Collective;
 import dev.hone.tensor.kernel.FusedCrossEntropy;
 import dev.hone.testkit.Golden;
 import dev.hone.text.Message;
@@ -45,6 +43,8 @@ import dev.hone.text.encode.Example;
 import dev.hone.text.encode.Packer;
 import dev.hone.train.data.Batch;
 import dev.hone.train.data.EpochBatches;
+import dev.hone.train.data.Microbatches;
+import dev.hone.train.data.ModelPlacement;
 import dev.hone.train.data.PromptRow;
 import dev.hone.train.loop.SequenceStep;
 import dev.hone.train.loop.TrainStep;
@@ -56,6 +56,8 @@ import dev.hone.train.online.experience.ExperienceMaker;
 import dev.hone.train.online.experience.OptimalValues;
 import dev.hone.train.online.experience.RolloutReader;
 import dev.hone.train.online.step.RolloutInputBuilder;
+import dev.hone.train.plan.AdvantagePlan;
+import dev.hone.train.plan.Corrections;
 import dev.hone.train.settings.RolloutSettings;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -343,10 +345,11 @@ class RolloutLawsTest {
         try (ActorCritic model = model(Kind.NONE);
                 Decoder other = Models.decoder(Golden.path("models", "llama"), DType.FLOAT32, Device.CPU)) {
             AdvantageMaker maker = new AdvantageMaker(model, Optional.of(ReferenceModel.itself(other)),
-                    new AdvantageMaker.Method(
+                    new AdvantagePlan(
                             new RewardShaping(KlEstimator.K1, Optional.empty(), List.of(), Optional.empty()), start,
                             ConfigReader.record(MeanBaseline.class, Map.of()), ValueBins.NONE, false, false, 0,
-                            Optional.empty(), OptimalValues.NONE),
+                            Optional.empty(), false),
+                    Corrections.NONE, OptimalValues.NONE,
                     ConfigReader.record(RolloutSettings.class, Map.of()), new Microbatches(100),
                     ModelPlacement.everywhere(Collective.ALONE), true);
             List<RolloutGroup> groups = List.of(group());

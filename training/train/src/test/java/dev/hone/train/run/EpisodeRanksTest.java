@@ -11,7 +11,7 @@ import dev.hone.train.loop.RecipeRuns;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Ranks play the episodes of a step together. The result does not depend on their number. */
 @Tag("slow")
@@ -19,11 +19,11 @@ class EpisodeRanksTest {
     @TempDir
     Path folder;
 
-    private void run(int size, String command) throws Exception {
+    private void run(int size, String command, int parallel) throws Exception {
         OnlineRuns runs = OnlineRuns.in(folder);
         List<String> words = runs.words("on" + size, runs.prompts(), "--max_steps", "3", "--dtype", "fp64",
                 "--learning_rate", "1e-3", "--chat_template", "chatml", "--max_completion_length", "70",
-                "--stop_strings", "e", "--num_generations", "2");
+                "--stop_strings", "e", "--num_generations", "2", "--tensor_parallel_size", "" + parallel);
         RankThreads.run(size, ranks -> Recipes.job(RecipeRuns.settings(command, words),
                 new TrainingJob.RunContext(words, new PrintStream(runs.told(), true), () -> false, ranks)
                         .with(new EpisodePlayer(EnvironmentFactory.of(EpisodeTrainingTest.Echo.class))),
@@ -31,10 +31,10 @@ class EpisodeRanksTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"grpo", "ppo"})
-    void twoRanksLearnTheSameAsOne(String command) throws Exception {
-        run(1, command);
-        run(2, command);
+    @CsvSource({"grpo,1", "ppo,1", "grpo,2"})
+    void twoRanksLearnTheSameAsOne(String command, int parallel) throws Exception {
+        run(1, command, 1);
+        run(2, command, parallel);
         for (String metric : List.of("reward", "loss", "grad_norm", "episodes/turns", "completions/mean_length")) {
             double[] alone = OnlineRuns.in(folder).history("on1").curve(metric).ys();
             assertThat(OnlineRuns.in(folder).history("on2").curve(metric).ys()).as(metric).containsExactly(alone,

@@ -88,7 +88,7 @@ public final class GenerationsAhead<T> implements AutoCloseable {
             throw new CancellationException("interrupted while waiting for completions");
         } catch (ExecutionException failure) {
             switch (failure.getCause()) {
-                case RuntimeException own -> throw own;
+                case RuntimeException unchecked -> throw unchecked;
                 case Error fatal -> throw fatal;
                 case null, default -> throw new DataException("completions failed: " + failure.getCause(), failure);
             }

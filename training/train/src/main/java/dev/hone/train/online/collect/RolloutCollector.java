@@ -1,19 +1,13 @@
 package dev.hone.train.online.collect;
 
 import module java.base;
-import dev.hone.environment.EpisodeSource;
-import dev.hone.environment.Policy;
 import dev.hone.environment.Task;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.RewardScores;
-import dev.hone.reward.Rewards;
 import dev.hone.reward.Score;
 import dev.hone.rollout.GenerationConfig;
 import dev.hone.rollout.PromptTokens;
 import dev.hone.rollout.Rollout;
-import dev.hone.rollout.RolloutEngine;
-import dev.hone.rollout.StoppingCriteria;
-import dev.hone.rollout.sampling.AllowedTokens;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.text.data.Passage;
 import dev.hone.train.data.Microbatches;
@@ -21,67 +15,20 @@ import dev.hone.train.data.ModelPlacement;
 import dev.hone.train.data.PromptRow;
 import dev.hone.train.data.UnavailableException;
 import dev.hone.train.settings.ModelRole;
-import dev.hone.train.settings.RolloutSettings;
 
 /**
  * Generates and scores completions.
  *
- * @param player plays episodes instead of single completions
- * @param costs empty for methods without costs
+ * @param episodes present if the policy plays episodes instead of single completions
  * @param ranks that generate together
- * @param judges the ranks that have the reward models
- * @param remote whether samplers generate. The first rank then sends all requests and plays all episodes.
+ * @param placement says which ranks have the reward models
  */
-public record RolloutCollector(Writer writer, Optional<Player> player, Drawing drawing, Rewards rewards,
-        Optional<Rewards> costs, Collective ranks, ModelPlacement judges, boolean remote) {
+public record RolloutCollector(CompletionSource source, RolloutSampling sampling, Optional<Episodes> episodes,
+        RewardFunctions functions, Collective ranks, ModelPlacement placement) {
     private static final String COST = "cost/";
     private static final String ROLLOUT = "time/rollout";
     private static final String REWARD = "time/reward";
     private static final int REPEATED = 1_000_003;
-
-    /** Generates completions, ordered by prompt, then by sample. */
-    @FunctionalInterface
-    interface Writer {
-        List<Rollout> generate(List<PromptTokens> prompts, GenerationConfig generation);
-    }
-
-    /**
-     * Plays episodes with the policy.
-     *
-     * @param store for episodes that cannot be played again
-     */
-    record Player(EpisodeSource source, Policy policy, Optional<EpisodeStore> store) {
-        Player with(RolloutEngine engine) {
-            return new Player(source, new Policy(engine, policy.tokenizer(), policy.template()), store);
-        }
-
-        List<Attempt> play(List<Task> tasks, GenerationConfig generation) {
-            policy.engine().weightsChanged();
-            return source.play(tasks, policy, generation).stream()
-                    .map(episode -> Attempt.of(episode, policy.tokenizer())).toList();
-        }
-    }
-
-    /**
-     * How completions are sampled.
-     *
-     * @param seed of the run
-     * @param support the tokens that can be sampled; called before each generation with its index
-     */
-    record Drawing(RolloutSettings settings, StoppingCriteria stop, long seed, LongFunction<AllowedTokens> support) {
-        /** Allows the whole vocabulary. */
-        Drawing(RolloutSettings settings, StoppingCriteria stop, long seed) {
-            this(settings, stop, seed, generation -> AllowedTokens.WHOLE.withMinNewTokens(settings.minNewTokens()));
-        }
-
-        /** The generation settings. Each generation and each attempt has separate random draws. */
-        GenerationConfig generation(int samples, long generation, int attempt) {
-            return new GenerationConfig(settings.maxCompletionLength(), samples,
-                    settings.sampling(seed + 1_000_003 * generation + 7919L * attempt), stop)
-                    .with(support.apply(generation))
-                    .withShortestLimit(settings.shortestLimit().orElse(settings.maxCompletionLength()));
-        }
-    }
 
     /**
      * @param groups in the order of the prompts
@@ -123,15 +70,12 @@ public record RolloutCollector(Writer writer, Optional<Player> player, Drawing d
         }
     }
 
-    /** A copy with another source of completions. */
-    public RolloutCollector with(Writer other) {
-        return new RolloutCollector(other, player, drawing, rewards, costs, ranks, judges, remote);
+    public RolloutCollector with(CompletionSource other) {
+        return new RolloutCollector(other, sampling, episodes, functions, ranks, placement);
     }
 
-    /** A copy whose completions and episodes come from the engine of the run's samplers. */
-    public RolloutCollector onSamplers(RolloutEngine engine) {
-        return new RolloutCollector(engine::generate, player.map(each -> each.with(engine)), drawing, rewards, costs,
-                ranks, judges, true);
+    public RolloutCollector with(RolloutSampling other) {
+        return new RolloutCollector(source, other, episodes, functions, ranks, placement);
     }
 
     /**
@@ -149,12 +93,12 @@ public record RolloutCollector(Writer writer, Optional<Player> player, Drawing d
     }
 
     /** Starts {@link #collect}, so that a background thread can do this rank's part. All ranks call it together. */
-    Round round(List<PromptRow> prompts, int samples, long generation, int attempt) {
+    public Round round(List<PromptRow> prompts, int samples, long generation, int attempt) {
         return new Round(prompts, samples, generation, attempt);
     }
 
     /** One attempt at a generation. Only its constructor and {@link #finish} communicate with other ranks. */
-    final class Round {
+    public final class Round {
         private final List<PromptRow> prompts;
         private final List<Task> tasks;
         private final GenerationConfig config;
@@ -164,33 +108,29 @@ public record RolloutCollector(Writer writer, Optional<Player> player, Drawing d
         private final Optional<EpisodeStore> store;
         private final List<Attempt> stored;
         private final Map<String, Double> times = new LinkedHashMap<>();
-        private List<Attempt> own = List.of();
-        private Optional<List<Judged>> ownScores = Optional.empty();
+        private List<Attempt> local = List.of();
+        private Optional<List<Judged>> localScores = Optional.empty();
         private Optional<String> unavailable = Optional.empty();
 
         private Round(List<PromptRow> prompts, int samples, long generation, int attempt) {
             this.prompts = prompts;
             this.tasks = tasks(prompts);
-            this.config = drawing.generation(samples, generation, attempt); // updates masks on every rank
+            this.config = sampling.config(samples, generation, attempt); // updates masks on every rank
             this.generation = generation;
             this.attempt = attempt;
-            this.store = player.filter(each -> generation >= 0).flatMap(Player::store);
+            this.store = episodes.filter(each -> generation >= 0 && !each.source().isRepeatable()).map(Episodes::store);
             this.stored = store
                     .map(each -> gathered(ranks.isFirst() ? each.read(generation, attempt, tasks) : List.of()))
                     .orElse(List.of());
         }
 
-        private <T> List<T> share(List<T> all) {
-            return !remote ? ranks.share(all) : ranks.isFirst() ? all : List.of();
-        }
-
         /** Generates this rank's part. Even an empty part is needed: other ranks may generate together with this one. */
-        void generate() {
+        public void generate() {
             if (!stored.isEmpty()) { return; }
-            List<Task> part = share(tasks);
+            List<Task> part = source.share(tasks, ranks);
             try {
-                own = timed(ROLLOUT,
-                        () -> player.isPresent() ? player.get().play(part, config) : written(part, config));
+                local = timed(ROLLOUT,
+                        () -> attempts(part, config));
             } catch (UnavailableException away) {
                 if (ranks.size() == 1) { throw away; }
                 unavailable = Optional.of(String.valueOf(away.getMessage()));
@@ -198,28 +138,24 @@ public record RolloutCollector(Writer writer, Optional<Player> player, Drawing d
         }
 
         /** Scores this rank's part. Otherwise {@link #finish} shares the scoring among the ranks. */
-        void score() {
+        public void score() {
             if (!stored.isEmpty() || unavailable.isPresent()) { return; }
-            ownScores = Optional.of(timed(REWARD, () -> judged(share(prompts), own)));
+            localScores = Optional.of(timed(REWARD, () -> judged(source.share(prompts, ranks), local)));
         }
 
-        /** @throws UnavailableException on all ranks if the samplers have failed, so that all write the checkpoint */
-        Result finish() {
+        /** @throws UnavailableException on all ranks if the source has failed, so that all write the checkpoint */
+        public Result finish() {
             List<Attempt> attempts = timed(ROLLOUT, () -> stored.isEmpty() ? joined() : stored);
-            Judged all = timed(REWARD, () -> ownScores.map(part -> Microbatches.joined(ranks, part, Judged.class))
+            Judged all = timed(REWARD, () -> localScores.map(part -> Microbatches.joined(ranks, part, Judged.class))
                     .orElseGet(() -> judgedTogether(prompts, attempts)).stream().reduce(Judged.NONE, Judged::plus)
                     .among(attempts));
             return result(prompts, config.samplesPerPrompt(), attempts, all, times);
         }
 
         private List<Attempt> joined() {
-            if (remote) {
-                Microbatches.joined(ranks, unavailable.stream().toList(), String.class).stream().findFirst()
-                        .ifPresent(reason -> {
-                            throw new UnavailableException(reason);
-                        });
-            }
-            List<Attempt> all = gathered(own);
+            List<String> reasons = Microbatches.joined(ranks, unavailable.stream().toList(), String.class);
+            if (!reasons.isEmpty()) { throw new UnavailableException(reasons.getFirst()); }
+            List<Attempt> all = gathered(local);
             if (ranks.isFirst()) { store.ifPresent(each -> each.write(generation, attempt, tasks, all)); }
             return all;
         }
@@ -253,28 +189,31 @@ public record RolloutCollector(Writer writer, Optional<Player> player, Drawing d
 
     /** The means of the metrics of episodes. */
     private static Map<String, Double> means(List<Attempt> attempts) {
-        List<Map<String, Double>> all = attempts.stream().map(Attempt::metrics).filter(own -> !own.isEmpty()).toList();
+        List<Map<String, Double>> all = attempts.stream().map(Attempt::metrics).filter(each -> !each.isEmpty())
+                .toList();
         Map<String, Double> sums = new LinkedHashMap<>();
-        all.forEach(own -> own.forEach((name, value) -> sums.merge(name, value, Double::sum)));
+        all.forEach(each -> each.forEach((name, value) -> sums.merge(name, value, Double::sum)));
         sums.replaceAll((name, sum) -> sum / all.size());
         return sums;
     }
 
-    private List<Attempt> written(List<Task> tasks, GenerationConfig config) {
+    private List<Attempt> attempts(List<Task> tasks, GenerationConfig config) {
+        if (episodes.isPresent()) { return source.play(engine -> episodes.get().play(engine, tasks, config)); }
         List<PromptTokens> prompts = tasks.stream().map(task -> new PromptTokens(task.index(), task.promptIds()))
                 .toList();
-        return writer.generate(prompts, config).stream().map(Attempt::of).toList();
+        return source.generate(prompts, config).stream().map(Attempt::of).toList();
     }
 
-    private List<Attempt> gathered(List<Attempt> own) { return Microbatches.joined(ranks, own, Attempt.class); }
+    private List<Attempt> gathered(List<Attempt> local) { return Microbatches.joined(ranks, local, Attempt.class); }
 
     /** The scores of all attempts, in one part for each rank that has the reward models. */
     private List<Judged> judgedTogether(List<PromptRow> prompts, List<Attempt> attempts) {
         int samples = attempts.size() / prompts.size();
-        return judges.reads(ModelRole.REWARD, Judged.class, () -> {
-            List<Attempt> own = judges.peers().share(IntStream.range(0, prompts.size()).boxed().toList()).stream()
+        return placement.reads(ModelRole.REWARD, Judged.class, () -> {
+            List<Attempt> local = placement.peers().share(IntStream.range(0, prompts.size()).boxed().toList()).stream()
                     .flatMap(place -> attempts.subList(place * samples, (place + 1) * samples).stream()).toList();
-            return Microbatches.joined(judges.peers(), judged(judges.peers().share(prompts), own), Judged.class);
+            return Microbatches.joined(placement.peers(), judged(placement.peers().share(prompts), local),
+                    Judged.class);
         }).get();
     }
 
@@ -284,15 +223,16 @@ public record RolloutCollector(Writer writer, Optional<Player> player, Drawing d
         for (int i = 0; i < attempts.size(); i++) {
             if (attempts.get(i).failure().isPresent()) { continue; }
             inputs.add(attempts.get(i).input(prompts.get(i / (attempts.size() / prompts.size())),
-                    drawing.stop().replies()));
+                    sampling.stop().replies()));
         }
         return inputs.isEmpty() ? List.of() : List.of(judged(inputs));
     }
 
     /** Generations in the background take turns, because rewards are called by one thread at a time. */
     private Judged judged(List<RewardInput> inputs) {
-        synchronized (rewards) {
-            return new Judged(rewards.score(inputs), costs.map(each -> each.score(inputs)).stream().toList());
+        synchronized (functions) {
+            return new Judged(functions.rewards().score(inputs),
+                    functions.costs().map(each -> each.score(inputs)).stream().toList());
         }
     }
 
@@ -332,10 +272,10 @@ public record RolloutCollector(Writer writer, Optional<Player> player, Drawing d
             int to = from + samples;
             Map<String, List<Score>> byName = new HashMap<>();
             scores.byName().forEach((name, all) -> byName.put(name, all.subList(from, to)));
-            List<Attempt> own = attempts.subList(from, to);
-            groups.add(new RolloutGroup(prompts.get(p), own.stream().map(Attempt::whole).toList(),
+            List<Attempt> group = attempts.subList(from, to);
+            groups.add(new RolloutGroup(prompts.get(p), group.stream().map(Attempt::whole).toList(),
                     scores.totals().subList(from, to), costs.isEmpty() ? List.of() : costs.subList(from, to), byName,
-                    own));
+                    group));
         }
         return groups;
     }

@@ -1,35 +1,33 @@
 package dev.hone.train.online.experience;
 
 import module java.base;
-import dev.hone.objective.advantage.Advantage.Gae;
 import dev.hone.model.head.ActorCritic;
 import dev.hone.objective.Estimate;
 import dev.hone.objective.KlEstimator;
-import dev.hone.tensor.RunningMeanStd;
-import dev.hone.objective.advantage.Advantage;
+import dev.hone.objective.advantage.Advantage.Gae;
 import dev.hone.objective.advantage.Experience;
 import dev.hone.objective.advantage.KlController;
-import dev.hone.objective.advantage.ValueBins;
-import dev.hone.objective.advantage.RewardShaping;
-import dev.hone.objective.policy.Lagrangian.Estimates;
 import dev.hone.objective.policy.Lagrangian;
+import dev.hone.objective.policy.Lagrangian.Estimates;
 import dev.hone.reward.Score;
 import dev.hone.rollout.Rollout;
 import dev.hone.rollout.StopReason;
+import dev.hone.tensor.RunningMeanStd;
 import dev.hone.text.encode.Column;
 import dev.hone.text.encode.Example;
-import dev.hone.train.data.Microbatches;
-import dev.hone.train.data.ModelPlacement;
 import dev.hone.text.tokenizer.TokenSet;
 import dev.hone.train.checkpoint.StateDict;
+import dev.hone.train.data.Microbatches;
+import dev.hone.train.data.ModelPlacement;
 import dev.hone.train.data.RowColumns;
 import dev.hone.train.offline.CompletionReader;
 import dev.hone.train.offline.ReferenceModel;
 import dev.hone.train.online.collect.Attempt;
 import dev.hone.train.online.collect.RolloutGroup;
 import dev.hone.train.online.step.RolloutInputBuilder;
+import dev.hone.train.plan.AdvantagePlan;
+import dev.hone.train.plan.Corrections;
 import dev.hone.train.settings.RolloutSettings;
-import dev.hone.train.settings.RolloutSettings.Asynchronous;
 import dev.hone.train.settings.RolloutSettings.Asynchronous.Correction;
 
 /** Computes the advantages of a generation's completions from rewards, KL penalties and critic values. */
@@ -40,7 +38,9 @@ public final class AdvantageMaker implements ExperienceMaker {
 
     private final ActorCritic model;
     private final Optional<ReferenceModel> reference;
-    private final Method method;
+    private final AdvantagePlan method;
+    private final Corrections corrections;
+    private final OptimalValues expected;
     private final RolloutSettings rollouts;
     private final Microbatches microbatches;
     private final ModelPlacement placement;
@@ -48,42 +48,6 @@ public final class AdvantageMaker implements ExperienceMaker {
     private KlController kl;
     private RunningMeanStd scores = RunningMeanStd.NONE;
     private Optional<Lagrangian.Multiplier> multiplier;
-
-    /**
-     * How a method computes advantages.
-     *
-     * @param shaping converts scores to rewards
-     * @param kl weight of the KL divergence in the rewards; 0 if it is in the loss, or not used
-     * @param advantage converts rewards to advantages
-     * @param bins value bins of the critics
-     * @param referenceInLoss whether the loss reads the reference's log-probs
-     * @param scales whether scores are divided by the standard deviation of all scores so far
-     * @param costPrice penalty in the reward per unit of cost
-     * @param costBound limits costs with a multiplier that is updated before each generation
-     * @param expected values of the prompts, for methods without critics and groups
-     * @param asynchronous whether earlier weights sample the completions
-     * @param remote whether inference servers sample them
-     * @param searches whether one step tries several policies, as TRPO does
-     */
-    public record Method(RewardShaping shaping, KlController kl, Advantage advantage, ValueBins bins,
-            boolean referenceInLoss, boolean scales, double costPrice, Optional<Lagrangian> costBound,
-            OptimalValues expected, Asynchronous asynchronous, boolean remote, boolean searches) {
-        /** For steps without a search. */
-        public Method(RewardShaping shaping, KlController kl, Advantage advantage, ValueBins bins,
-                boolean referenceInLoss, boolean scales, double costPrice, Optional<Lagrangian> costBound,
-                OptimalValues expected, Asynchronous asynchronous, boolean remote) {
-            this(shaping, kl, advantage, bins, referenceInLoss, scales, costPrice, costBound, expected, asynchronous,
-                    remote, false);
-        }
-
-        /** For completions of the current policy. */
-        public Method(RewardShaping shaping, KlController kl, Advantage advantage, ValueBins bins,
-                boolean referenceInLoss,
-                boolean scales, double costPrice, Optional<Lagrangian> costBound, OptimalValues expected) {
-            this(shaping, kl, advantage, bins, referenceInLoss, scales, costPrice, costBound, expected,
-                    Asynchronous.OFF, false);
-        }
-    }
 
     /**
      * Rows with the number of their sequences that belong to each completion: an episode can have several.
@@ -111,14 +75,18 @@ public final class AdvantageMaker implements ExperienceMaker {
 
     /**
      * @param reference empty if neither rewards nor loss need it
+     * @param expected values of the prompts, for methods without critics and groups
      * @param sharesPrompt whether completions share the forward pass of their prompt
      */
-    public AdvantageMaker(ActorCritic model, Optional<ReferenceModel> reference, Method method,
+    public AdvantageMaker(ActorCritic model, Optional<ReferenceModel> reference, AdvantagePlan method,
+            Corrections corrections, OptimalValues expected,
             RolloutSettings rollouts, Microbatches microbatches, ModelPlacement placement,
             boolean sharesPrompt) {
         this.model = model;
         this.reference = reference;
         this.method = method;
+        this.corrections = corrections;
+        this.expected = expected;
         this.rollouts = rollouts;
         this.microbatches = microbatches;
         this.placement = placement;
@@ -176,23 +144,17 @@ public final class AdvantageMaker implements ExperienceMaker {
 
     /**
      * Whether the policy recomputes the log-probs of its completions. It does if several policies are compared with
-     * them, or if the critics need the forward pass, too. If other weights or servers have sampled the completions, the
-     * KL divergence in the rewards needs it, too. Otherwise the log-probs of the sampler are used.
+     * them, or if a shared critic needs the forward pass, too. It also does if the sampler computes differently, and
+     * the KL penalty would carry this difference into the rewards. Otherwise the log-probs of the sampler are used.
      */
     private boolean readsAgain() {
-        return rollouts.steps() > 1 || method.searches() || readsWithCritics()
-                || (method.asynchronous().isOn() || method.asynchronous().int8Rollouts() || method.remote())
-                        && method.kl().beta() != 0;
-    }
-
-    /** A shared critic needs the pass. With quantised weights, it keeps the sampler's rounding out of the returns. */
-    private boolean readsWithCritics() {
-        boolean rounds = !model.policy().quantised().isEmpty();
-        return model.critics().stream().anyMatch(critic -> critic.model().isEmpty() || rounds);
+        boolean samplerDiffers = corrections.offPolicy() || !model.policy().quantised().isEmpty();
+        return rollouts.steps() > 1 || method.searches() || samplerDiffers && method.kl().beta() != 0
+                || model.critics().stream().anyMatch(critic -> critic.model().isEmpty());
     }
 
     /** The column with the log-probs before the first step. */
-    private Column own() { return readsAgain() ? Column.BEHAVIOUR : Column.SAMPLED; }
+    private Column policyColumn() { return readsAgain() ? Column.BEHAVIOUR : Column.SAMPLED; }
 
     private RolloutReader reader() {
         return new RolloutReader(model, rollouts.drawnAt(), method.bins(), microbatches, placement);
@@ -214,10 +176,10 @@ public final class AdvantageMaker implements ExperienceMaker {
         double most = 0;
         long tokens = 0;
         for (Example row : rows) {
-            float[] own = row.column(Column.BEHAVIOUR);
+            float[] policy = row.column(Column.BEHAVIOUR);
             float[] sampled = row.column(Column.SAMPLED);
-            for (int t = 0; t < own.length; t++) {
-                double gap = Math.abs(own[t] - sampled[t]);
+            for (int t = 0; t < policy.length; t++) {
+                double gap = Math.abs(policy[t] - sampled[t]);
                 sum += gap;
                 most = Math.max(most, gap);
                 tokens++;
@@ -229,31 +191,32 @@ public final class AdvantageMaker implements ExperienceMaker {
 
     /** Starts to compute the reference's log-probs on the ranks that have it; empty without a reference. */
     private Supplier<List<float[]>> referenceReading(List<Example> rows) {
-        Microbatches own = new Microbatches(microbatches.tokens(), placement.peers());
+        Microbatches amongPeers = new Microbatches(microbatches.tokens(), placement.peers());
         return reference.map(other -> placement.reads(other.role(), float[].class,
                 () -> other
-                        .reading(() -> new CompletionReader(other.decoder(), rollouts.drawnAt()).logProbs(rows, own))))
+                        .reading(() -> new CompletionReader(other.decoder(), rollouts.drawnAt()).logProbs(rows,
+                                amongPeers))))
                 .orElse(List::of);
     }
 
     /** Log-probs of each completion over the whole vocabulary. */
     private List<float[]> whole(Rows rows) {
-        return rows.each(rows.examples().getFirst().has(Column.WHOLE) ? Column.WHOLE : own());
+        return rows.each(rows.examples().getFirst().has(Column.WHOLE) ? Column.WHOLE : policyColumn());
     }
 
     /** The estimated KL divergence from the reference at each token of each completion; 0 without a reference. */
     private List<double[]> kl(Rows rows) {
-        List<float[]> own = whole(rows);
-        if (reference.isEmpty()) { return own.stream().map(tokens -> new double[tokens.length]).toList(); }
+        List<float[]> policy = whole(rows);
+        if (reference.isEmpty()) { return policy.stream().map(tokens -> new double[tokens.length]).toList(); }
         List<float[]> others = rows.each(Column.REFERENCE);
         List<float[]> full = method.shaping().klEstimator() == KlEstimator.FULL
                 ? rows.joined(reader().divergence(rows.examples(), reference.get()).stream().flatMap(List::stream)
                         .toList())
                 : List.of();
-        return IntStream.range(0, own.size()).mapToObj(n -> {
-            double[] kl = new double[own.get(n).length];
+        return IntStream.range(0, policy.size()).mapToObj(n -> {
+            double[] kl = new double[policy.get(n).length];
             for (int t = 0; t < kl.length; t++) {
-                kl[t] = method.shaping().klEstimator().of(own.get(n)[t] - others.get(n)[t],
+                kl[t] = method.shaping().klEstimator().of(policy.get(n)[t] - others.get(n)[t],
                         full.isEmpty() ? 0 : full.get(n)[t]);
             }
             return kl;
@@ -262,12 +225,12 @@ public final class AdvantageMaker implements ExperienceMaker {
 
     /** The summed log-prob difference between policy and reference for each completion; 0 without a reference. */
     private double[] distances(Rows rows) {
-        List<float[]> own = whole(rows);
-        double[] distances = new double[own.size()];
+        List<float[]> policy = whole(rows);
+        double[] distances = new double[policy.size()];
         if (reference.isEmpty()) { return distances; }
         List<float[]> others = rows.each(Column.REFERENCE);
         for (int n = 0; n < distances.length; n++) {
-            for (int t = 0; t < own.get(n).length; t++) { distances[n] += own.get(n)[t] - others.get(n)[t]; }
+            for (int t = 0; t < policy.get(n).length; t++) { distances[n] += policy.get(n)[t] - others.get(n)[t]; }
         }
         return distances;
     }
@@ -285,7 +248,7 @@ public final class AdvantageMaker implements ExperienceMaker {
         List<List<Map<String, Double>>> log = new ArrayList<>();
         int place = 0;
         for (RolloutGroup group : groups) {
-            List<Map<String, Double>> own = new ArrayList<>();
+            List<Map<String, Double>> ofGroup = new ArrayList<>();
             for (Score score : group.scores()) {
                 Map<String, Double> made = new LinkedHashMap<>();
                 if (score.usable()) {
@@ -293,9 +256,9 @@ public final class AdvantageMaker implements ExperienceMaker {
                     if (reference.isPresent()) { made.put("kl", distances[place]); }
                     place++;
                 }
-                own.add(made);
+                ofGroup.add(made);
             }
-            log.add(own);
+            log.add(ofGroup);
         }
         return log;
     }
@@ -326,10 +289,10 @@ public final class AdvantageMaker implements ExperienceMaker {
 
     /** The values at the tokens of each completion, from a critic or from the value of the prompt. */
     private double[][] values(List<RolloutGroup> groups, Rows rows, int critic) {
-        if (!method.expected().isEmpty()) {
+        if (!expected.isEmpty()) {
             return groups.stream().flatMap(group -> group.rollouts().stream().map(rollout -> {
                 double[] same = new double[rollout.completionIds().length];
-                Arrays.fill(same, method.expected().of(group.prompt()));
+                Arrays.fill(same, expected.of(group.prompt()));
                 return same;
             })).toArray(double[][]::new);
         }
@@ -375,9 +338,7 @@ public final class AdvantageMaker implements ExperienceMaker {
             int first = place;
             place += answers.size();
             Example row = rows.get(g).without(Column.WHOLE);
-            if (readsAgain() && method.asynchronous().correction() == Correction.NONE) {
-                row = row.without(Column.SAMPLED);
-            }
+            if (readsAgain() && corrections.importance() == Correction.NONE) { row = row.without(Column.SAMPLED); }
             if (!method.referenceInLoss()) { row = row.without(Column.REFERENCE); }
             row = row.with(Column.ADVANTAGE, each(answers, i -> RowColumns.narrow(estimates.advantages()[first + i])))
                     .with(Column.WEIGHT,
@@ -419,8 +380,8 @@ public final class AdvantageMaker implements ExperienceMaker {
     @Override public void loadStateDict(StateDict state) {
         kl = kl.withBeta(state.number("beta"));
         if (method.scales()) { scores = state.part("scaler").runningMeanStd(); }
-        StateDict own = state.part("multiplier");
-        multiplier = multiplier.map(each -> new Lagrangian.Multiplier(each.settings(), own.number("eta"),
-                own.whole("steps"), Arrays.stream(own.numbers("costs")).boxed().toList()));
+        StateDict stored = state.part("multiplier");
+        multiplier = multiplier.map(each -> new Lagrangian.Multiplier(each.settings(), stored.number("eta"),
+                stored.whole("steps"), Arrays.stream(stored.numbers("costs")).boxed().toList()));
     }
 }

@@ -31,6 +31,4 @@ public interface ExperienceMaker extends Stateful {
     /** @param groups at least one */
     Result make(List<RolloutGroup> groups, Turn turn);
 
-    /** The number of consecutive generations that use the same prompts. */
-    default int cycle() { return 1; }
 }

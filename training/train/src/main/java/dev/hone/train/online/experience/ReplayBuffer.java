@@ -74,8 +74,6 @@ public final class ReplayBuffer implements ExperienceMaker {
         return kept.getLast().row();
     }
 
-    @Override public int cycle() { return inner.cycle(); }
-
     @Override public StateDict stateDict() { return inner.stateDict().withRecords(GROUPS, kept); }
 
     @Override public void loadStateDict(StateDict state) {

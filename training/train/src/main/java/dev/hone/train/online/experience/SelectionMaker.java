@@ -1,11 +1,11 @@
 package dev.hone.train.online.experience;
 
 import module java.base;
-import dev.hone.text.encode.Example;
-import dev.hone.text.encode.Packer;
 import dev.hone.objective.advantage.Selection;
 import dev.hone.rollout.Rollout;
 import dev.hone.rollout.StopReason;
+import dev.hone.text.encode.Example;
+import dev.hone.text.encode.Packer;
 import dev.hone.train.checkpoint.StateDict;
 import dev.hone.train.online.collect.Attempt;
 import dev.hone.train.online.collect.RolloutGroup;
@@ -47,7 +47,7 @@ public final class SelectionMaker implements ExperienceMaker {
         Example row() { return new Example(Packer.batch(List.of(Attempt.encoded(promptIds, ids, weights)))); }
     }
 
-    @Override public int cycle() { return selection.cycle(); }
+    private int cycle() { return selection.cycle(); }
 
     @Override public Result make(List<RolloutGroup> groups, Turn turn) {
         if (turn.generation() / cycle() != cycle) {

@@ -82,8 +82,6 @@ public record SolutionTeacher(ExperienceMaker inner, ReferenceModel teacher, Sol
         }
     }
 
-    @Override public int cycle() { return inner.cycle(); }
-
     @Override public StateDict stateDict() { return inner.stateDict(); }
 
     @Override public void loadStateDict(StateDict state) { inner.loadStateDict(state); }

@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.rollout.Request;
 import dev.hone.rollout.sampling.Sampling;
 import dev.hone.text.tokenizer.Tokenizer;
+import dev.hone.train.plan.Corrections;
 
 /** Checks that one sampler computes the same distribution as the trainer. */
 final class SamplerChecks {
@@ -92,7 +93,7 @@ final class SamplerChecks {
                     + " that it sees the folder %s", gap, version.number(), former, version.folder().getParent()));
         }
         double tolerance = expected.tolerance()
-                .orElseGet(() -> Math.clamp(SPREAD_SHARE * spread(version.probe()), ROUNDING, Samplers.TOLERANCE));
+                .orElseGet(() -> Math.clamp(SPREAD_SHARE * spread(version.probe()), ROUNDING, Corrections.TOLERANCE));
         if (gap > tolerance) {
             throw new MismatchException(String.format(Locale.ROOT, "has another model or has not reloaded its weights:"
                     + " its log-probs differ from the trainer's by %.2g nats per token, expected at most %.2g. %s. If it"

@@ -20,11 +20,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The inference servers of a run. Only the first rank talks to them, because a server has one version of the weights at
  * a time and must be idle to change it. A failed request is repeated on another server, so no completion is lost. The
- * public methods are called on the training thread.
+ * methods for weights are called on the training thread.
  */
 public final class Samplers implements AutoCloseable {
-    /** Default limit for the difference between the log-probs of a sampler and the trainer, in nats per token. */
-    public static final double TOLERANCE = 0.2;
     /** Failures of one request, in addition to one for each server, after which the run ends. */
     private static final int MOST_FAILURES = 5;
     private static final Duration LOOK = Duration.ofMillis(100);
@@ -49,8 +47,8 @@ public final class Samplers implements AutoCloseable {
      * @param sampling of the run's completions
      * @throws dev.hone.config.ConfigException if prompts have images, or if the key is not in the environment
      */
-    public Samplers(JobSettings job, Decoder policy, PromptText text, Sampling sampling, Collective ranks) {
-        SamplerSettings settings = SamplerSettings.of(job);
+    public Samplers(JobSettings job, SamplerSettings settings, Decoder policy, PromptText text, Sampling sampling,
+            Collective ranks) {
         text.training().stream().filter(row -> ImageTokens.any(row.ids(), 0, row.ids().length)).findFirst()
                 .ifPresent(row -> new Checks().require(false, "samplers", settings.samplers(),
                         "no value if prompts have images, as prompt " + (row.index() + 1) + " does",
@@ -59,7 +57,7 @@ public final class Samplers implements AutoCloseable {
         this.words = text.words();
         this.timeout = settings.samplerTimeout();
         this.probe = Probe.of(text.training(), policy);
-        this.folder = new WeightFolder(job);
+        this.folder = new WeightFolder(job, settings);
         SamplerChecks.Expected expected = new SamplerChecks.Expected(text.tokenizer(), policy.vocabulary(), sampling,
                 probe, settings.samplerTolerance());
         this.servers = settings.roots().stream().filter(root -> ranks.isFirst())
@@ -84,17 +82,22 @@ public final class Samplers implements AutoCloseable {
     }
 
     /**
-     * Gives the servers the policy's weights. From now on, the engines of earlier calls sample with them, too.
+     * Gives the servers the policy's weights. From now on, all engines sample with them.
      *
      * @param version number of generations that the policy has learned from
-     * @return an engine for one generation. Its requests throw an {@link UnavailableException} if no server answers in
-     *         time, or if a server does not compute what the trainer computes.
      */
-    public RolloutEngine engine(long version) {
+    public void use(long version) {
         write(version);
         used = written;
         servers.forEach(server -> server.use(Objects.requireNonNull(used)));
-        return RolloutEngine.remote(policy, words, new Generation());
+    }
+
+    /**
+     * An engine for one generation, for any thread. Its requests throw an {@link UnavailableException} if no server answers
+     * in time, or if a server does not compute what the trainer computes.
+     */
+    public RolloutEngine engine() {
+        return RolloutEngine.builder(policy).text(words).remote(new Generation()).build();
     }
 
     /** The metrics since the last call. */

@@ -22,13 +22,12 @@ final class WeightFolder implements AutoCloseable {
     private final String run;
     private final String process = HexFormat.of().toHexDigits(new SecureRandom().nextInt());
 
-    WeightFolder(JobSettings settings) {
-        SamplerSettings samplers = SamplerSettings.of(settings);
+    WeightFolder(JobSettings settings, SamplerSettings samplers) {
         Path out = settings.run().out().toAbsolutePath().normalize();
         this.root = samplers.samplerWeights().orElse(out.resolve("sampler-weights")).toAbsolutePath().normalize();
         this.insideRun = samplers.samplerWeights().isEmpty();
         this.adapter = samplers.format(settings.adapter().trainMode()) == SamplerSettings.Format.ADAPTER;
-        this.text = settings.model().text();
+        this.text = settings.text();
         this.run = "hone-" + UUID.nameUUIDFromBytes(out.toString().getBytes(StandardCharsets.UTF_8)).toString()
                 .substring(0, 8);
     }

@@ -4,7 +4,7 @@ import dev.hone.objective.CompletionInputs;
 import dev.hone.objective.Metrics;
 import dev.hone.tensor.Segments;
 import dev.hone.tensor.Tensor;
-import dev.hone.train.settings.RolloutSettings.Asynchronous;
+import dev.hone.train.plan.Corrections;
 import dev.hone.train.settings.RolloutSettings.Asynchronous.Correction;
 
 /**
@@ -18,8 +18,8 @@ public record ImportanceWeights(Correction correction, double most) {
     /** e^20 fits into every type. */
     private static final double LARGEST_LOG = 20;
 
-    public static ImportanceWeights of(Asynchronous settings) {
-        return new ImportanceWeights(settings.correction(), settings.importanceSamplingCap());
+    public static ImportanceWeights of(Corrections corrections) {
+        return new ImportanceWeights(corrections.importance(), corrections.cap());
     }
 
     public boolean isOn() { return correction != Correction.NONE; }

@@ -9,6 +9,7 @@ import dev.hone.tensor.Gpu;
 import dev.hone.train.data.Batch;
 import dev.hone.train.loop.StepCallback;
 import dev.hone.train.loop.TrainStep;
+import dev.hone.train.plan.Corrections;
 
 /**
  * Checks in the first step that sampler and trainer compute the same log-probs, and that the policy matches a reference
@@ -22,8 +23,6 @@ public final class LogProbCheck implements StepCallback {
     /** Integer products with quantised weights round their inputs. */
     private static final double QUANTISED = 0.01;
     private static final double NARROW = 0.1;
-    private static final double INT8 = 0.2;
-
     private final double bound;
     private final boolean sameReference;
     private final boolean compares;
@@ -49,24 +48,16 @@ public final class LogProbCheck implements StepCallback {
         this.remedy = remedy;
     }
 
-    /** For completions that the policy samples with its own weights. */
-    public static LogProbCheck of(Decoder policy, boolean sameReference) {
+    /** With the tolerance of the run's source of completions, or else with that of the policy's arithmetic. */
+    public static LogProbCheck of(Decoder policy, Corrections corrections, boolean sameReference) {
+        if (corrections.tolerance().isPresent()) {
+            Corrections.Tolerance tolerance = corrections.tolerance().get();
+            return new LogProbCheck(tolerance.nats(), sameReference, true, tolerance.remedy());
+        }
         LogProbCheck dense = new LogProbCheck(policy.dtype(), sameReference, policy.device());
         return policy.quantised().isEmpty()
                 ? dense
                 : new LogProbCheck(Math.max(dense.bound, QUANTISED), sameReference, dense.compares, dense.remedy);
-    }
-
-    /** For completions from a copy of the weights in 8 bits. */
-    public static LogProbCheck ofInt8(boolean sameReference) {
-        return new LogProbCheck(INT8, sameReference, true, "Set int8_rollouts to false");
-    }
-
-    /** For inference servers, whose kernels and number types differ from the trainer's. */
-    public static LogProbCheck ofSamplers(double tolerance, boolean sameReference) {
-        return new LogProbCheck(tolerance, sameReference, true,
-                "Start the samplers with the model of the run. If they are quantised on purpose, raise"
-                        + " sampler_tolerance");
     }
 
     @Override public TrainStep.Result after(Batch batch, long step, TrainStep.Result result) {

@@ -28,8 +28,8 @@ import dev.hone.train.loop.LossInputBuilder;
 import dev.hone.train.loop.Outputs;
 import dev.hone.train.loop.ReadTokens;
 import dev.hone.train.loop.Signal;
+import dev.hone.train.plan.Corrections;
 import dev.hone.train.settings.ModelRole;
-import dev.hone.train.settings.RolloutSettings.Asynchronous;
 
 /** Computes the loss inputs of completions with the current policy and its critics. */
 public record RolloutInputBuilder(ActorCritic model, ForwardOptions options, Reading reading,
@@ -63,7 +63,7 @@ public record RolloutInputBuilder(ActorCritic model, ForwardOptions options, Rea
             ImportanceWeights importance) {
         /** Without a teacher and without importance weights. */
         public Reading(double temperature, int limit, boolean entropy, ValueBins bins) {
-            this(temperature, limit, entropy, bins, Optional.empty(), ImportanceWeights.of(Asynchronous.OFF));
+            this(temperature, limit, entropy, bins, Optional.empty(), ImportanceWeights.of(Corrections.NONE));
         }
     }
 

@@ -4,22 +4,26 @@ import module java.base;
 import dev.hone.rollout.GenerationConfig;
 import dev.hone.rollout.PromptTokens;
 import dev.hone.rollout.Rollout;
+import dev.hone.rollout.RolloutEngine;
 import dev.hone.rollout.StopReason;
+import dev.hone.tensor.collective.Collective;
+import dev.hone.text.tokenizer.TokenSet;
 import dev.hone.train.checkpoint.CheckpointException;
 import dev.hone.train.checkpoint.RecordBytes;
 import dev.hone.train.checkpoint.RunFiles;
-import dev.hone.text.tokenizer.TokenSet;
 import dev.hone.train.offline.ReferenceStore;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 
 /**
  * Stores the completions of a frozen model on disk, so that each prompt is completed once. Each run scores them again.
  * Damaged files are ignored.
  */
-public final class KeptAnswers implements RolloutCollector.Writer {
+public final class CompletionCache implements CompletionSource {
     private static final String SUFFIX = ".answers";
 
     private final Path folder;
-    private final RolloutCollector.Writer writer;
+    private final CompletionSource source;
     private final Map<IntBuffer, List<Rollout>> known = new HashMap<>();
 
     /** The completions of one prompt. */
@@ -44,11 +48,11 @@ public final class KeptAnswers implements RolloutCollector.Writer {
      *
      * @param cache folder for all models
      * @param form identifies model and sampling: digests of weights, and settings
-     * @param writer generates missing completions
+     * @param source generates missing completions
      */
-    public KeptAnswers(Path cache, String form, RolloutCollector.Writer writer) {
+    public CompletionCache(Path cache, String form, CompletionSource source) {
         this.folder = cache.resolve(ReferenceStore.name(form.getBytes(StandardCharsets.UTF_8)));
-        this.writer = writer;
+        this.source = source;
         if (!Files.isDirectory(folder)) { return; }
         try (Stream<Path> files = Files.list(folder)) {
             files.filter(file -> file.toString().endsWith(SUFFIX)).forEach(this::read);
@@ -73,7 +77,7 @@ public final class KeptAnswers implements RolloutCollector.Writer {
     @Override public List<Rollout> generate(List<PromptTokens> prompts, GenerationConfig generation) {
         List<PromptTokens> missing = prompts.stream().filter(each -> !known.containsKey(IntBuffer.wrap(each.ids())))
                 .toList();
-        Iterator<Rollout> written = writer.generate(missing, generation).iterator(); // other ranks may need this one
+        Iterator<Rollout> written = source.generate(missing, generation).iterator(); // other ranks may need this one
         if (!missing.isEmpty()) {
             List<Kept> fresh = missing.stream().map(each -> new Kept(each.ids(), Stream.generate(written::next)
                     .limit(generation.samplesPerPrompt()).map(Answer::of).toList())).toList();
@@ -84,4 +88,9 @@ public final class KeptAnswers implements RolloutCollector.Writer {
         return prompts.stream().flatMap(each -> known.getOrDefault(IntBuffer.wrap(each.ids()), List.of()).stream())
                 .toList();
     }
+
+    @Override public <T> List<T> share(List<T> prompts, Collective ranks) { return source.share(prompts, ranks); }
+
+    @Override
+    public List<Attempt> play(Function<RolloutEngine, List<Attempt>> player) { return source.play(player); }
 }

@@ -6,6 +6,7 @@ import module java.base;
 import dev.hone.rollout.GenerationConfig;
 import dev.hone.rollout.PromptTokens;
 import dev.hone.rollout.Rollout;
+import dev.hone.rollout.RolloutEngine;
 import dev.hone.rollout.StopReason;
 import dev.hone.rollout.StoppingCriteria;
 import dev.hone.rollout.sampling.Sampling;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a reference has written once it is not asked again, by this run or another. */
-class KeptAnswersTest {
+class CompletionCacheTest implements CompletionSource {
     private static final GenerationConfig TWO = new GenerationConfig(8, 2, Sampling.of(1, 3), StoppingCriteria.NEVER);
 
     @TempDir
@@ -22,7 +23,7 @@ class KeptAnswersTest {
     private final List<Integer> asked = new ArrayList<>();
 
     /** Answers with the prompt's first token, the number of the sample, and how many prompts were asked before. */
-    private List<Rollout> write(List<PromptTokens> prompts, GenerationConfig generation) {
+    @Override public List<Rollout> generate(List<PromptTokens> prompts, GenerationConfig generation) {
         List<Rollout> all = new ArrayList<>();
         for (PromptTokens prompt : prompts) {
             asked.add(prompt.ids()[0]);
@@ -35,9 +36,12 @@ class KeptAnswersTest {
         return all;
     }
 
-    private KeptAnswers open(String form) { return new KeptAnswers(cache, form, this::write); }
+    @Override
+    public List<Attempt> play(Function<RolloutEngine, List<Attempt>> player) { throw new AssertionError(); }
 
-    private static List<String> said(KeptAnswers answers, int... prompts) {
+    private CompletionCache open(String form) { return new CompletionCache(cache, form, this); }
+
+    private static List<String> said(CompletionCache answers, int... prompts) {
         return answers.generate(IntStream.of(prompts).mapToObj(id -> new PromptTokens(id, new int[]{id, 7})).toList(),
                 TWO).stream()
                 .map(each -> Arrays.toString(each.completionIds()) + Arrays.toString(each.logProbs()) + each.stop()
@@ -47,11 +51,11 @@ class KeptAnswersTest {
 
     @Test
     void everyPromptIsAnsweredOnce() throws IOException {
-        KeptAnswers first = open("model");
+        CompletionCache first = open("model");
         List<String> written = said(first, 4, 5);
         assertThat(written).hasSize(4).doesNotHaveDuplicates();
         assertThat(said(first, 5, 4)).containsExactly(written.get(2), written.get(3), written.get(0), written.get(1));
-        KeptAnswers later = open("model");
+        CompletionCache later = open("model");
         assertThat(said(later, 6, 5, 4)).endsWith(written.get(2), written.get(3), written.get(0), written.get(1));
         assertThat(asked).containsExactly(4, 5, 6);
         said(open("another model"), 4);

@@ -17,9 +17,8 @@ import dev.hone.train.data.TrainingData;
 import dev.hone.train.loop.FrozenModels;
 import dev.hone.train.loop.Resources;
 import dev.hone.train.offline.RewardQuality;
-import dev.hone.train.settings.CostSettings;
+import dev.hone.train.plan.RewardPlan;
 import dev.hone.train.settings.DataSettings;
-import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.settings.ModelRole;
 import dev.hone.train.settings.RewardSettings;
@@ -30,23 +29,26 @@ import dev.hone.train.settings.RewardSettings;
  * @param costs empty for methods without costs
  * @param backbones of the reward models
  */
-public record Judges(Rewards rewards, Optional<Rewards> costs, List<Backbone> backbones,
+public record RewardFunctions(Rewards rewards, Optional<Rewards> costs, List<Backbone> backbones,
         Resources resources) implements FrozenModels {
     private static final int SCORED_TOGETHER = 2048;
 
     /** @param resident the policy, whose frozen weights a reward model can share */
-    public static Judges open(JobSettings settings, Given given, Models.Resident resident) {
-        RewardSettings rewards = settings.own(RewardSettings.class);
+    public static RewardFunctions open(RewardPlan plan, Models.Resident resident) {
+        RewardSettings rewards = plan.settings();
+        List<NamedReward> added = new ArrayList<>(plan.program().rewards());
+        if (plan.hasEnvironment()) {
+            added.add(Attempt.environmentReward(added.isEmpty() && plan.rewards().isEmpty()));
+        }
         return Resources.opening(resources -> {
-            List<NamedReward> named = open(rewards.chosen(), resources, resident);
+            List<NamedReward> named = open(plan.rewards(), resources, resident);
             if (!rewards.gateData().isEmpty()) { requireGate(rewards, named.getFirst()); }
-            List<NamedReward> costs = settings.find(CostSettings.class)
-                    .map(each -> open(each.chosen(), resources, resident)).orElse(List.of());
+            List<NamedReward> costs = open(plan.costs(), resources, resident);
             List<Backbone> models = Stream.concat(named.stream(), costs.stream()).map(NamedReward::function)
                     .filter(ModelReward.class::isInstance)
                     .map(each -> ((ModelReward) each).model().backbone()).toList();
-            return new Judges(rewards.rewards(joined(named, given.rewards())),
-                    settings.find(CostSettings.class).map(each -> rewards.rewards(joined(costs, given.costs()))),
+            return new RewardFunctions(rewards.rewards(joined(named, added)),
+                    plan.costSettings().map(each -> rewards.rewards(joined(costs, plan.program().costs()))),
                     models, resources);
         });
     }
@@ -61,15 +63,8 @@ public record Judges(Rewards rewards, Optional<Rewards> costs, List<Backbone> ba
         }
     }
 
-    private static List<NamedReward> joined(List<NamedReward> named, List<NamedReward> given) {
-        return Stream.concat(named.stream(), given.stream()).toList();
-    }
-
-    /** Whether the settings include a reward model that runs in this process. */
-    public static boolean readModels(JobSettings settings) {
-        return Stream.concat(settings.own(RewardSettings.class).chosen().stream(),
-                settings.find(CostSettings.class).stream().flatMap(each -> each.chosen().stream()))
-                .anyMatch(each -> each.settings() instanceof ModelReward.Settings);
+    private static List<NamedReward> joined(List<NamedReward> named, List<NamedReward> added) {
+        return Stream.concat(named.stream(), added.stream()).toList();
     }
 
     /** Requires a minimum accuracy of the reward model on {@code gate_data} before a policy learns from it. */

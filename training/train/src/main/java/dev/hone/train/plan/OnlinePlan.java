@@ -1,0 +1,78 @@
+package dev.hone.train.plan;
+
+import module java.base;
+import dev.hone.objective.PreferenceObjective;
+import dev.hone.objective.XpoInputs;
+import dev.hone.objective.advantage.MissingEosPenalty;
+import dev.hone.objective.advantage.Selection;
+import dev.hone.objective.registry.MethodKind;
+import dev.hone.objective.registry.Objectives;
+import dev.hone.train.settings.JobSettings;
+import dev.hone.train.settings.RolloutSettings;
+import dev.hone.train.settings.RolloutSettings.Asynchronous;
+import dev.hone.train.settings.SamplerSettings;
+
+/**
+ * How a run gets scored completions, and what it makes of them.
+ *
+ * @param rollouts with the temperature of the method
+ * @param prompts per generation
+ * @param samples completions per prompt
+ * @param asynchronous as the user has set it; {@code corrections} has the effective values
+ * @param rival whether a second policy completes the same prompts, as an opponent
+ * @param gradient present for methods that follow the gradient of rewards
+ * @param selection present for methods that imitate their best completions
+ * @param comparison present for methods that compare two completions
+ */
+public record OnlinePlan(RolloutSettings rollouts, int prompts, int samples, Source source, Asynchronous asynchronous,
+        SamplerSettings samplers, Corrections corrections, RewardPlan rewards, boolean rival,
+        Optional<PolicyGradientPlan> gradient, Optional<Selection> selection, Optional<MissingEosPenalty> comparison) {
+    private static final double SELECTION_TEMPERATURE = 0.85;
+    private static final double COMPARISON_TEMPERATURE = 0.9;
+
+    /** Who generates the completions for training. */
+    public enum Source {
+        /** The policy, between two steps. */
+        LOCAL,
+        /** Copies of the policy, during the steps. */
+        BACKGROUND,
+        /** Inference servers. */
+        REMOTE
+    }
+
+    static OnlinePlan of(JobSettings settings, MethodKind kind, RolloutSettings chosen, ProgramInputs program) {
+        RewardPlan rewards = RewardPlan.of(settings, program);
+        Optional<PolicyGradientPlan> gradient = kind == MethodKind.POLICY_GRADIENT
+                ? Optional.of(PolicyGradientPlan.of(settings, rewards))
+                : Optional.empty();
+        Optional<Selection> selection = settings.find(Selection.class);
+        boolean rival = gradient.flatMap(PolicyGradientPlan::opponent).isPresent()
+                || Objectives.inputs(settings.objective().getClass()) == XpoInputs.class;
+        RolloutSettings rollouts = chosen.usually(kind == MethodKind.SELECTION
+                ? SELECTION_TEMPERATURE
+                : kind == MethodKind.ONLINE_PAIRS || rival ? COMPARISON_TEMPERATURE : 1);
+        int samples = rollouts.numGenerations()
+                .or(() -> gradient.flatMap(PolicyGradientPlan::advantages).map(each -> each.advantage().usualAnswers()))
+                .or(() -> selection.map(Selection::usualAnswers))
+                .orElse(settings.objective() instanceof PreferenceObjective ? 2 : 1);
+        int prompts = Math.multiplyExact(settings.training().rowsPerStep(), rollouts.numMiniBatches()) / samples;
+        Asynchronous asynchronous = settings.find(Asynchronous.class).orElse(Asynchronous.OFF);
+        SamplerSettings samplers = SamplerSettings.of(settings);
+        Source source = samplers.isOn() ? Source.REMOTE : asynchronous.isOn() ? Source.BACKGROUND : Source.LOCAL;
+        Corrections corrections = Corrections.of(asynchronous, samplers,
+                gradient.flatMap(PolicyGradientPlan::onPolicyReason).isEmpty());
+        return new OnlinePlan(rollouts, prompts, samples, source, asynchronous, samplers, corrections, rewards, rival,
+                gradient, selection, settings.find(MissingEosPenalty.class));
+    }
+
+    /** The number of generations that are completed during the steps. */
+    public int staleness() { return asynchronous.maxStaleness(); }
+
+    /** The number of consecutive generations that use the same prompts. */
+    public int cycle() { return selection.map(Selection::cycle).orElse(1); }
+
+    /** Optimizer steps for one pass over this number of prompts. */
+    public long stepsPerEpoch(int allPrompts) {
+        return Math.max(1, Math.ceilDiv(allPrompts, prompts) * rollouts.steps() * cycle());
+    }
+}

@@ -1,0 +1,119 @@
+package dev.hone.train.plan;
+
+import module java.base;
+import dev.hone.config.ConfigReader;
+import dev.hone.config.ConfigWriter;
+import dev.hone.objective.Need;
+import dev.hone.objective.PairInputs;
+import dev.hone.objective.ScoreInputs.CostInputs;
+import dev.hone.objective.ScoreInputs.ScorePairInputs;
+import dev.hone.objective.ScoreInputs.TokenScoreInputs;
+import dev.hone.objective.XpoInputs;
+import dev.hone.objective.advantage.ReferenceSync;
+import dev.hone.objective.registry.MethodKind;
+import dev.hone.objective.registry.Objectives;
+import dev.hone.train.plan.PlannedModel.Use;
+import dev.hone.train.settings.ForecastSettings;
+import dev.hone.train.settings.JobSettings;
+import dev.hone.train.settings.Methods;
+import dev.hone.train.settings.ModelRole;
+import dev.hone.train.settings.RolloutSettings;
+import dev.hone.train.settings.TeacherSettings;
+
+/**
+ * What the settings of a run mean: its models, the source of its completions and their corrections. Recipes, checks and
+ * {@code hone plan} read these decisions and do not repeat them. Resolving a plan reads no data and no weights.
+ *
+ * @param models the policy, then all other models that the method reads
+ * @param online empty for methods on labelled data
+ * @param distillation empty for methods without a teacher of demonstrations
+ * @param referenceSync present if the reference follows the policy
+ */
+public record RunPlan(JobSettings settings, MethodKind kind, List<PlannedModel> models, Optional<OnlinePlan> online,
+        Optional<TeacherSettings> distillation, Optional<ReferenceSync> referenceSync) {
+    private static final Set<Class<?>> PAIRS = Set.of(PairInputs.class, XpoInputs.class, ScorePairInputs.class,
+            TokenScoreInputs.class, CostInputs.class);
+
+    /** The plan of a run whose rewards and environment are all in its settings. */
+    public static RunPlan of(JobSettings settings) { return of(settings, ProgramInputs.NONE); }
+
+    /** Resolves the settings. {@link #require} reports their conflicts. */
+    public static RunPlan of(JobSettings settings, ProgramInputs program) {
+        return of(settings, program, Optional.empty());
+    }
+
+    /** The plan of the run that {@code hone plan} describes. Other settings have the defaults of the method. */
+    public static RunPlan of(ForecastSettings forecast) {
+        List<Class<? extends Record>> records = Methods.settings(Objectives.find(forecast.objective())
+                .orElseThrow(() -> new IllegalArgumentException("objective is " + forecast.objective())));
+        ConfigReader reader = ConfigReader.of(JobSettings.types(records));
+        Map<String, Object> values = new HashMap<>(ConfigWriter.toMap(forecast));
+        values.keySet().retainAll(Set.of("model", "train_mode", "num_generations", "max_staleness", "reward_model",
+                "critic", "value_model", "num_value_layers_unfrozen"));
+        forecast.rewardModel().ifPresent(folder -> values.put("teacher_model", folder.toString()));
+        if (!forecast.trainMode().adapts()) { values.put("num_layers_unfrozen", forecast.numLayersUnfrozen()); }
+        values.putAll(Map.of("data", List.of("unread.jsonl"), "out", "unwritten"));
+        values.keySet().removeIf(key -> !reader.knows(key));
+        return of(JobSettings.of(reader.bind(values, ""), records), ProgramInputs.NONE, forecast.reference());
+    }
+
+    /** @param reference whether an online method reads a reference; empty if its settings decide */
+    private static RunPlan of(JobSettings settings, ProgramInputs program, Optional<Boolean> reference) {
+        Optional<RolloutSettings> rollouts = settings.find(RolloutSettings.class);
+        MethodKind kind = MethodKind.of(settings.objective().getClass(), rollouts.isPresent());
+        Optional<OnlinePlan> online = rollouts.map(chosen -> OnlinePlan.of(settings, kind, chosen, program));
+        Optional<TeacherSettings> distillation = settings.find(TeacherSettings.class);
+        boolean compares = settings.objective().needs().contains(Need.REFERENCE);
+        Optional<ReferenceSync> sync = settings.find(ReferenceSync.class)
+                .filter(each -> compares && each.syncRefModel());
+        ModelPlanner planner = new ModelPlanner(settings);
+        if (online.isPresent()) {
+            boolean penalises = online.get().gradient().filter(PolicyGradientPlan::limitsKl).isPresent();
+            planner.addOnline(online.get(), reference.orElse(compares || penalises));
+        } else if (distillation.isPresent()) {
+            planner.addTeacher(distillation.get());
+        } else if (compares) { planner.addReference(sync.isPresent()); }
+        return new RunPlan(settings, kind, planner.models(), online, distillation, sync);
+    }
+
+    /** @throws dev.hone.config.ConfigException with all conflicts that can be found without reading data */
+    public void require() { PlanChecks.require(this); }
+
+    /** The first model with this use. */
+    public Optional<PlannedModel> model(Use use) {
+        return models.stream().filter(model -> model.use() == use).findFirst();
+    }
+
+    /** The folder from which a model starts. */
+    public Path folder(PlannedModel model) { return model.named().orElse(settings.model().model()); }
+
+    /** The models that {@code model_placement} can name. */
+    public Set<ModelRole> placeable() {
+        Set<ModelRole> roles = EnumSet.of(ModelRole.POLICY);
+        if (kind == MethodKind.POLICY_GRADIENT) { models.forEach(model -> roles.add(model.role())); }
+        return roles;
+    }
+
+    /** The share of steps whose completions are generated. */
+    public double generatedShare() {
+        return online.isPresent() ? 1 : distillation.map(each -> each.seqKd() ? 1 : each.lmbda()).orElse(0.0);
+    }
+
+    /** Completions that are generated for each prompt. */
+    public int samples() { return online.map(OnlinePlan::samples).orElse(1); }
+
+    /** Completions in a training row, which can share their prompt. */
+    public int completionsPerRow() {
+        if (kind == MethodKind.POLICY_GRADIENT) { return samples(); }
+        return PAIRS.contains(Objectives.inputs(settings.objective().getClass())) ? 2 : 1;
+    }
+
+    /** The most training rows that a generation makes of one prompt. */
+    public int rowsPerPrompt() {
+        return switch (kind) {
+            case SELECTION -> samples() * online.orElseThrow().cycle();
+            case ONLINE_PAIRS -> online.orElseThrow().rival() ? samples() : 1;
+            default -> 1;
+        };
+    }
+}
