@@ -21,6 +21,12 @@ final class ParkedSequences {
      */
     private static final int MOST_REQUESTS = 256;
 
+    /**
+     * Memory for sequences without a conversation that have fewer than {@link #LEAST} tokens. Most are never continued,
+     * and reading one again is quick.
+     */
+    private static final long SHORT_BYTES = 128L << 20;
+
     private final long mostBytes;
     private final boolean shared;
     /** The most recently used entry is the last one. */
@@ -31,8 +37,8 @@ final class ParkedSequences {
      * @param ids the cached tokens
      * @param parts caches of the policy and its guide
      */
-    private record Entry(BatchKey batch, Object owner, int[] ids, List<Parked> parts) {
-        long bytes() { return parts.stream().mapToLong(Parked::bytes).sum(); }
+    private record Entry(BatchKey batch, Object owner, int[] ids, List<Parked> parts, long bytes) {
+        boolean isShortRequest() { return ids.length < LEAST && !(owner instanceof Conversation); }
 
         /**
          * The number of cached tokens that a request can use. The last token is always read, because its scores are
@@ -96,7 +102,7 @@ final class ParkedSequences {
      * @return whether there is enough memory
      */
     synchronized boolean keep(BatchKey batch, Object owner, int[] ids, List<Parked> parts) {
-        Entry entry = new Entry(batch, owner, ids, parts);
+        Entry entry = new Entry(batch, owner, ids, parts, parts.stream().mapToLong(Parked::bytes).sum());
         int[] longer = Arrays.copyOf(ids, ids.length + 1);
         removeIf(old -> (old.owner == owner || !(old.owner instanceof Conversation))
                 && old.common(batch, longer, false) == old.ids.length);
@@ -106,10 +112,20 @@ final class ParkedSequences {
             return false;
         }
         while (entries.stream().mapToLong(Entry::bytes).sum() > free) { entries.removeFirst().close(); }
+        if (entry.isShortRequest()) { limitShortRequests(SHORT_BYTES - entry.bytes); }
         entries.add(entry);
         List<Entry> requests = entries.stream().filter(each -> !(each.owner instanceof Conversation)).toList();
         if (requests.size() > MOST_REQUESTS) { removeIf(each -> each == requests.getFirst()); }
         return true;
+    }
+
+    private void limitShortRequests(long bytes) {
+        long kept = 0;
+        for (int i = entries.size() - 1; i >= 0; i--) {
+            if (!entries.get(i).isShortRequest()) { continue; }
+            kept += entries.get(i).bytes;
+            if (kept > bytes) { entries.remove(i).close(); }
+        }
     }
 
     synchronized void forget(Conversation owner) { removeIf(entry -> entry.owner == owner); }

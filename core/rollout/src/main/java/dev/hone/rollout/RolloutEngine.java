@@ -316,6 +316,7 @@ public final class RolloutEngine {
     public void drive(BooleanSupplier until) {
         queue.requireNotDriving("drive");
         BooleanSupplier ends = () -> until.getAsBoolean() || Thread.currentThread().isInterrupted();
+        if (joint.isPresent() && tryDrive(ends)) { return; } // the other ranks wait even if the condition holds already
         while (!ends.getAsBoolean() && !tryDrive(ends)) { queue.awaitChange(); }
     }
 

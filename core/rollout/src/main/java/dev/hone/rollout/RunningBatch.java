@@ -69,6 +69,7 @@ final class RunningBatch implements AutoCloseable {
             removeFinished(); // cancelled rows
             while (!pending.isEmpty() && pending.element().result().isDone()) { pending.remove(); }
             if (isIdle()) { return 0; }
+            shorten();
             makeRoom();
             hasRead = shouldAdmit() && (rows.isEmpty() || !hasRead || !limits.joinsAtOnce());
             int chosen = hasRead ? admit() : decode();
@@ -96,6 +97,16 @@ final class RunningBatch implements AutoCloseable {
     private void requireRecoverable(Throwable failure) {
         if (failure instanceof Error fatal) { throw fatal; }
         if (models.ranks().size() > 1) { throw (RuntimeException) failure; } // the other ranks wait for this one
+    }
+
+    /** Frees the room of a long row that has ended. A busy server would otherwise keep its few, long slots. */
+    private void shorten() {
+        if (!limits.joinsAtOnce()) { return; }
+        int needed = Stream.concat(rows.stream(), pending.stream().limit(1)).mapToInt(row -> row.length() + AHEAD).max()
+                .orElseThrow();
+        if (needed > models.capacity() / 2) { return; }
+        most = Math.max(models.slots(), affordable.applyAsInt(needed));
+        models.resize(models.slots(), needed);
     }
 
     /** Enlarges the caches for new requests if there is enough memory. */

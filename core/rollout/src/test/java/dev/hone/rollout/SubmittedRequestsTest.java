@@ -263,4 +263,17 @@ class SubmittedRequestsTest {
                 StoppingCriteria.NEVER), DrawKey.of(0))).hasMessageContaining("submit a request for each");
         assertThat(engine.load().waiting()).isZero();
     }
+
+    @Test
+    void shortRowsGoOnInASmallerCacheAfterALongOne() {
+        List<PromptTokens> prompts = PromptTokens.of(List.of(new int[190], new int[]{3, 1, 4}));
+        GenerationConfig config = new GenerationConfig(80, 1, Sampling.of(1, 7),
+                new StoppingCriteria(Set.of(), List.of()));
+        try (Decoder model = SmallModel.make(1)) {
+            RolloutEngine serving = RolloutEngine.builder(model)
+                    .limits(new EngineLimits(4, Long.MAX_VALUE, 0).serving(9)).build();
+            assertThat(serving.generate(prompts, config).getLast().completionIds())
+                    .containsExactly(SmallModel.engine(model, 1).generate(prompts, config).getLast().completionIds());
+        }
+    }
 }

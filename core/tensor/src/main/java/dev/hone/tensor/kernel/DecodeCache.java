@@ -46,7 +46,7 @@ public abstract class DecodeCache implements AutoCloseable {
      */
     protected abstract void copy(int from, int to, int count, int length);
 
-    /** Changes the number of slots and keeps the state of the live ones. */
+    /** Changes the number of slots, and frees the memory beyond the capacity. The state of the live slots stays. */
     protected abstract void changeSlots(int slots);
 
     /**
@@ -61,8 +61,9 @@ public abstract class DecodeCache implements AutoCloseable {
             throw new IllegalArgumentException("a cache for " + slots + " sequences of " + capacity
                     + " tokens: it holds " + live + " of up to " + longest);
         }
+        boolean shorter = capacity < this.capacity;
         this.capacity = capacity;
-        if (slots != slots()) {
+        if (slots != slots() || shorter) {
             changeSlots(slots);
             lengths = Arrays.copyOf(lengths, slots);
             prompts = Arrays.copyOf(prompts, slots);

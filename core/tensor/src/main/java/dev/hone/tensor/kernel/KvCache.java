@@ -72,12 +72,16 @@ public final class KvCache extends DecodeCache {
     /** Rounds a number of tokens up to whole tiles. */
     public static int room(int tokens) { return Math.ceilDiv(tokens, TILE) * TILE; }
 
-    private Tensor emptyKeys(int slots) {
-        return Tensors.zeros(dtype, device, slots, shape.keyHeads(), width / tile, shape.size(), tile);
-    }
+    private Tensor emptyKeys(int slots) { return allocate(slots, shape.keyHeads(), width / tile, shape.size(), tile); }
 
-    private Tensor emptyValues(int slots) {
-        return Tensors.zeros(dtype, device, slots, shape.keyHeads(), width, shape.size());
+    private Tensor emptyValues(int slots) { return allocate(slots, shape.keyHeads(), width, shape.size()); }
+
+    /**
+     * The attention of whole tiles ignores all numbers beyond a row's length, so they need no zeros. Pages that no token
+     * reaches then take no memory.
+     */
+    private Tensor allocate(long... sizes) {
+        return separate() ? Tensors.empty(dtype, device, sizes) : Tensors.zeros(dtype, device, sizes);
     }
 
     AttentionShape shape() { return shape; }
@@ -126,21 +130,35 @@ public final class KvCache extends DecodeCache {
         change(slots(), before);
     }
 
-    @Override protected void changeSlots(int slots) { change(slots, room); }
+    @Override protected void changeSlots(int slots) {
+        int most = room(before() + capacity());
+        if (most < width) {
+            width = most;
+            room = Math.min(room, most);
+            graphs.expire();
+        }
+        change(slots, room);
+    }
 
     private void change(int slots, int kept) {
         for (int layer = 0; layer < keys.size(); layer++) {
-            replace(keys, layer, this::emptyKeys, slots, kept / tile);
-            replace(values, layer, this::emptyValues, slots, kept);
+            replace(keys, layer, this::emptyKeys, slots, kept, tile);
+            replace(values, layer, this::emptyValues, slots, kept, 1);
         }
     }
 
-    /** @param kept number of tokens or tiles to copy from each live slot */
-    private void replace(List<Tensor> rooms, int layer, IntFunction<Tensor> empty, int slots, int kept) {
+    /**
+     * @param kept maximum number of tokens to copy from each live slot
+     * @param unit tokens for each index of the third axis
+     */
+    private void replace(List<Tensor> rooms, int layer, IntFunction<Tensor> empty, int slots, int kept, int unit) {
         try (Scope scope = Scope.open(); Tensor old = rooms.get(layer)) {
             Tensor other = empty.apply(slots);
-            int count = Math.min(slots, slots());
-            other.narrow(0, 0, count).narrow(2, 0, kept).copyFrom(old.narrow(0, 0, count).narrow(2, 0, kept));
+            int count = separate() ? 1 : live(); // a GPU copies all slots with one kernel
+            for (int slot = 0; slot < live(); slot += count) {
+                int used = Math.ceilDiv(separate() ? Math.min(kept, batchLength(slot)) : kept, unit);
+                other.narrow(0, slot, count).narrow(2, 0, used).copyFrom(old.narrow(0, slot, count).narrow(2, 0, used));
+            }
             rooms.set(layer, Scope.release(other));
         }
     }

@@ -43,4 +43,20 @@ class KvCacheMemoryTest {
                 .decode(cache, 0, cache.batch(), Optional.empty(), Tensors.indices(cache.newest()))
                 .attend(qkv, layer).toFloats();
     }
+
+    @Test
+    void aSmallerCapacityFreesMemoryAndKeepsTheLiveRows() {
+        for (int tile : new int[]{1, KvCache.TILE}) {
+            try (KvCache cache = new KvCache(SHAPE, 3, 200, 0, DType.FLOAT32, Device.CPU, tile);
+                    Scope scope = Scope.open()) {
+                Tensor state = RandomKey.of(3).normal(1, DType.FLOAT32, Device.CPU, 2, 70, 8);
+                cache.fill(0, cache.beginPrefill(new int[]{70}), new KeysValues(state, state));
+                cache.remove(cache.beginPrefill(new int[]{200}));
+                cache.resize(3, 100);
+                assertThat(cache.values(0).size(2)).isEqualTo(128);
+                KeysValues kept = cache.seen(0, 0, 70);
+                assertThat(kept.keys().toFloats()).isEqualTo(kept.values().toFloats()).isEqualTo(state.toFloats());
+            }
+        }
+    }
 }
