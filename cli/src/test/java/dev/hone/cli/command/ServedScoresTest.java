@@ -137,4 +137,22 @@ class ServedScoresTest {
             }
         }
     }
+
+    @Test
+    void limitsCutTheTextsAndKeepTheTemplate() throws IOException {
+        String longText = "a" + " a".repeat(3000);
+        try (RunningCommand server = serve()) {
+            JsonNode expected = post(server, "/score", Map.of("text_1", "a", "text_2", "a a a"));
+            int tokens = expected.at("/usage/prompt_tokens").intValue();
+            for (Map<String, ?> request : List.of(
+                    Map.of("text_1", longText, "text_2", longText, "max_tokens_per_query", 1, "max_tokens_per_doc", 3),
+                    Map.of("text_1", "a", "text_2", longText, "truncate_prompt_tokens", tokens))) {
+                assertThat(post(server, "/score", request).path("data")).isEqualTo(expected.path("data"));
+            }
+            assertThat(post(server, "/classify", Map.of("input", longText, "truncate_prompt_tokens", -1)).path("data"))
+                    .hasSize(1);
+            assertThat(post(server, "/rerank", Map.of("query", "a", "documents", ANSWERS, "truncate_prompt_tokens", 2))
+                    .at("/error/message").asString()).contains("raise truncate_prompt_tokens");
+        }
+    }
 }

@@ -20,6 +20,10 @@ import tools.jackson.databind.JsonNode;
 record ScoreRoutes(ServedModels models) {
     private static final int MOST_TEXTS = 4096;
     private static final String ACTIVATION = "use_activation";
+    private static final String ROW_TOKENS = "truncate_prompt_tokens";
+    private static final String QUERY_TOKENS = "max_tokens_per_query";
+    private static final String DOCUMENT_TOKENS = "max_tokens_per_doc";
+    private static final String SIDE = "truncation_side";
     /** The names of both sides of the pairs in different versions of vLLM. */
     private static final List<String> FIRST = List.of("text_1", "queries", "data_1");
     private static final List<String> SECOND = List.of("text_2", "documents", "items", "data_2");
@@ -35,10 +39,11 @@ record ScoreRoutes(ServedModels models) {
     }
 
     /** A request with its model. The URL can name the model and the label, for clients that only take a URL. */
-    private record Call(Fields body, String name, ScoringModel model, Optional<String> label) {
+    private record Call(Fields body, String name, ScoringModel model, Optional<String> label,
+            ScoringModel.Limits limits) {
         Example encode(int index, Passage prompt, Passage answer) {
             try {
-                return model.encode(prompt, answer);
+                return model.encode(prompt, answer, limits);
             } catch (DataException | ModelException mistake) {
                 throw ApiException
                         .badRequest("the text at index " + index + " cannot be scored: " + mistake.getMessage());
@@ -78,10 +83,21 @@ record ScoreRoutes(ServedModels models) {
     }
 
     private Call call(Request request, Fields body, List<String> fields) {
-        body.requireOnly(Stream.of(fields, GenerationFields.HARMLESS, List.of("model", ACTIVATION))
+        body.requireOnly(Stream
+                .of(fields, GenerationFields.HARMLESS,
+                        List.of("model", ACTIVATION, ROW_TOKENS, QUERY_TOKENS, DOCUMENT_TOKENS, SIDE))
                 .flatMap(Collection::stream).toList(), Map.of("encoding_format", "float", "add_special_tokens", true));
         Map.Entry<String, ScoringModel> model = models.scoring(body.text("model").or(() -> request.query("model")));
-        return new Call(body, model.getKey(), model.getValue(), body.text("label").or(() -> request.query("label")));
+        return new Call(body, model.getKey(), model.getValue(), body.text("label").or(() -> request.query("label")),
+                limits(body));
+    }
+
+    private static ScoringModel.Limits limits(Fields body) {
+        String side = body.text(SIDE).orElse("right");
+        if (!side.equals("left") && !side.equals("right")) { throw body.wrong(SIDE, "left or right"); }
+        return new ScoringModel.Limits(body.whole(ROW_TOKENS, -1, Integer.MAX_VALUE).orElse(0L).intValue(),
+                body.whole(QUERY_TOKENS, 0, Integer.MAX_VALUE).orElse(0L).intValue(),
+                body.whole(DOCUMENT_TOKENS, 0, Integer.MAX_VALUE).orElse(0L).intValue(), side.equals("left"));
     }
 
     /** Reads one text or a list of texts. Cohere's clients send each text as an object. */
@@ -157,8 +173,10 @@ record ScoreRoutes(ServedModels models) {
                     .withToolCalls(calls.isEmpty() ? List.of() : calls(calls.get(i), "tool_calls[" + i + "]"));
             try {
                 rows.add(messages.isEmpty()
-                        ? call.model.encode(new Passage.Plain(prompts.get(i)), new Passage.Plain(completions.get(i)))
-                        : call.model.encode(new Passage.Dialogue(messages), new Passage.Dialogue(List.of(answer))));
+                        ? call.model.encode(new Passage.Plain(prompts.get(i)), new Passage.Plain(completions.get(i)),
+                                call.limits)
+                        : call.model.encode(new Passage.Dialogue(messages), new Passage.Dialogue(List.of(answer)),
+                                call.limits));
                 places.add(Optional.of(rows.size() - 1));
             } catch (DataException | ModelException unreadable) {
                 places.add(Optional.empty());

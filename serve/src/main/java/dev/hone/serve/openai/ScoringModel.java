@@ -10,6 +10,7 @@ import dev.hone.model.head.ScoreConfig;
 import dev.hone.model.head.ScoreMeaning;
 import dev.hone.rollout.ModelText;
 import dev.hone.text.DataException;
+import dev.hone.text.Message;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Label;
 import dev.hone.text.data.Passage;
@@ -17,6 +18,8 @@ import dev.hone.text.data.Sample;
 import dev.hone.text.encode.EncodeOptions;
 import dev.hone.text.encode.Example;
 import dev.hone.text.encode.ExampleEncoder;
+import dev.hone.text.tokenizer.TokenSpans;
+import dev.hone.text.tokenizer.Tokenizer;
 
 /**
  * A reward model, cost model or classifier of a server. It encodes texts as {@code hone score} does. One thread computes
@@ -28,7 +31,11 @@ public final class ScoringModel implements AutoCloseable {
 
     private final RewardModel model;
     private final RewardScorer scorer;
+    private final Tokenizer tokenizer;
+    private final int window;
     private final ExampleEncoder encoder;
+    /** Measures rows of any length. */
+    private final ExampleEncoder unlimited;
     private final ExecutorService thread = Executors
             .newSingleThreadExecutor(Thread.ofPlatform().name("hone-scores").daemon().factory());
 
@@ -36,9 +43,12 @@ public final class ScoringModel implements AutoCloseable {
     public ScoringModel(RewardModel model, ModelText text) {
         this.model = model;
         this.scorer = new RewardScorer(model, BATCH_TOKENS);
-        int window = Math.max(2, Families.window(text.folder(), model.backbone().longest()));
+        this.tokenizer = text.tokenizer();
+        this.window = Math.max(2, Families.window(text.folder(), model.backbone().longest()));
         this.encoder = ExampleEncoder.of(text.tokenizer(), text.template(),
                 EncodeOptions.of(window).withStepSeparator(model.meaning().stepSeparator()));
+        this.unlimited = ExampleEncoder.of(text.tokenizer(), text.template(),
+                EncodeOptions.of(1 << 30).withStepSeparator(model.meaning().stepSeparator()));
     }
 
     /** Whether a folder has a model or an adapter with a score head. */
@@ -64,14 +74,65 @@ public final class ScoringModel implements AutoCloseable {
         return Arrays.stream(scores).map(score -> Math.exp(score - most) / sum).toArray();
     }
 
-    /** @throws DataException if the template refuses the text, or the answer is too long */
-    Example encode(Passage prompt, Passage answer) {
-        if (!judgesSteps()) { return encoder.encode(Sample.labelled(prompt, answer, Label.SCORE, 0), DataKind.GRADED); }
+    /**
+     * The limits of a request in tokens; 0 = none.
+     *
+     * @param row of a whole row with the marks of the template; -1 = the model's window
+     * @param keepsEnd whether the limit of the row cuts the beginning of texts instead of their end
+     */
+    record Limits(int row, int prompt, int answer, boolean keepsEnd) {}
+
+    /**
+     * Encodes a row. Limits cut the longest texts first. The marks of the template stay, because the score is read at
+     * the last one.
+     *
+     * @throws DataException if the template refuses the text, or the answer is too long
+     */
+    Example encode(Passage wholePrompt, Passage wholeAnswer, Limits limits) {
+        Passage prompt = cut(wholePrompt, limits.prompt, false);
+        Passage answer = cut(wholeAnswer, limits.answer, false);
+        if (limits.row == 0) { return encode(encoder, prompt, answer); }
+        int most = limits.row < 0 ? window : Math.min(window, limits.row);
+        Optional<Example> best = Optional.empty();
+        int low = 1;
+        int high = most;
+        for (int tokens = high; low <= high; tokens = (low + high) >>> 1) {
+            Example row = encode(unlimited, cut(prompt, tokens, limits.keepsEnd), cut(answer, tokens, limits.keepsEnd));
+            if (row.sequence(0).length() <= most) {
+                best = Optional.of(row);
+                low = tokens + 1;
+            } else {
+                high = tokens - 1;
+            }
+        }
+        return best.orElseThrow(() -> new DataException("the marks of the template leave no room for text in " + most
+                + " tokens: raise truncate_prompt_tokens"));
+    }
+
+    private Passage cut(Passage passage, int tokens, boolean keepsEnd) {
+        return tokens == 0 ? passage : switch (passage) {
+            case Passage.Plain(String text) -> new Passage.Plain(cut(text, tokens, keepsEnd));
+            case Passage.Dialogue dialogue -> dialogue.with(dialogue.messages().stream()
+                    .map(turn -> new Message(turn.role(), cut(turn.content(), tokens, keepsEnd), turn.extras()))
+                    .toList());
+        };
+    }
+
+    private String cut(String text, int tokens, boolean keepsEnd) {
+        TokenSpans spans = tokenizer.encodeWithSpans(text);
+        if (spans.size() <= tokens) { return text; }
+        return keepsEnd
+                ? text.substring(spans.starts()[spans.size() - tokens])
+                : text.substring(0, spans.ends()[tokens - 1]);
+    }
+
+    private Example encode(ExampleEncoder chosen, Passage prompt, Passage answer) {
+        if (!judgesSteps()) { return chosen.encode(Sample.labelled(prompt, answer, Label.SCORE, 0), DataKind.GRADED); }
         String text = answer instanceof Passage.Plain plain ? plain.text() : answer.messages().getLast().content();
         List<Passage> steps = Arrays.stream(text.split(Pattern.quote(meaning().stepSeparator())))
                 .filter(step -> !step.isBlank()).<Passage>map(Passage.Plain::new).toList();
         if (steps.isEmpty()) { throw new DataException("found no step in it, expected some text"); }
-        return encoder.encode(new Sample(prompt, steps, Map.of(Label.CORRECT, Collections.nCopies(steps.size(), 1.0))),
+        return chosen.encode(new Sample(prompt, steps, Map.of(Label.CORRECT, Collections.nCopies(steps.size(), 1.0))),
                 DataKind.STEPS);
     }
 

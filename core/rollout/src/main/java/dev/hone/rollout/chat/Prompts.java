@@ -4,7 +4,9 @@ import module java.base;
 import dev.hone.text.DataException;
 import dev.hone.text.Message;
 import dev.hone.text.RenderedText;
+import dev.hone.text.Role;
 import dev.hone.text.Span;
+import dev.hone.text.TemplateException;
 import dev.hone.text.TextSources;
 import dev.hone.text.image.ImageTokenizer;
 import dev.hone.text.template.ChatTemplate;
@@ -36,17 +38,39 @@ record Prompts(Tokenizer tokenizer, Optional<ChatTemplate> template, Pattern spe
                 .filter(cut -> cut > from).map(cut -> cut - from).toList()));
     }
 
+    /**
+     * Renders a conversation. If the template refuses or omits a system message after the first message, all system
+     * messages become one first message.
+     */
     Written write(ChatRequest request) {
+        List<Message> messages = request.messages();
+        List<Message> later = messages.stream().skip(1).filter(message -> message.role() == Role.SYSTEM).toList();
+        try {
+            Written written = write(request, messages);
+            if (later.stream().allMatch(message -> written.text.contains(message.content().strip()))) {
+                return written;
+            }
+        } catch (TemplateException refused) {
+            if (later.isEmpty()) { throw refused; }
+        }
+        Message system = Message.system(messages.stream().filter(message -> message.role() == Role.SYSTEM)
+                .map(Message::content).collect(Collectors.joining("\n\n")));
+        return write(request,
+                Stream.concat(Stream.of(system), messages.stream().filter(message -> message.role() != Role.SYSTEM))
+                        .toList());
+    }
+
+    private Written write(ChatRequest request, List<Message> messages) {
         ChatTemplate chosen = template.orElseThrow(() -> new DataException("the model has no chat template, which"
                 + " conversations need: choose one with chat_template, or ask for a completion of plain text"));
         List<?> tools = request.choice() == ChatRequest.ToolChoice.NONE ? List.of() : request.tools();
-        request.messages().forEach(message -> ImageTokenizer.requireSupport(tokenizer, message.content()));
-        UnwrittenTools.check(chosen, request.messages(), tools);
+        messages.forEach(message -> ImageTokenizer.requireSupport(tokenizer, message.content()));
+        UnwrittenTools.check(chosen, messages, tools);
         RenderedText rendered = request.continues()
-                ? chosen.render(request.messages(), new ChatTemplate.Options(false, true, tools, request.variables()))
+                ? chosen.render(messages, new ChatTemplate.Options(false, true, tools, request.variables()))
                 : ConversationRenderer.ofTexts(chosen).withTools(tools).withVariables(request.variables())
-                        .render(request.messages(), true);
-        return new Written(rendered.text(), cuts(rendered, request.messages()));
+                        .render(messages, true);
+        return new Written(rendered.text(), cuts(rendered, messages));
     }
 
     /** The positions after the first character of each special token's name in a message. */

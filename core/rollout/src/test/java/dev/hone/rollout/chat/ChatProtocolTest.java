@@ -11,7 +11,9 @@ import dev.hone.rollout.StopReason;
 import dev.hone.rollout.Token;
 import dev.hone.rollout.sampling.Sampling;
 import dev.hone.testkit.Golden;
+import dev.hone.text.Message;
 import dev.hone.text.template.ChatTemplate;
+import dev.hone.text.tokenizer.StreamDecoder;
 import dev.hone.text.tokenizer.Tokenizer;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
@@ -84,5 +86,31 @@ class ChatProtocolTest {
         ChatRequest longer = ChatRequest.of("Hi ".repeat(60));
         assertThatThrownBy(() -> protocol.ask(protocol.prompt(longer), longer.options(), answering("")))
                 .isInstanceOf(PromptTooLongException.class);
+    }
+
+    @Test
+    void sampledIdsBeyondTheVocabularyHaveNoText() {
+        int[] ids = IntStream.concat(IntStream.of(TOKENIZER.vocabulary().size()), IntStream.of(TOKENIZER.encode("Yes")))
+                .toArray();
+        assertThat(TOKENIZER.decodeWithoutSpecialTokens(ids)).isEqualTo("Yes");
+        assertThat(IntStream.of(ids).mapToObj(new StreamDecoder(TOKENIZER)::next).collect(Collectors.joining()))
+                .isEqualTo("Yes");
+    }
+
+    /** @param later what the template does with a system message that is not the first message */
+    private static String withSystemMessages(String later) {
+        ChatTemplate template = ChatTemplate
+                .parse("{% for m in messages %}{% if m.role == 'system' and not loop.first %}"
+                        + later + "{% else %}[{{ m.content }}]{% endif %}{% endfor %}");
+        return Prompts.of(TOKENIZER, Optional.of(template)).write(new ChatRequest(
+                List.of(Message.system("Be brief."), Message.user("Hi"), Message.system("Use French.")),
+                ReplyOptions.DEFAULT)).text();
+    }
+
+    @Test
+    void systemMessagesAreJoinedIfTheTemplateWritesOnlyTheFirst() {
+        assertThat(List.of(withSystemMessages("{{ raise_exception('late') }}"), withSystemMessages("")))
+                .containsOnly("[Be brief.\n\nUse French.][Hi]");
+        assertThat(withSystemMessages("({{ m.content }})")).isEqualTo("[Be brief.][Hi](Use French.)");
     }
 }
