@@ -36,7 +36,7 @@ public final class ChatCommand extends Command {
             String chatTemplate,
             @Setting(doc = "Variables of the chat template, such as enable_thinking=false.")
             Map<String, String> chatTemplateKwargs,
-            @Setting(doc = "Image files for the first question, for a model that sees. /image adds later ones.")
+            @Setting(files = true, doc = "Image files for the first question, for a model that sees. /image adds later ones.")
             List<String> image) {}
 
     public ChatCommand() {

@@ -43,10 +43,12 @@ public final class GenerateCommand extends Command {
             @Setting(doc = "Prompt: a user message if the model has a chat template, otherwise a text to"
                     + " continue.")
             Optional<String> prompt,
-            @Setting(doc = "Image files before the text of --prompt, for a model that sees.")
+            @Setting(files = true, doc = "Image files before the text of --prompt, for a model that sees.")
             List<String> image,
             @Setting(doc = "Folder in which the paths of the data's images begin; empty = the folder of the data file.")
             Optional<Path> imageFolder,
+            @Setting(doc = "Columns with the images of a row, for a model that sees; empty = detected.")
+            List<String> imageField,
             @Setting(names = Setting.Names.DATASET, doc = "Files with prompts, instead of --prompt: .txt (one per"
                     + " line), .jsonl, .json, .csv, .parquet, also compressed as .gz or .zst. Final replies in the rows are"
                     + " removed.")
@@ -105,7 +107,7 @@ public final class GenerateCommand extends Command {
                     ? Columns.detected()
                     : Columns.ofParts(Map.of("prompt", promptField));
             return Dataset.read(data, ReadOptions.defaults().withKind(DataKind.PROMPTS).withColumns(columns)
-                    .withImages(LoadedModel.images(model, imageFolder))).samples();
+                    .withImages(LoadedModel.images(model, imageFolder).withColumns(imageField))).samples();
         }
 
         private static Sample with(String system, Sample sample) {

@@ -57,4 +57,10 @@ class ImageCommandsTest {
         assertThat(cli.code()).isNotZero();
         assertThat(cli.err()).contains("the model reads only text");
     }
+
+    @Test
+    void namesOfFilesCanHaveCommas() throws IOException {
+        Path copy = Files.copy(Path.of(IMAGE), folder.resolve("Oslo, May 1,2.png"));
+        assertThat(generated("--prompt", QUESTION, "--image", copy + "," + IMAGE).path("images")).hasSize(2);
+    }
 }

@@ -31,6 +31,8 @@ record ValueType(String label, String expected, String accepted, boolean many, M
     private static final int LONGEST_NUMBER = 400;
     /** A comma outside parentheses: {@code a.jsonl(share=0.2, size=10)} is one entry. */
     private static final Pattern OUTER_COMMA = Pattern.compile(",(?![^()]*\\))");
+    /** The limit of commas in one path of a list. */
+    private static final int MOST_COMMAS = 8;
 
     /**
      * The type of a record component, or of the value in its Optional.
@@ -40,7 +42,9 @@ record ValueType(String label, String expected, String accepted, boolean many, M
     static ValueType of(Type type, Setting setting) {
         if (!(type instanceof ParameterizedType generic)) { return scalar(type, setting); }
         List<Type> inner = List.of(generic.getActualTypeArguments());
-        if (generic.getRawType() == List.class) { return list(scalar(inner.getFirst(), setting)); }
+        if (generic.getRawType() == List.class) {
+            return list(scalar(inner.getFirst(), setting), setting.files() || setting.names() == Setting.Names.DATASET);
+        }
         return inner.equals(List.of(String.class, String.class)) ? TEXTS_BY_NAME : scalar(type, setting);
     }
 
@@ -210,12 +214,12 @@ record ValueType(String label, String expected, String accepted, boolean many, M
     }
 
     /** A YAML list, a single value, or a text with commas from the command line. */
-    private static ValueType list(ValueType element) {
+    private static ValueType list(ValueType element, boolean files) {
         String expected = "a list, each entry " + element.expected;
         return new ValueType(element.label + ",…", expected, element.accepted, true,
                 Map.of("anyOf", List.of(element.schema, schema("array", "items", element.schema))), value -> {
                     List<Object> read = new ArrayList<>();
-                    for (Value each : entries(value, expected)) {
+                    for (Value each : files ? files(value, expected) : entries(value, expected)) {
                         try {
                             read.add(element.reader.apply(each));
                         } catch (ConfigException wrong) {
@@ -236,6 +240,23 @@ record ValueType(String label, String expected, String accepted, boolean many, M
             case Value.Scalar scalar -> List.of(scalar);
             default -> throw refuse(value.display(), expected, "");
         };
+    }
+
+    /** As {@link #entries}, but a comma in the name of an existing file does not separate entries. */
+    private static List<Value> files(Value value, String expected) {
+        if (!(value instanceof Value.Scalar(Value.Kind kind, String text)) || kind != Value.Kind.LOOSE
+                || text.isBlank()) {
+            return entries(value, expected);
+        }
+        List<String> parts = List.of(OUTER_COMMA.split(text, -1));
+        List<Value> files = new ArrayList<>();
+        while (!parts.isEmpty()) {
+            int count = Math.min(parts.size(), MOST_COMMAS + 1);
+            while (count > 1 && !new File(String.join(",", parts.subList(0, count)).strip()).exists()) { count--; }
+            files.add(Value.loose(String.join(",", parts.subList(0, count)).strip()));
+            parts = parts.subList(count, parts.size());
+        }
+        return files;
     }
 
     private static Stream<String> split(String text) {

@@ -114,7 +114,7 @@ public final class Image {
     /** Whether an address contains its data. */
     public static boolean isDataUrl(String url) { return url.regionMatches(true, 0, "data:", 0, 5); }
 
-    private static Image opening(String name, Supplier<Image> open) {
+    private static <T> T opening(String name, Supplier<T> open) {
         try {
             return open.get();
         } catch (DataException cause) {
@@ -247,7 +247,10 @@ public final class Image {
     public String source() { return file.map(Path::toString).orElseGet(this::dataUrl); }
 
     /** Decodes the image: upright, with transparent parts on white. */
-    public Pixels pixels() { return ImageDecoder.decode(bytes()); }
+    public Pixels pixels() {
+        byte[] content = bytes();
+        return opening(file.map(path -> " " + path).orElse(""), () -> ImageDecoder.decode(content));
+    }
 
     /** The content of a PNG file for pages, whose longer side has at most this many pixels. */
     public byte[] preview(int side) {

@@ -6,8 +6,10 @@ import dev.hone.text.ImageHeader.Format;
 import java.awt.color.ColorSpace;
 import java.awt.image.BufferedImage;
 import java.awt.image.ColorModel;
+import java.awt.image.DataBuffer;
 import java.awt.image.IndexColorModel;
 import java.awt.image.Raster;
+import java.awt.image.WritableRaster;
 import javax.imageio.ImageIO;
 import javax.imageio.ImageReadParam;
 import javax.imageio.ImageReader;
@@ -20,7 +22,7 @@ import javax.imageio.stream.MemoryCacheImageInputStream;
  */
 final class ImageDecoder {
     private static final int WHITE = 0xFF;
-    /** A check keeps only every this many rows and columns. */
+    /** The check of a JPEG file keeps only every this many rows and columns. */
     private static final int CHECKED = 8;
 
     private ImageDecoder() {}
@@ -35,12 +37,14 @@ final class ImageDecoder {
      */
     static Size check(byte[] file) {
         return read(file, (reader, header) -> {
-            ImageReadParam few = reader.getDefaultReadParam();
-            if (header.format() != Format.WEBP) { few.setSourceSubsampling(CHECKED, CHECKED, 0, 0); }
-            if (header.format() == Format.JPEG) {
-                reader.readRaster(0, few);
-            } else {
-                reader.read(0, few);
+            switch (header.format()) {
+                case JPEG -> {
+                    ImageReadParam few = reader.getDefaultReadParam();
+                    few.setSourceSubsampling(CHECKED, CHECKED, 0, 0);
+                    reader.readRaster(0, few);
+                }
+                case TIFF -> pixels(reader.read(0), true); // the values of its samples can be refused
+                default -> reader.read(0); // with subsampling, these readers skip a damaged end
             }
             return header.orientation() > 4
                     ? new Size(reader.getHeight(0), reader.getWidth(0))
@@ -52,7 +56,8 @@ final class ImageDecoder {
     static Pixels decode(byte[] file) {
         return read(file, (reader, header) -> (header.format() == Format.JPEG
                 ? jpeg(reader.readRaster(0, null), header.adobeTransform())
-                : pixels(reader.read(0))).upright(header.orientation()));
+                : pixels(reader.read(0), header.format() != Format.TIFF || !TiffTags.of(file, 0).hasUnusedChannel()))
+                .upright(header.orientation()));
     }
 
     private interface Reading<T> {
@@ -73,8 +78,8 @@ final class ImageDecoder {
                 throw new EOFException();
             }
             return result;
-        } catch (DataException tooLarge) {
-            throw tooLarge;
+        } catch (DataException refused) {
+            throw refused;
         } catch (IOException | RuntimeException damaged) { // decoders throw many kinds of exceptions
             throw new DataException("the " + header.format() + " file is damaged ("
                     + Objects.requireNonNullElse(damaged.getMessage(), "it ends early") + "): replace it", damaged);
@@ -148,7 +153,43 @@ final class ImageDecoder {
         return result;
     }
 
-    private static Pixels pixels(BufferedImage image) {
+    /**
+     * Converts floats, signed numbers and 32-bit numbers to bytes. Their type does not tell which value is white, so
+     * only the usual ranges are accepted: 0 to 255, and for floats 0 to 1.
+     */
+    private static Raster bytes(Raster raster) {
+        int type = raster.getTransferType();
+        boolean floats = type == DataBuffer.TYPE_FLOAT || type == DataBuffer.TYPE_DOUBLE;
+        DoubleSummaryStatistics range = range(raster);
+        if (!(range.getMin() >= 0 && range.getMax() <= WHITE)) {
+            throw new DataException("it has " + (floats ? "float" : DataBuffer.getDataTypeSize(type) + "-bit")
+                    + " samples from " + (float) range.getMin() + " to " + (float) range.getMax()
+                    + ", expected 0 to 255"
+                    + (floats ? " or 0 to 1" : "") + ": convert it to 8 bits with the contrast that you need");
+        }
+        boolean unit = floats && range.getMax() <= 1;
+        WritableRaster bytes = Raster.createInterleavedRaster(DataBuffer.TYPE_BYTE, raster.getWidth(),
+                raster.getHeight(), raster.getNumBands(), null);
+        double[] row = new double[raster.getWidth() * raster.getNumBands()];
+        for (int y = 0; y < raster.getHeight(); y++) {
+            raster.getPixels(0, y, raster.getWidth(), 1, row);
+            if (unit) { Arrays.setAll(row, i -> Math.rint(WHITE * row[i])); }
+            bytes.setPixels(0, y, raster.getWidth(), 1, row);
+        }
+        return bytes;
+    }
+
+    private static DoubleSummaryStatistics range(Raster raster) {
+        DoubleSummaryStatistics range = new DoubleSummaryStatistics();
+        double[] row = new double[raster.getWidth() * raster.getNumBands()];
+        for (int y = 0; y < raster.getHeight(); y++) {
+            for (double sample : raster.getPixels(0, y, raster.getWidth(), 1, row)) { range.accept(sample); }
+        }
+        return range;
+    }
+
+    /** @param alpha whether a channel after the colours is transparency */
+    private static Pixels pixels(BufferedImage image, boolean alpha) {
         ColorModel model = image.getColorModel();
         if (model instanceof IndexColorModel palette) {
             return convert(image.getRaster(), each -> onWhite(palette.getRGB(each[0]), palette.getAlpha(each[0])));
@@ -157,12 +198,20 @@ final class ImageDecoder {
         int colours = model.getNumColorComponents();
         boolean inks = model.getColorSpace().getType() == ColorSpace.TYPE_CMYK;
         int[] bits = model.getComponentSize();
-        return convert(image.getRaster(), each -> {
+        Raster raster = image.getRaster();
+        // the top bits of 16-bit samples that all fit into a byte would give a black image
+        if (bits[0] > 16 || raster.getTransferType() == DataBuffer.TYPE_SHORT
+                || bits[0] == 16 && range(raster).getMax() <= WHITE) {
+            raster = bytes(raster);
+            Arrays.fill(bits, 8);
+        }
+        return convert(raster, each -> {
             for (int i = 0; i < Math.min(each.length, bits.length); i++) {
                 each[i] = bits[i] >= 8 ? each[i] >>> (bits[i] - 8) & WHITE : each[i] * WHITE / ((1 << bits[i]) - 1);
             }
             int colour = colours < 3 ? rgb(each[0], each[0], each[0]) : rgb(each[0], each[1], each[2]);
-            return onWhite(inks ? fromInks(colour, each[3]) : colour, model.hasAlpha() ? each[colours] : WHITE);
+            return onWhite(inks ? fromInks(colour, each[3]) : colour,
+                    alpha && model.hasAlpha() ? each[colours] : WHITE);
         });
     }
 }

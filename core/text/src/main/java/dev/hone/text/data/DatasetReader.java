@@ -23,6 +23,7 @@ final class DatasetReader {
             "text", "first", "second");
 
     private final ReadOptions options;
+    private final ImageColumns images;
     private final boolean anyKind;
     private final Set<String> named;
     /** Rows for detecting the schema of the current file: the first ones, and later ones with new columns. */
@@ -32,7 +33,7 @@ final class DatasetReader {
     private final KeptSamples samples;
     private final List<String> examples = new ArrayList<>();
     /** The different schemas, each with its first file. */
-    private final Map<String, String> ways = new LinkedHashMap<>();
+    private final Map<String, String> schemas = new LinkedHashMap<>();
     private long skipped;
     /** Schema of the first file. */
     private @Nullable Schema first;
@@ -43,7 +44,9 @@ final class DatasetReader {
     DatasetReader(ReadOptions options, boolean anyKind) {
         this.options = options;
         this.anyKind = anyKind;
-        this.named = options.columns().names();
+        this.images = new ImageColumns(options.images());
+        this.named = new TreeSet<>(options.columns().names());
+        named.addAll(options.images().columns());
         this.samples = new KeptSamples(options.characters());
     }
 
@@ -69,11 +72,10 @@ final class DatasetReader {
                     ? "no row of " + files + " has the required data, " + options.kind().title()
                     : "none of the " + skipped + " rows can be used; the first: " + examples.getFirst());
         }
-        List<String> others = ways.entrySet().stream().skip(1)
-                .map(way -> Path.of(way.getValue()).getFileName() + " as " + way.getKey()).toList();
+        List<String> others = schemas.entrySet().stream().skip(1)
+                .map(entry -> Path.of(entry.getValue()).getFileName() + " as " + entry.getKey()).toList();
         samples.warning().ifPresent(warnings::add);
-        return new Dataset(samples.all(), first.withOtherFiles(others).warning(warnings)
-                .using(options.images().marker().isEmpty() ? List.of() : RowImages.COLUMNS),
+        return new Dataset(samples.all(), images.describe(first.withOtherFiles(others).warning(warnings)),
                 new Dataset.Skipped(skipped, examples));
     }
 
@@ -101,6 +103,7 @@ final class DatasetReader {
         Schema known = detected();
         schema = known;
         seen.forEach(row -> columns.addAll(row.fields().propertyNames()));
+        images.begin(seen, known);
         for (Row row : List.copyOf(seen)) { take(row, known); }
     }
 
@@ -155,7 +158,7 @@ final class DatasetReader {
             format = DialogueFormat.in(seen, known.texts());
         }
         known = known.withDialogues(format);
-        ways.putIfAbsent(known.parts(), seen.getFirst().origin().file().toString());
+        schemas.putIfAbsent(known.parts(), seen.getFirst().origin().file().toString());
         first = first == null ? known : first;
         return known;
     }
@@ -174,8 +177,7 @@ final class DatasetReader {
                 && known.dialogues() != DialogueFormat.NONE;
         try {
             Schema own = anyKind && !hasParts(row, known) ? alone(row, known) : own(row, known);
-            RowImages.read(row, own, options.images(), RowImages.COLUMNS.stream().anyMatch(columns::contains),
-                    tagged -> samples(tagged, own)).forEach(samples::add);
+            RowImages.read(row, own, images, tagged -> samples(tagged, own)).forEach(samples::add);
         } catch (BadRowException e) {
             skip(e, options.skipBadRows() || found);
         }

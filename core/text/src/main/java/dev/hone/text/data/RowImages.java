@@ -19,65 +19,62 @@ import tools.jackson.databind.node.StringNode;
  * come from content parts, or from a column that markers and parts without a source use in order.
  */
 public final class RowImages {
-    /** The names of the column with a row's images. */
-    static final List<String> COLUMNS = List.of("images", "image");
     private static final String MARKER = "<image>";
     private static final Set<String> PARTS = Set.of("image", "image_url", "input_image");
-    private static final List<String> SOURCES = List.of("bytes", "base64", "image", "image_url", "url", "path");
     /** LLaVA's files separate a marker from the text by a line break, which belongs to the chat template. */
     private static final Pattern AT_EDGE = Pattern.compile("\\A(<image>)\\n|\\n(<image>)\\z");
-    private static final Pattern WEB = Pattern.compile("(?is)(https?|file)://.*");
 
     private final ImageOptions options;
+    private final ImageColumns columns;
     private final Row row;
     /** Images without a marker. They precede the first text of the user. */
     private String leading = "";
 
-    private RowImages(Row row, ImageOptions options) {
-        this.options = options;
+    private RowImages(Row row, ImageColumns columns) {
+        this.options = columns.options();
+        this.columns = columns;
         this.row = row;
     }
 
     /**
      * The samples of a row.
      *
-     * @param expected whether other rows of the file have images, so that {@code <image>} is a marker for all models
      * @param reader creates the samples from the row with tags
      * @throws BadRowException if an image is missing or damaged, or if markers and images differ in number
      */
-    static List<Sample> read(Row row, Schema schema, ImageOptions options, boolean expected,
-            Function<Row, List<Sample>> reader) {
-        if (options.sources() == ImageOptions.Sources.NONE) { return reader.apply(row); }
+    static List<Sample> read(Row row, Schema schema, ImageColumns columns, Function<Row, List<Sample>> reader) {
+        if (columns.options().sources() == ImageOptions.Sources.NONE) { return reader.apply(row); }
         ObjectNode copy = JsonText.MAPPER.createObjectNode().setAll(row.fields());
-        RowImages images = new RowImages(new Row(copy, row.origin()), options);
-        images.place(schema, expected);
+        RowImages images = new RowImages(new Row(copy, row.origin()), columns);
+        images.place(schema);
         return reader.apply(images.row).stream().map(images::withLeading).toList();
     }
 
     /** Whether a content part is an image. */
     static boolean isPart(JsonNode part) { return PARTS.contains(part.path("type").asString("")); }
 
-    private void place(Schema schema, boolean expected) {
+    private void place(Schema schema) {
         List<String> texts = Stream.of(schema.column("system").stream(), schema.column("history").stream(),
                 schema.prompt().stream(), schema.texts().stream()).flatMap(names -> names).distinct()
                 .filter(name -> row.fields().has(name) && !schema.column("tools").equals(Optional.of(name))).toList();
-        Optional<String> column = COLUMNS.stream().filter(name -> !texts.contains(name) && !cells(name).isEmpty())
-                .findFirst();
+        List<String> sources = columns.of(row, texts);
         List<String> parts = new ArrayList<>(); // the columns with parts that have no source
         for (String name : texts) { row.fields().set(name, joined(row.fields().path(name), name, parts)); }
-        boolean marked = expected || column.isPresent() || !parts.isEmpty() || options.marker().equals(MARKER);
+        boolean marked = columns.exist() || !parts.isEmpty() || options.marker().equals(MARKER);
         Pattern marker = Pattern.compile(Stream.of(marked ? MARKER : "", options.marker())
                 .filter(each -> !each.isEmpty()).map(Pattern::quote).reduce((one, other) -> one + "|" + other)
                 .orElse("(?!)"));
         int[] counts = texts.stream().mapToInt(name -> count(row.fields().path(name), marker)).toArray();
         int markers = IntStream.of(counts).sum();
-        if (options.marker().isEmpty() && parts.isEmpty()
-                && column.filter(name -> cells(name).stream().allMatch(this::isClearlyImage)).isEmpty()) {
-            return;
+        if (options.marker().isEmpty() && parts.isEmpty() && !areImages(sources)) { return; }
+        // a column such as file_name can repeat an image that the messages already have
+        boolean complete = markers == 0 && sources.stream().anyMatch(columns::isDetected)
+                && texts.stream().anyMatch(name -> Image.occursIn(row.fields().path(name).toString()));
+        List<String> tags = new ArrayList<>();
+        for (String name : complete ? List.<String>of() : sources) {
+            for (JsonNode cell : ImageColumns.cells(row, name)) { tags.add(open(cell, name).tag()); }
         }
-        List<String> tags = column.stream().flatMap(name -> cells(name).stream().map(cell -> open(cell, name).tag()))
-                .toList();
-        COLUMNS.stream().filter(name -> !texts.contains(name)).forEach(row.fields()::remove);
+        columns.remove(row, sources);
         if (markers == 0) {
             leading = String.join("", tags);
             return;
@@ -85,7 +82,7 @@ public final class RowImages {
         // both answers of a pair can repeat the prompt
         boolean repeated = IntStream.of(counts).allMatch(count -> count == 0 || count == tags.size());
         if (markers != tags.size() && !repeated) {
-            throw row.bad(column.orElse(COLUMNS.getFirst()), "found " + tags.size()
+            throw row.bad((sources.isEmpty() ? ImageColumns.USUAL : sources).getFirst(), "found " + tags.size()
                     + (tags.size() == 1 ? " image" : " images") + " for " + markers
                     + (markers == 1 ? " marker" : " markers") + " (" + MARKER + " or a part of type image), expected"
                     + " one image for each marker");
@@ -138,7 +135,7 @@ public final class RowImages {
                 if (!isPart(part)) {
                     if (!part.path("text").isString()) { throw row.unexpected(field, part, "text and images"); }
                     text.append(afterText ? "\n" : "").append(part.path("text").stringValue());
-                } else if (isEmpty(part)) {
+                } else if (ImageColumns.isEmpty(part)) {
                     withoutSource.add(field);
                     text.append(MARKER);
                 } else {
@@ -150,24 +147,9 @@ public final class RowImages {
         });
     }
 
-    /** The images in a column: one, a list, or a list as text in a cell. */
-    private List<JsonNode> cells(String column) {
-        JsonNode value = JsonText.unpacked(row.fields().path(column));
-        return (value.isArray() ? value.valueStream() : Stream.of(value)).filter(cell -> !isEmpty(cell)).toList();
-    }
-
-    /** Arrow gives all parts the same keys, with null for the unused ones. */
-    private static boolean isEmpty(JsonNode cell) {
-        return cell.isObject()
-                ? SOURCES.stream().map(cell::path).allMatch(RowImages::isEmpty)
-                : cell.isMissingNode() || cell.isNull() || cell.isString() && cell.stringValue().isBlank();
-    }
-
-    private boolean isClearlyImage(JsonNode cell) {
-        if (cell.isObject()) { return SOURCES.stream().map(cell::path).anyMatch(this::isClearlyImage); }
-        String text = cell.isString() ? cell.stringValue() : "";
-        return cell.isBinary() || Image.isDataUrl(text) || !WEB.matcher(text).matches()
-                && text.matches("(?i)[^\\x00]+\\.(png|jpe?g|webp|gif|bmp|tiff?)") && Files.exists(file(text));
+    private boolean areImages(List<String> sources) {
+        return !sources.isEmpty() && sources.stream().flatMap(name -> ImageColumns.cells(row, name).stream())
+                .allMatch(cell -> columns.isImage(cell, row));
     }
 
     private Image open(JsonNode cell, String field) {
@@ -182,33 +164,30 @@ public final class RowImages {
     private Image open(JsonNode cell, boolean encoded) {
         if (cell.isBinary()) { return Image.of(cell.binaryValue()); }
         if (cell.isObject()) {
-            String key = SOURCES.stream().filter(name -> !isEmpty(cell.path(name))).findFirst().orElseThrow();
+            String key = ImageColumns.SOURCES.stream().filter(name -> !ImageColumns.isEmpty(cell.path(name)))
+                    .findFirst().orElseThrow();
             return open(cell.path(key), key.equals("bytes") || key.equals("base64"));
         }
         if (!cell.isString()) {
             throw new DataException(
                     "found " + Row.describe(cell) + ", expected a path, a URL or the bytes of an image");
         }
-        String text = cell.stringValue();
+        String text = encoded ? cell.stringValue() : cell.stringValue().strip();
         if (Image.isDataUrl(text)) { return Image.ofUrl(text); }
-        if (encoded) { return Image.of(text.contains("\\x") ? unescaped(text) : Base64.getMimeDecoder().decode(text)); }
+        if (encoded || ImageColumns.isBase64(text)) {
+            return Image.of(text.contains("\\x") ? unescaped(text) : Base64.getMimeDecoder().decode(text));
+        }
         if (options.sources() == ImageOptions.Sources.EMBEDDED) {
             throw new DataException("found " + Row.describe(cell) + ", expected a data URL (data:image/png;base64,…):"
                     + " this run opens no paths and no web addresses (image_sources: embedded)");
         }
-        if (WEB.matcher(text).matches()) { return Image.ofUrl(text); }
-        Path file = file(text);
+        if (ImageColumns.WEB.matcher(text).matches()) { return Image.ofUrl(text); }
+        Path file = columns.file(cell.stringValue(), row);
         if (!Files.exists(file)) {
             throw new DataException("the image " + file + " does not exist: correct the path, or name the folder of"
                     + " the images with image_folder");
         }
         return Image.of(file);
-    }
-
-    private Path file(String name) {
-        if (options.folder().isPresent()) { return options.folder().get().resolve(name); }
-        Path beside = row.origin().file().resolveSibling(name);
-        return !Files.exists(beside) && Files.exists(Path.of(name)) ? Path.of(name) : beside;
     }
 
     /** The bytes inside the messages of a Parquet file arrive as text, with {@code \x89} for the byte 137. */
@@ -266,7 +245,7 @@ public final class RowImages {
             if (!images.isEmpty()) { columns.add(images); }
         });
         if (columns.isEmpty()) { return row; }
-        ArrayNode sources = copy.putArray(COLUMNS.getFirst());
+        ArrayNode sources = copy.putArray(ImageColumns.USUAL.getFirst());
         columns.stream().flatMap(List::stream)
                 .forEach(image -> sources.add(image.source()));
         return copy;

@@ -67,6 +67,14 @@ class RowImagesTest {
             {'images':['r.png','b.png'],'instruction':'q<image>','input':'','output':'a','history':[['<image>p','o']]} \
             | Rp/o/qB/a
             {'images':['r.png'],'prompt':'q <pic>','completion':'a'} | q R/a
+            {'Image':'r.png','Prompt':'q','Completion':'a'} | Rq/a
+            {'file_name':'r.png','prompt':'q <image>','completion':'a'} | q R/a
+            {'scan':'BYTES','prompt':'q','completion':'a'} | Rq/a
+            {'figure':{'bytes':'BYTES'},'prompt':'q','completion':'a'} | Rq/a
+            {'image_2':'b.png','image_1':'RED','prompt':'q','completion':'a'} | RBq/a
+            {'mask':'b.png','image_path':'r.png','prompt':'q','completion':'a'} | Rq/a
+            {'file':'b.png','prompt':[{'role':'user','content':[{'type':'image','path':'b.png'}]}],'completion':'a'} | B/a
+            {'images':[' r.png ','.\\\\B.PNG'],'prompt':'q','completion':'a'} | RBq/a
             {'images':null,'prompt':'q','completion':'a'} | q/a
             {'prompt':'the <image> element','completion':'a'} | the <image> element/a""")
     void formsOfRows(String row, String expected) throws IOException {
@@ -173,5 +181,27 @@ class RowImagesTest {
         Files.write(file, BLUE);
         assertThat(Image.of(file)).isNotEqualTo(before);
         assertThatThrownBy(before::pixels).hasMessageContaining("own.png was changed");
+    }
+
+    @Test
+    void namedColumnsReplaceTheDetection() throws IOException {
+        Path file = file("{'image':'r.png','After':'b.png','before':'r.png','prompt':'q'}");
+        assertThat(shown(read(file, DataKind.PROMPTS, FOR_MODEL.withColumns(List.of("after", "before"))).getFirst()))
+                .isEqualTo("BRq");
+        assertThatThrownBy(() -> read(file, DataKind.PROMPTS, FOR_MODEL.withColumns(List.of("later"))))
+                .hasMessageContainingAll("image_field names later", "before");
+    }
+
+    @Test
+    void noRowLosesItsImageSilently() throws IOException {
+        String row = "{'%s':'%s','prompt':'q','completion':'a'}";
+        assertThatThrownBy(() -> read(file(row.formatted("scan", "gone.png"), row.formatted("scan", "r.png")),
+                DataKind.DEMONSTRATIONS, FOR_MODEL)).hasMessageContainingAll("line 1", "gone.png does not exist");
+        assertThatThrownBy(
+                () -> read(file(row.formatted("image_path", "gone.png")), DataKind.DEMONSTRATIONS, FOR_MODEL))
+                .hasMessageContaining("image_folder");
+        assertThat(Dataset.read(List.of(file(row.formatted("scan", "gone.png")).toString()),
+                ReadOptions.defaults().withImages(FOR_MODEL)).schema().warnings()).singleElement().asString()
+                .contains("column scan", "image_field");
     }
 }

@@ -84,7 +84,9 @@ public record DataSettings(
         ImageOptions.Sources imageSources,
         @Setting(doc = "Other values for the model's image processor, such as do_image_splitting=false or"
                 + " max_pixels=200704. They are saved with the model.")
-        Map<String, String> imageProcessor) {
+        Map<String, String> imageProcessor,
+        @Setting(doc = "Columns with the images of a row, for a model that sees; empty = detected.")
+        List<String> imageField) {
     public DataSettings {
         new Checks()
                 .require(evalData.isEmpty() || evalSplit == 0, "eval_split", evalSplit + " together with eval_data",
@@ -134,7 +136,8 @@ public record DataSettings(
 
     /** Adapts options for reading to a model's chat template and to its ability to see. */
     public ReadOptions forModel(ReadOptions options, ModelText text) {
-        return marked(options, text.template()).withImages(text.images(imageSources, imageFolder));
+        return marked(options, text.template())
+                .withImages(text.images(imageSources, imageFolder).withColumns(imageField));
     }
 
     /** Additional columns to read: properties and priorities. */
@@ -200,7 +203,7 @@ public record DataSettings(
                 completionField, promptTokens, dialogueFormat, skipBadRows, chatTemplate, chatTemplateKwargs,
                 systemPrompt, maxLength, truncationMode,
                 completionOnlyLoss, assistantOnlyLoss, packing, packingStrategy, shuffleDataset, properties,
-                propertyDropout, imageFolder, imageSources, imageProcessor);
+                propertyDropout, imageFolder, imageSources, imageProcessor, imageField);
     }
 
     /**
@@ -213,6 +216,6 @@ public record DataSettings(
                 systemPrompt, maxLength,
                 Truncation.KEEP_START, Optional.empty(), Optional.empty(), false, packingStrategy, shuffleDataset,
                 List.of(), 0,
-                imageFolder, imageSources, imageProcessor);
+                imageFolder, imageSources, imageProcessor, List.of());
     }
 }

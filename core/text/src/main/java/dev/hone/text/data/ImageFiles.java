@@ -1,0 +1,48 @@
+package dev.hone.text.data;
+
+import module java.base;
+
+/** Finds the files that rows name, also if their paths were written on another operating system. */
+final class ImageFiles {
+    private final Optional<Path> folder;
+    /** The entries of each searched folder, by their folded names. */
+    private final Map<Path, Map<String, List<String>>> listings = new HashMap<>();
+
+    /** @param folder as in {@link ImageOptions} */
+    ImageFiles(Optional<Path> folder) { this.folder = folder; }
+
+    /**
+     * The file with exactly this name. Otherwise the only one that differs in separators, surrounding blanks and quotes,
+     * case or the form of accents. If there is none, the result does not exist.
+     */
+    Path find(String name, Path dataFile) {
+        List<Path> starts = folder.map(List::of).orElseGet(() -> List.of(dataFile.resolveSibling(""), Path.of("")));
+        String plain = name.strip().replaceFirst("^\"(.*)\"$", "$1").replace('\\', '/');
+        return starts.stream().map(start -> start.resolve(name)).filter(Files::exists).findFirst()
+                .or(() -> starts.stream().flatMap(start -> similar(start.resolve(plain).toAbsolutePath()).stream())
+                        .findFirst())
+                .orElseGet(() -> starts.getFirst().resolve(name));
+    }
+
+    private Optional<Path> similar(Path path) {
+        Path found = Objects.requireNonNull(path.getRoot());
+        for (Path part : path) {
+            List<String> names = Files.exists(found.resolve(part))
+                    ? List.of(part.toString())
+                    : listings.computeIfAbsent(found, ImageFiles::listing).getOrDefault(folded(part.toString()),
+                            List.of());
+            if (names.size() != 1) { return Optional.empty(); }
+            found = found.resolve(names.getFirst());
+        }
+        return Optional.of(found);
+    }
+
+    private static Map<String, List<String>> listing(Path directory) {
+        return Stream.ofNullable(directory.toFile().list()).flatMap(Stream::of)
+                .collect(Collectors.groupingBy(ImageFiles::folded));
+    }
+
+    private static String folded(String name) {
+        return Normalizer.normalize(name, Normalizer.Form.NFC).toLowerCase(Locale.ROOT);
+    }
+}
