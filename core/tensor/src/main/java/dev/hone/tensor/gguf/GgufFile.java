@@ -243,8 +243,10 @@ public final class GgufFile implements AutoCloseable {
 
     /** As {@link #blocks(String)}, also for {@linkplain Entry#select a part} of a tensor. */
     public Tensor blocks(Entry entry) {
-        return Tensors.copyOf(all.asSlice(at + entry.begin(), entry.bytes()), DType.UINT8, entry.shape()[0],
-                entry.bytes() / entry.shape()[0]);
+        MemorySegment from = all.asSlice(at + entry.begin(), entry.bytes());
+        Tensor blocks = Tensors.copyOf(from, DType.UINT8, entry.shape()[0], entry.bytes() / entry.shape()[0]);
+        CLibrary.giveBack(from);
+        return blocks;
     }
 
     private Entry entry(String name) {

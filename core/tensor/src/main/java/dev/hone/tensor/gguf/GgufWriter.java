@@ -12,8 +12,8 @@ public final class GgufWriter {
      * Values that a thread encodes at a time, a multiple of every block size. {@link #PIECES} such pieces are in memory
      * at once.
      */
-    private static final int PIECE = 1 << 16;
-    private static final int PIECES = 64;
+    private static final int PIECE = 1 << 15;
+    private static final int PIECES = 128;
 
     private GgufWriter() {}
 
@@ -21,15 +21,17 @@ public final class GgufWriter {
      * A tensor to write.
      *
      * @param type the target type
-     * @param values float32 values, with the name of the tensor in the file
+     * @param values float32 values, with the name of the tensor in the file. The source may lend them in several
+     *     consecutive parts of whole rows
      */
     public record Entry(GgmlType type, SafetensorsEntry values) {
         /** @throws GgufException if rows do not consist of whole blocks, or Hone cannot write the type */
         public Entry {
             long[] shape = values.shape();
-            if (!BlockEncoder.writes(type) || shape.length == 0 || shape[shape.length - 1] % type.count() != 0) {
+            if (!BlockEncoder.TYPES.contains(type) || shape.length == 0
+                    || shape[shape.length - 1] % type.count() != 0) {
                 throw new GgufException(values.name() + " " + Arrays.toString(shape) + " as " + type
-                        + ": expected rows of whole blocks of " + type.count() + " in F32, F16, Q8_0 or Q4_K");
+                        + ": expected rows of whole blocks of " + type.count() + " in one of " + BlockEncoder.TYPES);
             }
         }
 
@@ -75,7 +77,8 @@ public final class GgufWriter {
                         .asSlice(from * Float.BYTES, Math.min(PIECE, count - from) * Float.BYTES)
                         .toArray(ValueLayout.JAVA_FLOAT_UNALIGNED));
             });
-            for (byte[] some : blocks) { put(channel, some); }
+            ByteBuffer[] buffers = Stream.of(blocks).map(ByteBuffer::wrap).toArray(ByteBuffer[]::new);
+            while (buffers[buffers.length - 1].hasRemaining()) { channel.write(buffers); }
         }
     }
 

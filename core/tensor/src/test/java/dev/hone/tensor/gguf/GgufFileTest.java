@@ -50,7 +50,7 @@ class GgufFileTest {
             "8, 1000, 1000 tensors", "16, 1000, 1000 keys", "24, 2000, 2000 bytes of text",
             "33, 13, a value of type 13",
             "50, 0, 0 dimensions", "50, 5, 5 dimensions", "54, 0, a size of 0",
-            "66, 1073741824, a size of", "70, 23, is IQ4_XS", "70, 99, of number 99", "70, 12, whole blocks of 256",
+            "66, 1073741824, a size of", "70, 21, is IQ3_S", "70, 99, of number 99", "70, 12, whole blocks of 256",
             "74, 1, at byte 1", "107, 32, overlapping the previous tensor", "107, 96, beyond the end",
             "107, -32, beyond the end"})
     void lies(int at, int value, String what) throws IOException {

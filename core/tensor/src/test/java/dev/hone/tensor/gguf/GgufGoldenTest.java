@@ -25,8 +25,11 @@ class GgufGoldenTest {
     @EnumSource(names = "F32", mode = EnumSource.Mode.EXCLUDE)
     void blocksStandForTheSameNumbers(GgmlType type) {
         JsonNode layout = Golden.json(FOLDER.resolve("quants.json")).path("types").path(type.name());
-        assertThat(type.id()).isEqualTo(layout.path("ggml_type").intValue());
-        try (SafetensorsFile golden = SafetensorsFile.open(FOLDER.resolve("quants.safetensors"))) {
+        String file = layout.isMissingNode() ? "levels.safetensors" : "quants.safetensors";
+        try (SafetensorsFile golden = SafetensorsFile.open(FOLDER.resolve(file))) {
+            assertThat(type.id()).isEqualTo(layout.isMissingNode()
+                    ? golden.data(type + ".id").get(ValueLayout.JAVA_INT_UNALIGNED, 0)
+                    : layout.path("ggml_type").intValue());
             float[] expected = golden.data(type + ".values").toArray(ValueLayout.JAVA_FLOAT_UNALIGNED);
             float[] values = new float[expected.length];
             Blocks.decode(type, golden.data(type + ".bytes").toArray(ValueLayout.JAVA_BYTE), values);

@@ -38,7 +38,8 @@ class GgufWriterTest {
 
     /** Root of the mean square of the difference, where that of the numbers is 1. */
     @ParameterizedTest
-    @CsvSource({"F32, 0", "F16, 0.0003", "Q8_0, 0.006", "Q4_K, 0.075"})
+    @CsvSource({"F32, 0", "F16, 0.0003", "Q8_0, 0.006", "Q4_K, 0.075", "Q5_K, 0.038", "Q6_K, 0.019",
+            "Q5_0, 0.044", "Q5_1, 0.039"})
     void tensorsComeBack(GgmlType type, double most) {
         float[] values = normal(300 * 512);
         Path file = folder.resolve("a.gguf");
@@ -50,6 +51,17 @@ class GgufWriterTest {
             double error = Math.sqrt(IntStream.range(0, values.length)
                     .mapToDouble(i -> Math.pow(values[i] - back[i], 2)).average().orElseThrow());
             assertThat(error).isBetween(most / 2, most);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Q4_K", "Q5_K", "Q6_K", "Q5_0", "Q5_1"})
+    void constantBlocksComeBack(GgmlType type) {
+        for (float constant : new float[]{0, 2, -2}) {
+            float[] values = new float[256];
+            Arrays.fill(values, constant);
+            type.decode(BlockEncoder.encode(type, values), values);
+            for (float value : values) { assertThat(value).isBetween(constant - 0.002f, constant + 0.002f); }
         }
     }
 
@@ -69,8 +81,8 @@ class GgufWriterTest {
     @Test
     void rowsAreWholeBlocks() {
         assertThatThrownBy(() -> entry("w", GgmlType.Q4_K, new float[64], 2, 32))
-                .hasMessage("w [2, 32] as Q4_K: expected rows of whole blocks of 256 in F32, F16, Q8_0 or Q4_K");
-        assertThatThrownBy(() -> entry("w", GgmlType.Q6_K, new float[256], 256)).isInstanceOf(GgufException.class);
+                .hasMessageStartingWith("w [2, 32] as Q4_K: expected rows of whole blocks of 256 in one of [F32,");
+        assertThatThrownBy(() -> entry("w", GgmlType.Q3_K, new float[256], 256)).isInstanceOf(GgufException.class);
     }
 
     /** A code may be another one where a number lies in the middle of two. */
