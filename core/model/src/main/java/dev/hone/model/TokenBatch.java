@@ -1,6 +1,7 @@
 package dev.hone.model;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
@@ -21,9 +22,10 @@ import dev.hone.text.image.ImageTokens;
  * @param before positions of virtual tokens before every sequence, which have no rows in the batch; 0 without virtual
  *     tokens
  * @param images how images change positions and attention. In {@code ids}, their tokens are 0
+ * @param rowMap the rows of the given tokens
  */
 public record TokenBatch(Tensor ids, Tensor positions, Packed packed, Tensor targets, Tensor predictors, Tensor weights,
-        int given, int before, ImageLayout images) {
+        int given, int before, ImageLayout images, RowMap rowMap) {
     private static final int ROUNDING = 64;
 
     /**
@@ -38,6 +40,21 @@ public record TokenBatch(Tensor ids, Tensor positions, Packed packed, Tensor tar
         public static final ImageLayout NONE = new ImageLayout(new int[0], new int[0], List.of());
     }
 
+    /**
+     * Row numbers on the host.
+     *
+     * @param ofTokens the row of each token of the given sequences; tokens of a common beginning can have the same one
+     * @param predicting the rows among the predictors, ascending and each once
+     */
+    public record RowMap(int[] ofTokens, int[] predicting) {}
+
+    /** A batch with a row for each token, all of which may predict a target. */
+    public TokenBatch(Tensor ids, Tensor positions, Packed packed, Tensor targets, Tensor predictors, Tensor weights,
+            int given, int before, ImageLayout images) {
+        this(ids, positions, packed, targets, predictors, weights, given, before, images, new RowMap(
+                IntStream.range(0, packed.starts()[given]).toArray(), IntStream.range(0, packed.tokens()).toArray()));
+    }
+
     /** A batch in which images change neither positions nor attention. */
     public TokenBatch(Tensor ids, Tensor positions, Packed packed, Tensor targets, Tensor predictors, Tensor weights,
             int given, int before) {
@@ -46,7 +63,7 @@ public record TokenBatch(Tensor ids, Tensor positions, Packed packed, Tensor tar
 
     /** The same rows with the layout of their images. */
     public TokenBatch with(ImageLayout layout) {
-        return new TokenBatch(ids, positions, packed, targets, predictors, weights, given, before, layout);
+        return new TokenBatch(ids, positions, packed, targets, predictors, weights, given, before, layout, rowMap);
     }
 
     /**
@@ -55,7 +72,20 @@ public record TokenBatch(Tensor ids, Tensor positions, Packed packed, Tensor tar
      * @throws ModelException if a token id is outside the vocabulary
      */
     public static TokenBatch of(Packed packed, int vocabulary, Device device) {
-        return build(packed, packed.sequences(), vocabulary, device, 1);
+        return of(packed, packed, false, vocabulary, device);
+    }
+
+    /**
+     * Like {@link #of(Packed, int, Device)}, but the model computes fewer rows. Targets and weights stay those of the
+     * given sequences, in their order.
+     *
+     * @param computed the same sequences with more shared tokens, from a {@link dev.hone.text.encode.PrefixTree}
+     * @param rounded whether to pad as {@link #rounded} does
+     */
+    @Internal
+    public static TokenBatch of(Packed sequences, Packed computed, boolean rounded, int vocabulary, Device device) {
+        return build(sequences, rounded ? filled(computed) : computed, sequences.sequences(), vocabulary, device,
+                rounded ? ROUNDING : 1);
     }
 
     /**
@@ -63,7 +93,7 @@ public record TokenBatch(Tensor ids, Tensor positions, Packed packed, Tensor tar
      * Batches of different lengths then share a few shapes, so oneDNN can reuse its kernels. The results are the same.
      */
     public static TokenBatch rounded(Packed packed, int vocabulary, Device device) {
-        return build(filled(packed), packed.sequences(), vocabulary, device, ROUNDING);
+        return of(packed, packed, true, vocabulary, device);
     }
 
     private static Packed filled(Packed packed) {
@@ -80,31 +110,46 @@ public record TokenBatch(Tensor ids, Tensor positions, Packed packed, Tensor tar
 
     private static int roundUp(int count, int multiple) { return (count + multiple - 1) / multiple * multiple; }
 
-    private static TokenBatch build(Packed packed, int given, int vocabulary, Device device, int multiple) {
+    private static TokenBatch build(Packed sequences, Packed packed, int given, int vocabulary, Device device,
+            int multiple) {
         int[] ids = packed.ids().clone();
         int[] before = packed.predecessors();
         int[] positions = positions(before);
         for (int i = 0; i < ids.length; i++) {
             ids[i] = ImageTokens.isImage(ids[i]) ? 0 : requireKnown(ids[i], positions[i], vocabulary);
         }
-        int[] learned = IntStream.range(0, ids.length).filter(i -> before[i] >= 0 && packed.weight()[i] != 0).toArray();
-        int[] predicting = IntStream.of(learned).map(i -> before[i]).toArray();
+        int[] rows = rows(sequences, packed, given);
+        int[] learned = IntStream.range(0, rows.length).filter(i -> before[rows[i]] >= 0 && sequences.weight()[i] != 0)
+                .toArray();
+        int[] predicting = IntStream.of(learned).map(i -> before[rows[i]]).toArray();
         int[] fillers = idle(predicting, ids.length, roundUp(learned.length, multiple) - learned.length);
         int count = learned.length + fillers.length;
         int[] targets = new int[count];
         float[] weights = new float[count];
         for (int p = 0; p < learned.length; p++) {
-            targets[p] = ids[learned[p]];
-            weights[p] = packed.weight()[learned[p]];
+            targets[p] = ids[rows[learned[p]]];
+            weights[p] = sequences.weight()[learned[p]];
         }
         int[] predictors = IntStream.concat(IntStream.of(predicting), IntStream.of(fillers)).toArray();
         return new TokenBatch(index(ids, device), index(positions, device), packed, index(targets, device),
-                index(predictors, device), Scope.tidy(() -> Tensors.of(weights).to(device)), given, 0);
+                index(predictors, device), Scope.tidy(() -> Tensors.of(weights).to(device)), given, 0, ImageLayout.NONE,
+                new RowMap(rows, IntStream.of(predictors).sorted().distinct().toArray()));
+    }
+
+    private static int[] rows(Packed sequences, Packed computed, int given) {
+        int[] starts = sequences.starts();
+        int[] rows = new int[starts[given]];
+        for (int n = 0; n < given; n++) {
+            for (int i = starts[n]; i < starts[n + 1]; i++) {
+                rows[i] = computed.index(n, sequences.shared()[n] + i - starts[n]);
+            }
+        }
+        return rows;
     }
 
     /** Replaces the sequences of a batch with others that carry no loss. Pads them if the original batch was padded. */
     public static TokenBatch widened(Packed wide, TokenBatch given, int vocabulary) {
-        return build(given.tokens() % ROUNDING == 0 ? filled(wide) : wide, given.given(), vocabulary,
+        return build(wide, given.tokens() % ROUNDING == 0 ? filled(wide) : wide, given.given(), vocabulary,
                 given.ids().device(), 1);
     }
 
@@ -115,7 +160,7 @@ public record TokenBatch(Tensor ids, Tensor positions, Packed packed, Tensor tar
         return tokens == 0
                 ? this
                 : new TokenBatch(ids, positions.add(Tensors.of(new long[]{tokens}).to(positions.device())), packed,
-                        targets, predictors, weights, given, before + tokens);
+                        targets, predictors, weights, given, before + tokens, ImageLayout.NONE, rowMap);
     }
 
     private static int[] positions(int[] before) {

@@ -7,11 +7,13 @@ import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.Tape;
+import dev.hone.tensor.collective.Collective;
 
 /**
  * The auxiliary loss that balances the load of experts (Switch Transformer, arXiv 2101.03961, equation 4, computed over
  * all layers as in transformers). It is E · Σ f·p over the experts: f is the average number of times that a token uses
  * the expert, and p is the router's mean probability for it. The gradient is added when backward passes the routers.
+ * As in transformers, f and p are those of a micro-batch: the loads of a whole step would need a second forward pass.
  *
  * <p>One object serves a whole run, and each pass replaces the data of the previous one. Recomputed layers record the
  * same values again.
@@ -25,6 +27,11 @@ public final class RouterLoss {
     private Optional<Tensor> sumThere = Optional.empty();
     private double tokensOfStep = 1;
     private int tokens;
+    /** The row of each token. A row counts once for each token that shares it. */
+    private int[] rowsOfTokens = {};
+    /** The same on the device, if any tokens share a row. The scope of the pass owns it. */
+    private Optional<Tensor> repeated = Optional.empty();
+    private ContextParallel context = new ContextParallel(Collective.ALONE, 0);
     private double share;
     private double sum;
 
@@ -96,9 +103,22 @@ public final class RouterLoss {
 
     /** Begins a pass. A pass without gradients does not count. */
     void pass(TokenBatch rows, boolean learns) {
+        pass(rows, learns, new ContextParallel(Collective.ALONE, rows.tokens()));
+    }
+
+    /** The ranks that share the rows of the current pass. */
+    ContextParallel context() { return context; }
+
+    /** Begins a pass of several ranks. Each sees the logits of all rows, and adds an equal part of the loss. */
+    void pass(TokenBatch rows, boolean learns, ContextParallel ranks) {
         settle();
-        tokens = rows.starts()[rows.given()];
-        share = learns ? tokens / tokensOfStep : 0;
+        context = ranks;
+        rowsOfTokens = rows.rowMap().ofTokens();
+        tokens = rowsOfTokens.length;
+        repeated = tokens == rows.starts()[rows.given()]
+                ? Optional.empty()
+                : Optional.of(TokenBatch.index(rowsOfTokens, rows.ids().device()));
+        share = learns ? tokens / tokensOfStep / ranks.ranks().size() : 0;
     }
 
     /**
@@ -117,7 +137,7 @@ public final class RouterLoss {
     }
 
     private Tensor load(Tensor logits, Tensor chosen) {
-        Tensor ids = chosen.narrow(0, 0, tokens).reshape(-1);
+        Tensor ids = byToken(chosen).reshape(-1);
         Tensor taken = Tensors.zeros(DType.FLOAT32, logits.device(), logits.size(1));
         taken.scatterAddInPlace(0, ids, Tensors.zeros(DType.FLOAT32, logits.device(), ids.count()).add(1));
         return Tensors.stack(List.of(taken.div(tokens), probabilities(logits).mean(0, false)), 0);
@@ -129,13 +149,19 @@ public final class RouterLoss {
         int experts = Math.toIntExact(logits.size(1));
         int each = chosen.length / Math.toIntExact(logits.size(0));
         double[] taken = new double[experts];
-        for (int i = 0; i < tokens * each; i++) { taken[(int) chosen[i]] += 1.0 / tokens; }
+        for (int row : rowsOfTokens) {
+            for (int i = 0; i < each; i++) { taken[(int) chosen[row * each + i]] += 1.0 / tokens; }
+        }
         try (Scope scope = Scope.open()) {
             layers.put(layer, new Load(taken, probabilities(logits).mean(0, false).toDoubles()));
         }
     }
 
-    private Tensor probabilities(Tensor logits) { return logits.narrow(0, 0, tokens).to(DType.FLOAT32).softmax(-1); }
+    private Tensor byToken(Tensor rows) {
+        return repeated.map(index -> rows.indexSelect(0, index)).orElseGet(() -> rows.narrow(0, 0, tokens));
+    }
+
+    private Tensor probabilities(Tensor logits) { return byToken(logits).to(DType.FLOAT32).softmax(-1); }
 
     /** Returns the logits. In backward, it adds the gradient of this loss to theirs. */
     Tensor passing(Tape tape, Tensor logits) {
@@ -154,7 +180,9 @@ public final class RouterLoss {
         Tensor probabilities = probabilities(logits);
         Tensor along = probabilities.mul(weights).sum(-1, true);
         Tensor whole = Tensors.zerosLike(logits);
-        whole.narrow(0, 0, tokens).copyFrom(probabilities.mul(weights.sub(along)).to(logits.dtype()));
+        Tensor byTokens = probabilities.mul(weights.sub(along)).to(logits.dtype());
+        repeated.ifPresentOrElse(index -> whole.indexAddInPlace(0, index, byTokens),
+                () -> whole.narrow(0, 0, tokens).copyFrom(byTokens));
         return whole;
     }
 

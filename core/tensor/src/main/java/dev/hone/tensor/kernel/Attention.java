@@ -36,9 +36,10 @@ public interface Attention {
      *
      * @param dtype type of qkv
      * @param starts [N+1] the first row of each sequence, then T
-     * @param parents [N] the sequence that a branch continues, which comes earlier and is not a branch itself; -1 for
+     * @param parents [N] the sequence that a branch continues, which comes earlier and has the last shared row; -1 for
      *     all other sequences
-     * @param shared [N] number of the parent's first tokens that a branch continues; 0 for all other sequences
+     * @param shared [N] number of tokens that a branch continues, including those that its parent shares; 0 for all
+     *     other sequences
      * @param learned number of learned keys in front of every sequence
      * @param causal whether a token attends only to itself and earlier tokens; otherwise it attends to its whole
      *     sequence
@@ -73,10 +74,13 @@ public interface Attention {
          * rows follow.
          */
         IntStream keys(int sequence) {
-            int from = learned + (isBranch(sequence) ? starts[parents[sequence]] : 0);
-            return IntStream.concat(
-                    IntStream.concat(IntStream.range(0, learned), IntStream.range(from, from + shared[sequence])),
-                    IntStream.range(learned + starts[sequence], learned + starts[sequence + 1]));
+            int[] keys = IntStream.range(0, ahead(sequence) + length(sequence)).toArray();
+            int end = keys.length;
+            for (int n = sequence; n >= 0; n = parents[n]) {
+                for (int at = ahead(n); at < end; at++) { keys[at] = at + starts[n] - shared[n]; }
+                end = ahead(n);
+            }
+            return IntStream.of(keys);
         }
     }
 

@@ -1,14 +1,14 @@
 package dev.hone.tensor.kernel;
 
 import module java.base;
+import dev.hone.tensor.ParallelFor;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
-import dev.hone.tensor.ParallelFor;
 
 /**
  * Causal {@link Attention} in which one thread computes each sequence, the longest first. Branches need the keys of
- * their parents, so they run after all other sequences in forward and before them in backward.
+ * their parents, so they run after them in forward and before them in backward.
  */
 record CpuAttention(Attention.Plan plan) implements Attention {
     @Override public Kernels.Result attend(Tensor rows, Call call) {
@@ -16,8 +16,8 @@ record CpuAttention(Attention.Plan plan) implements Attention {
         AttentionShape shape = plan.shape();
         Tensor out = Tensors.empty(qkv.dtype(), qkv.device(), plan.tokens(), (long) shape.heads() * shape.size());
         List<SequenceAttention> sequences = sequences(call);
-        List<SequenceAttention> whole = longestFirst(sequences, false);
-        List<SequenceAttention> branches = longestFirst(sequences, true);
+        List<List<SequenceAttention>> levels = levels(sequences);
+        List<SequenceAttention> whole = levels.getFirst();
         boolean keepsWeights = call.keeps() && sequences.stream().mapToLong(SequenceAttention::scores).sum() <= KEPT;
         Consumer<SequenceAttention> forward = sequence -> {
             sequence.forward(part(qkv, sequence), part(out, sequence), keepsWeights);
@@ -25,16 +25,14 @@ record CpuAttention(Attention.Plan plan) implements Attention {
                     .fill(call.layer(), slots.first() + sequence.index(), sequence.seen(sequence.tokens())));
             if (!call.keeps() && !sequence.isParent()) { sequence.close(); }
         };
-        each(whole, forward);
-        each(branches, forward);
+        levels.forEach(level -> each(level, forward));
         sequences.forEach(call.keeps() ? SequenceAttention::adopt : SequenceAttention::close);
         return new Kernels.Result(out, gradient -> {
             Tensor by = gradient.contiguous();
             Tensor byQkv = Tensors.empty(by.dtype(), by.device(), plan.tokens(), shape.width());
             Consumer<SequenceAttention> backward = sequence -> sequence.backward(part(by, sequence),
                     part(byQkv, sequence));
-            each(branches, backward);
-            each(whole, backward);
+            levels.reversed().forEach(level -> each(level, backward));
             List<Tensor> gradients = new ArrayList<>(List.of(byQkv));
             if (call.learned().isPresent()) {
                 gradients.addAll(List.of(owed(whole, KeysValues::keys), owed(whole, KeysValues::values)));
@@ -55,9 +53,18 @@ record CpuAttention(Attention.Plan plan) implements Attention {
         return sequences;
     }
 
-    private static List<SequenceAttention> longestFirst(List<SequenceAttention> sequences, boolean branches) {
-        return sequences.stream().filter(sequence -> sequence.isBranch() == branches)
-                .sorted(Comparator.comparingLong(SequenceAttention::scores).reversed()).toList();
+    /** Groups the sequences by their number of ancestors, with the longest first in each group. */
+    private List<List<SequenceAttention>> levels(List<SequenceAttention> sequences) {
+        List<List<SequenceAttention>> levels = new ArrayList<>();
+        levels.add(new ArrayList<>());
+        int[] depth = new int[sequences.size()];
+        for (int n = 0; n < depth.length; n++) {
+            depth[n] = sequences.get(n).isBranch() ? depth[plan.parents()[n]] + 1 : 0;
+            if (depth[n] == levels.size()) { levels.add(new ArrayList<>()); }
+            levels.get(depth[n]).add(sequences.get(n));
+        }
+        levels.forEach(level -> level.sort(Comparator.comparingLong(SequenceAttention::scores).reversed()));
+        return levels;
     }
 
     private Tensor part(Tensor packed, SequenceAttention sequence) {

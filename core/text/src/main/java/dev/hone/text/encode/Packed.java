@@ -7,15 +7,17 @@ import dev.hone.text.image.ImageTokens;
  * Concatenated sequences of tokens. All batches have this form, so there is no padding and no mask.
  *
  * <p>A sequence can be a branch: it continues the first tokens of an earlier sequence, its parent. These tokens are
- * stored and computed once for both. The answers to a prompt form such a family.
+ * stored and computed once for both. The answers to a prompt form such a family. A parent can be a branch itself
+ * ({@link PrefixTree}).
  *
  * @param ids [T] token ids of all sequences; for a branch, those after the shared tokens
  * @param starts [N+1] start of each sequence in {@code ids}; the last entry is T
  * @param weight [T] weight of each token in the loss; 0 for prompt tokens, image tokens and the first token of a sequence that is
  *         not a branch
- * @param parents [N] the parent of each branch, which is an earlier sequence and no branch itself; -1 for other
+ * @param parents [N] the parent of each branch, an earlier sequence that stores the last shared token; -1 for other
  *         sequences
- * @param shared [N] number of tokens that a branch shares with its parent; 0 for other sequences
+ * @param shared [N] number of tokens that a branch shares with the complete sequence of its parent; 0 for other
+ *         sequences
  */
 public record Packed(int[] ids, int[] starts, float[] weight, int[] parents, int[] shared) {
     private static final int NONE = -1;
@@ -48,12 +50,11 @@ public record Packed(int[] ids, int[] starts, float[] weight, int[] parents, int
     private static void requireFamily(int n, int[] starts, int[] parents, int[] shared) {
         int parent = parents[n];
         if (parent == NONE && shared[n] == 0) { return; }
-        boolean known = parent >= 0 && parent < n && parents[parent] == NONE;
-        if (!known || shared[n] < 1 || shared[n] > starts[parent + 1] - starts[parent] || starts[n + 1] <= starts[n]) {
+        boolean known = parent >= 0 && parent < n && shared[n] > shared[parent];
+        if (!known || shared[n] - shared[parent] > starts[parent + 1] - starts[parent] || starts[n + 1] <= starts[n]) {
             throw new IllegalArgumentException("sequence " + n + " has " + (starts[n + 1] - starts[n])
                     + " tokens and continues the first " + shared[n] + " of sequence " + parent
-                    + ": expected at least one separate token, after tokens of an earlier sequence that is not a"
-                    + " branch");
+                    + ": expected at least one separate token, after a token that an earlier sequence stores");
         }
     }
 
@@ -77,10 +78,17 @@ public record Packed(int[] ids, int[] starts, float[] weight, int[] parents, int
         for (int n = 0; n < sequences(); n++) {
             for (int i = starts[n]; i < starts[n + 1]; i++) { predecessors[i] = i - 1; }
             if (starts[n] < starts[n + 1]) {
-                predecessors[starts[n]] = isBranch(n) ? starts[parents[n]] + shared[n] - 1 : NONE;
+                predecessors[starts[n]] = isBranch(n) ? index(parents[n], shared[n] - 1) : NONE;
             }
         }
         return predecessors;
+    }
+
+    /** The index in {@code ids} of the token at a position of a complete sequence. */
+    public int index(int sequence, int position) {
+        int holder = sequence;
+        while (position < shared[holder]) { holder = parents[holder]; }
+        return starts[holder] + position - shared[holder];
     }
 
     /** Whether a token is trained: it has a weight and a token before it. */
@@ -111,7 +119,10 @@ public record Packed(int[] ids, int[] starts, float[] weight, int[] parents, int
         int[] whole = new int[length(sequence)];
         float[] factors = new float[whole.length];
         int own = starts[sequence + 1] - starts[sequence];
-        if (isBranch(sequence)) { System.arraycopy(ids, starts[parents[sequence]], whole, 0, shared[sequence]); }
+        for (int n = sequence; isBranch(n); n = parents[n]) {
+            int from = shared[parents[n]];
+            System.arraycopy(ids, starts[parents[n]], whole, from, shared[n] - from);
+        }
         System.arraycopy(ids, starts[sequence], whole, shared[sequence], own);
         System.arraycopy(weight, starts[sequence], factors, shared[sequence], own);
         return new Encoded(whole, factors);

@@ -86,6 +86,29 @@ class PackedTest {
     }
 
     @Test
+    void aPrefixTreeKeepsEverySequenceAndNeverGrows() {
+        Random random = new Random(7);
+        int saved = 0;
+        for (int round = 0; round < 200; round++) {
+            List<Packed> families = new ArrayList<>();
+            for (int family = 0; family < 5; family++) {
+                int prompt = 1 + random.nextInt(20);
+                families.add(Packer.branched(IntStream.range(0, 1 + random.nextInt(3))
+                        .mapToObj(i -> answer(prompt, random.ints(random.nextInt(9), 0, 2).toArray())).toList(),
+                        prompt));
+            }
+            Packed given = Packer.join(families);
+            PrefixTree tree = PrefixTree.of(given);
+            Packed packed = tree.packed();
+            assertThat(tree.saved()).isNotNegative().isEqualTo(given.tokens() - packed.tokens());
+            assertThat(packed.separate().ids()).isEqualTo(given.separate().ids());
+            assertThat(packed.separate().starts()).isEqualTo(given.separate().starts());
+            saved += tree.saved();
+        }
+        assertThat(saved).isPositive();
+    }
+
+    @Test
     void joiningMovesParents() {
         Packed family = Packer.branched(List.of(answer(3, 1), answer(3, 5)), 3);
         Packed joined = Packer.join(List.of(Packer.batch(List.of(answer(1, 1), answer(2, 2))), family, family));
@@ -107,7 +130,7 @@ class PackedTest {
         for (int[] parents : families) {
             assertThatThrownBy(() -> new Packed(ids, starts, weight, parents, new int[]{0, 2, 1}))
                     .as(Arrays.toString(parents)).isInstanceOf(IllegalArgumentException.class)
-                    .hasMessageContaining("an earlier sequence that is not a branch");
+                    .hasMessageContaining("a token that an earlier sequence stores");
         }
         assertThatThrownBy(() -> new Packed(ids, starts, weight, new int[]{-1, 0, -1}, new int[]{0, 4, 0}))
                 .hasMessageContaining("continues the first 4 of sequence 0");
