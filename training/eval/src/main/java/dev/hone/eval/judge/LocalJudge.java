@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.model.ModelException;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.hub.Models;
+import dev.hone.model.hub.WeightFormat;
 import dev.hone.rollout.GenerationConfig;
 import dev.hone.rollout.ModelText;
 import dev.hone.rollout.PromptTokens;
@@ -36,7 +37,7 @@ final class LocalJudge implements Judge {
         prompts = new PromptEncoder(tokenizer, text.template());
         greedy = new GenerationConfig(longest, 1, new Sampling(1, 1, 1, 0, 1, 0),
                 StoppingCriteria.at(text.endTokens()));
-        model = Models.decoder(folder, ComputeDType.AUTO.on(Device.best()), Device.best());
+        model = Models.decoder(folder, ComputeDType.AUTO.on(Device.best()), Device.best(), WeightFormat.AUTO);
     }
 
     @Override public List<Reply> ask(List<String> asked) {
