@@ -18,21 +18,23 @@ import dev.hone.tensor.safetensors.TensorInfo;
 public final class ExpertTensors {
     private static final Pattern STACKED = Pattern.compile(
             "(.*\\.)(?:experts\\.(gate_up_proj|up_proj|down_proj)(_bias)?|(?<=moe\\.)(input|output)_linear\\.weight)");
-    private static final Pattern GATE = Pattern.compile("(.*\\.experts\\.\\d+\\.)gate_proj\\.weight");
+    private static final Pattern GATE = Pattern.compile("(.*\\.experts\\.\\d+\\.)gate_proj(\\.weight|\\.bias)");
     private static final Pattern OWN = Pattern
             .compile("(.*\\.)experts\\.\\d+\\.(gate_up_proj|down_proj)\\.(weight|bias)");
 
     private ExpertTensors() {}
 
     /** The tensors of files with the names that the experts have in memory. Both layouts of files are accepted. */
-    static StoredTensors byExpert(StoredTensors stored, ExpertLayout layout) {
+    public static StoredTensors byExpert(StoredTensors stored, ExpertLayout layout) {
         DerivedTensors all = new DerivedTensors(stored);
         for (String name : stored.names()) {
             Matcher stacked = STACKED.matcher(name);
             Matcher gate = GATE.matcher(name);
             if (stacked.matches() && stored.info(name).shape().length == (stacked.group(3) == null ? 3 : 2)) {
                 split(all, stored, stacked, layout);
-            } else if (layout != ExpertLayout.SEPARATE && gate.matches()) { join(all, stored, gate.group(1)); }
+            } else if (layout != ExpertLayout.SEPARATE && gate.matches()) {
+                join(all, stored, gate.group(1), gate.group(2));
+            }
         }
         return all;
     }
@@ -74,13 +76,13 @@ public final class ExpertTensors {
         return (projection.equals(ExpertLayout.GATE_UP) ? ExpertLayout.alternating(own) : own).t();
     }
 
-    private static void join(DerivedTensors all, StoredTensors stored, String prefix) {
-        String gate = prefix + "gate_proj.weight";
-        String up = prefix + "up_proj.weight";
+    private static void join(DerivedTensors all, StoredTensors stored, String prefix, String ending) {
+        String gate = prefix + "gate_proj" + ending;
+        String up = prefix + "up_proj" + ending;
         long[] shape = stored.info(gate).shape();
-        if (shape.length != 2 || !stored.contains(up) || !Arrays.equals(shape, stored.info(up).shape())) { return; }
+        if (shape.length == 0 || !stored.contains(up) || !Arrays.equals(shape, stored.info(up).shape())) { return; }
         shape[0] *= 2;
-        all.put(prefix + ExpertLayout.GATE_UP + ".weight", new Derived(stored.info(gate).dtype(), shape,
+        all.put(prefix + ExpertLayout.GATE_UP + ending, new Derived(stored.info(gate).dtype(), shape,
                 List.of(gate, up), () -> Tensors.cat(List.of(stored.read(gate), stored.read(up)), 0),
                 device -> joinedCodes(stored.blocks(gate, device), stored.blocks(up, device))));
     }
