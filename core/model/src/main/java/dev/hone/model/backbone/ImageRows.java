@@ -28,19 +28,19 @@ final class ImageRows {
      *
      * @param shift of the rotary positions by images before these tokens
      */
-    ImageRows(Tape tape, Decoder model, TokenBatch given, int shift) {
-        this.runs = ImageTokens.runs(given.packed().ids());
+    ImageRows(Tape tape, Decoder model, TokenBatch batch, int shift) {
+        this.runs = ImageTokens.runs(batch.packed().ids());
         if (runs.isEmpty() && shift == 0) {
-            this.rows = given;
+            this.rows = batch;
             this.index = Optional.empty();
             this.features = List.of();
             this.shifts = new int[0];
             return;
         }
         VisionSpec spec = model.vision().spec();
-        this.shifts = new int[spec.axes().isEmpty() ? 0 : given.tokens()];
-        this.rows = given.with(new TokenBatch.ImageLayout(spec.bidirectional() ? ahead(given.tokens()) : new int[0],
-                spec.axes().isEmpty() ? new int[0] : positions(given, shift), spec.axes()));
+        this.shifts = new int[spec.axes().isEmpty() ? 0 : batch.tokens()];
+        this.rows = batch.with(new TokenBatch.ImageLayout(spec.bidirectional() ? ahead(batch.tokens()) : new int[0],
+                spec.axes().isEmpty() ? new int[0] : positions(batch, shift), spec.axes()));
         this.index = runs.isEmpty()
                 ? Optional.empty()
                 : Optional.of(TokenBatch.index(
@@ -62,14 +62,14 @@ final class ImageRows {
     }
 
     /** The tokens of a tile that starts at p have (p, p + row, p + column). Text continues after the largest. */
-    private int[] positions(TokenBatch given, int shift) {
-        int[] before = given.packed().predecessors();
+    private int[] positions(TokenBatch batch, int shift) {
+        int[] before = batch.packed().predecessors();
         int[] ordinary = new int[before.length];
         int[] positions = new int[3 * before.length];
         Map<Integer, Grid> tiles = runs.stream().collect(Collectors.toMap(Run::start, run -> run.tile().grid()));
         int at = 0;
         while (at < before.length) {
-            int first = before[at] < 0 ? given.before() : ordinary[before[at]] + 1;
+            int first = before[at] < 0 ? batch.before() : ordinary[before[at]] + 1;
             int earlier = before[at] < 0 ? shift : shifts[before[at]];
             Grid grid = tiles.getOrDefault(at, new Grid(1, 1));
             for (int i = 0; i < grid.tokens(); i++, at++) {
@@ -98,6 +98,15 @@ final class ImageRows {
 
     /** The batch with the layout of its images. */
     TokenBatch rows() { return rows; }
+
+    /** [T] int64, the ids for further embeddings of each token. Image tokens count as the model's padding token. */
+    Tensor ids(Decoder model) {
+        if (index.isEmpty()) { return rows.ids(); }
+        int padding = model.config().wholeNumber("pad_token_id", 0);
+        return TokenBatch.index(
+                IntStream.of(rows.packed().ids()).map(id -> ImageTokens.isImage(id) ? padding : id).toArray(),
+                model.device());
+    }
 
     /** Replaces the embeddings of the image tokens, [T, D]. */
     Tensor place(Tape tape, Tensor embedded) {
