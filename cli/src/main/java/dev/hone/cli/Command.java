@@ -17,7 +17,10 @@ public abstract class Command {
      * @param name of the command
      * @param settings records that {@link #run} reads from the configuration
      */
-    protected Command(String name, List<Class<? extends Record>> settings) { this(name, () -> settings); }
+    protected Command(String name, List<Class<? extends Record>> settings) {
+        List<Class<? extends Record>> copy = List.copyOf(settings);
+        this(name, () -> copy);
+    }
 
     /** For settings that take long to list: each start creates all commands, but needs the settings of one. */
     protected Command(String name, Supplier<List<Class<? extends Record>>> settings) {

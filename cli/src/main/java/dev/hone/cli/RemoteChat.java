@@ -2,6 +2,7 @@ package dev.hone.cli;
 
 import module java.base;
 import module java.net.http;
+import dev.hone.config.io.Http;
 import dev.hone.model.ModelException;
 import dev.hone.text.Message;
 import tools.jackson.core.JacksonException;
@@ -12,12 +13,9 @@ import tools.jackson.databind.json.JsonMapper;
 public final class RemoteChat extends Turns implements AutoCloseable {
     private static final JsonMapper JSON = new JsonMapper();
     private static final String DATA = "data: ";
-    private static final Duration CONNECT = Duration.ofSeconds(20);
 
-    private final HttpClient client = HttpClient.newBuilder().connectTimeout(CONNECT)
-            .version(HttpClient.Version.HTTP_1_1).build();
+    private final Http client;
     private final String url;
-    private final Optional<String> key;
     private final String model;
     private final Map<String, Object> options;
     private final Terminal terminal;
@@ -32,7 +30,7 @@ public final class RemoteChat extends Turns implements AutoCloseable {
             Terminal terminal) {
         super(system);
         this.url = url.replaceAll("/+$", "");
-        this.key = key;
+        this.client = new Http(route -> key.map(value -> "Bearer " + value));
         this.options = new LinkedHashMap<>(options);
         this.terminal = terminal;
         this.model = model.orElseGet(this::first);
@@ -62,15 +60,11 @@ public final class RemoteChat extends Turns implements AutoCloseable {
         }
     }
 
-    private HttpRequest.Builder request(String path) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url + path));
-        key.ifPresent(value -> request.header("Authorization", "Bearer " + value));
-        return request;
-    }
+    private HttpRequest.Builder request(String path) { return HttpRequest.newBuilder(URI.create(url + path)); }
 
     private HttpResponse<Stream<String>> send(HttpRequest request) {
         try {
-            return client.send(request, HttpResponse.BodyHandlers.ofLines());
+            return client.send(request, Http.Redirects.NONE, HttpResponse.BodyHandlers.ofLines());
         } catch (IOException failure) {
             throw new ModelException("no answer from " + request.uri() + " (" + failure.getClass().getSimpleName()
                     + "): expected an OpenAI-compatible server there, such as hone serve", failure);
@@ -125,5 +119,5 @@ public final class RemoteChat extends Turns implements AutoCloseable {
         return Message.assistant(text.toString());
     }
 
-    @Override public void close() { client.shutdownNow(); }
+    @Override public void close() { client.close(); }
 }

@@ -2,6 +2,7 @@ package dev.hone.hub;
 
 import module java.base;
 import module java.net.http;
+import dev.hone.config.io.Http;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -9,16 +10,15 @@ import tools.jackson.databind.json.JsonMapper;
 /** Requests to the hub, and to the hosts of large files that it redirects to. */
 final class HubClient {
     private static final JsonMapper JSON = new JsonMapper();
-    private static final int REDIRECTS = 5;
     private static final int TRIES = 5;
+    private static final int MOST_PAGES = 10_000;
+    private static final Pattern NEXT = Pattern.compile("<([^<>\\s]++)>;\\s*rel=\"?next");
     private static final int LONGEST_ANSWER = 64 << 20;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-    /** The hub counts requests in windows of five minutes; limits of commits and new repositories last longer. */
-    private static final Duration LONGEST_WAIT = Duration.ofMinutes(10);
     private static final Pattern SECONDS_LEFT = Pattern.compile(";\\s*r\\s*=\\s*0\\s*;\\s*t\\s*=\\s*(\\d{1,9})");
 
     private final HubSettings settings;
-    private final HttpClient http;
+    private final Http http;
     private final Duration pause;
     private final Consumer<String> lines;
     private Instant free = Instant.MIN;
@@ -33,9 +33,7 @@ final class HubClient {
         this.settings = settings;
         this.pause = pause;
         this.lines = lines;
-        // With HTTP/2 all files would share one connection.
-        this.http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(Duration.ofSeconds(20))
-                .followRedirects(HttpClient.Redirect.NEVER).build();
+        this.http = new Http(address -> settings.tokenFor(address).map(token -> "Bearer " + token.secret()));
     }
 
     /** A request that can be repeated. */
@@ -62,7 +60,7 @@ final class HubClient {
     }
 
     /** Retries after temporary faults: broken connections, an overloaded server, rate limits of a few minutes. */
-    <T> T retried(Attempt<T> attempt) throws IOException { return retried(attempt, LONGEST_WAIT); }
+    <T> T retried(Attempt<T> attempt) throws IOException { return retried(attempt, Http.LONGEST_WAIT); }
 
     private <T> T retried(Attempt<T> attempt, Duration longestWait) throws IOException {
         for (int tries = 1;; tries++) {
@@ -112,7 +110,7 @@ final class HubClient {
     /** Describes a fault for an error message. */
     static String reason(IOException fault) {
         return switch (fault) {
-            case HttpConnectTimeoutException none -> "no connection within 20 s";
+            case HttpConnectTimeoutException none -> "no connection within " + Http.CONNECT.toSeconds() + " s";
             case ConnectException none -> "no connection" + (none.getMessage() == null ? "" : ": " + none.getMessage());
             case HttpTimeoutException late -> "the request timed out";
             default -> fault.getMessage() == null ? fault.toString() : fault.getMessage();
@@ -147,44 +145,25 @@ final class HubClient {
      * @throws IOException for faults that may be temporary
      */
     HttpResponse<InputStream> send(HttpRequest.Builder request, URI address, boolean leave) throws IOException {
-        URI at = address;
-        for (int hops = 0; hops <= REDIRECTS; hops++) {
-            HttpRequest.Builder next = request.copy().uri(at);
-            settings.tokenFor(at).ifPresent(token -> next.setHeader("Authorization", "Bearer " + token.secret()));
-            HttpResponse<InputStream> answer;
-            try {
-                answer = http.send(next.build(), HttpResponse.BodyHandlers.ofInputStream());
-            } catch (InterruptedException stopped) {
-                Thread.currentThread().interrupt();
-                throw new InterruptedIOException("stopped");
-            }
-            int status = answer.statusCode();
-            Optional<String> location = answer.headers().firstValue("Location").filter(there -> status / 100 == 3);
-            if (status == 429 || status == 408 || status >= 500) {
-                answer.body().close();
-                throw busy(answer);
-            }
-            if (location.isEmpty()) { return answer; }
-            URI to = at.resolve(location.get());
-            if (!leave && !to.getRawAuthority().equals(at.getRawAuthority())) { return answer; }
+        try {
+            HttpResponse<InputStream> answer = http.send(request.copy().uri(address).build(),
+                    leave ? Http.Redirects.ANY_HOST : Http.Redirects.SAME_HOST,
+                    HttpResponse.BodyHandlers.ofInputStream());
+            if (!Http.isTemporary(answer.statusCode())) { return answer; }
             answer.body().close();
-            if (at.getScheme().equals("https") && !to.getScheme().equals("https")) {
-                throw new IOException(at.getHost() + " redirects to " + to.getScheme() + "://" + to.getHost()
-                        + ", which is not encrypted");
-            }
-            at = to;
+            throw busy(answer);
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("stopped");
         }
-        throw new IOException(address.getHost() + " redirects more than " + REDIRECTS + " times");
     }
 
     /** Reads how long a limit lasts: from {@code RateLimit} on the hub, from {@code Retry-After} on other servers. */
     private static IOException busy(HttpResponse<?> answer) {
         String host = answer.uri().getHost();
         Optional<Duration> left = answer.headers().firstValue("RateLimit").filter(each -> answer.statusCode() == 429)
-                .map(SECONDS_LEFT::matcher).filter(Matcher::find).map(found -> found.group(1))
-                .or(() -> answer.headers().firstValue("Retry-After").map(String::strip)
-                        .filter(each -> each.matches("\\d{1,9}")))
-                .map(seconds -> Duration.ofSeconds(Long.parseLong(seconds)));
+                .map(SECONDS_LEFT::matcher).filter(Matcher::find)
+                .map(found -> Duration.ofSeconds(Long.parseLong(found.group(1)))).or(() -> Http.retryAfter(answer));
         return left.<IOException>map(time -> new RateLimitException(host, answer.statusCode(), time))
                 .orElseGet(() -> new IOException(host + " answers " + answer.statusCode()));
     }
@@ -205,7 +184,33 @@ final class HubClient {
 
     /** Like {@link #json}, but without retries. */
     JsonNode jsonOnce(HttpRequest.Builder request, URI address, HubName subject) throws IOException {
-        HttpResponse<InputStream> answer = accepted(send(request, address, false), subject);
+        return json(accepted(send(request, address, false), subject), address);
+    }
+
+    /** Returns the elements of a list that the hub sends page by page. */
+    List<JsonNode> pages(URI first, HubName subject) throws IOException {
+        List<JsonNode> elements = new ArrayList<>();
+        Set<URI> seen = new HashSet<>();
+        Optional<URI> next = Optional.of(first);
+        while (next.isPresent()) {
+            URI page = next.get();
+            if (!first.resolve("/").equals(page.resolve("/")) || !seen.add(page) || seen.size() > MOST_PAGES) {
+                throw new IOException("its list of files does not end, or continues on another host");
+            }
+            next = retried(() -> page(page, subject, elements));
+        }
+        return elements;
+    }
+
+    /** Adds the elements of a page, and returns the address of the next one. */
+    private Optional<URI> page(URI address, HubName subject, List<JsonNode> elements) throws IOException {
+        HttpResponse<InputStream> answer = accepted(send(request().GET(), address, false), subject);
+        json(answer, address).forEach(elements::add);
+        return answer.headers().allValues("Link").stream().map(NEXT::matcher).filter(Matcher::find).findFirst()
+                .map(link -> address.resolve(mirrored(link.group(1))));
+    }
+
+    private static JsonNode json(HttpResponse<InputStream> answer, URI address) throws IOException {
         try (InputStream body = answer.body()) {
             byte[] text = body.readNBytes(LONGEST_ANSWER);
             JsonNode json = text.length == 0 ? JSON.createObjectNode() : JSON.readTree(text);

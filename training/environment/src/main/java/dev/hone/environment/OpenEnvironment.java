@@ -2,6 +2,7 @@ package dev.hone.environment;
 
 import module java.base;
 import module java.net.http;
+import dev.hone.config.io.Http;
 import dev.hone.environment.guard.TimedCalls;
 import dev.hone.reward.Score;
 import dev.hone.rollout.constraint.ToolCall;
@@ -49,7 +50,7 @@ final class OpenEnvironment implements Environment {
     /** A server with the connections of all episodes. */
     private static final class Server implements EnvironmentFactory {
         private final URI address;
-        private final HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+        private final Http client = new Http();
         /** Episodes that have an environment of the server. */
         private final AtomicInteger playing = new AtomicInteger();
         private final Semaphore ended = new Semaphore(0, true);
@@ -87,7 +88,7 @@ final class OpenEnvironment implements Environment {
                 String scheme = address.getScheme().equals("wss") ? "https" : "http";
                 URI schema = URI.create(scheme + "://" + address.getRawAuthority()
                         + address.getRawPath().replaceFirst("ws/?$", "schema"));
-                HttpResponse<String> found = client.send(HttpRequest.newBuilder(schema).build(),
+                HttpResponse<String> found = client.send(HttpRequest.newBuilder(schema).build(), Http.Redirects.NONE,
                         HttpResponse.BodyHandlers.ofString());
                 action = Optional.of(found.statusCode() == 200
                         ? JSON.readTree(found.body()).path("action")
@@ -104,8 +105,7 @@ final class OpenEnvironment implements Environment {
         this.server = server;
         this.address = server.address;
         try {
-            this.socket = server.client.newWebSocketBuilder().buildAsync(address, new Listener(answers))
-                    .get();
+            this.socket = server.client.webSocket(address, new Listener(answers)).get();
         } catch (ExecutionException refused) {
             throw new IOException("no connection to " + address + ": start the OpenEnv server, or correct the address",
                     refused.getCause());

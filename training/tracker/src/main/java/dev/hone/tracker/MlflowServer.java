@@ -2,6 +2,7 @@ package dev.hone.tracker;
 
 import module java.base;
 import module java.net.http;
+import dev.hone.config.io.Http;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -12,10 +13,8 @@ final class MlflowServer {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Duration LARGE_FILE = Duration.ofHours(1);
 
-    private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(Duration.ofSeconds(10)).build();
+    private final Http http;
     private final String address;
-    private final Optional<String> authorization;
     private final String workspace;
 
     /** @throws IllegalArgumentException if the address is not an HTTP address */
@@ -30,10 +29,11 @@ final class MlflowServer {
         String user = environment.getOrDefault("MLFLOW_TRACKING_USERNAME", "");
         String token = environment.getOrDefault("MLFLOW_TRACKING_TOKEN", "");
         String password = environment.getOrDefault("MLFLOW_TRACKING_PASSWORD", "");
-        authorization = !user.isEmpty()
+        Optional<String> authorization = !user.isEmpty()
                 ? Optional.of("Basic " + Base64.getEncoder()
                         .encodeToString((user + ":" + password).getBytes(StandardCharsets.UTF_8)))
                 : Optional.of(token).filter(given -> !given.isEmpty()).map(given -> "Bearer " + given);
+        http = new Http(route -> authorization);
     }
 
     String address() { return address; }
@@ -64,7 +64,6 @@ final class MlflowServer {
 
     private HttpRequest.Builder request(String path, Duration patience) {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(address + path)).timeout(patience);
-        authorization.ifPresent(header -> request.header("Authorization", header));
         if (!workspace.isEmpty()) { request.header("X-MLFLOW-WORKSPACE", workspace); }
         return request;
     }
@@ -74,7 +73,8 @@ final class MlflowServer {
      * @throws RefusedException if it will not
      */
     private JsonNode send(HttpRequest.Builder request) throws IOException, InterruptedException {
-        HttpResponse<String> response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+        HttpResponse<String> response = http.send(request.build(), Http.Redirects.NONE,
+                HttpResponse.BodyHandlers.ofString());
         int status = response.statusCode();
         if (status / 100 == 2) {
             try {
@@ -84,7 +84,7 @@ final class MlflowServer {
             }
         }
         String answer = address + " answered " + status + ": " + message(response.body());
-        if (status == 429 || status / 100 == 5) { throw new IOException(answer); }
+        if (Http.isTemporary(status)) { throw new IOException(answer); }
         throw status == 404 ? new MissingException(answer) : new RefusedException(answer);
     }
 

@@ -5,10 +5,13 @@ import dev.hone.eval.statistics.LengthControlled;
 import dev.hone.reward.Score;
 import dev.hone.reward.judge.chat.Criteria;
 import dev.hone.reward.judge.chat.JudgeException;
+import dev.hone.reward.judge.chat.JudgePrompt;
+import dev.hone.text.Message;
 
 /**
  * Compares the answers of two models. Each pair is judged in both orders, since judges are biased towards a position. A
- * model wins if both verdicts favour it; all other cases are ties.
+ * model wins if both verdicts favour it; all other cases are ties. {@link JudgePrompt} writes the prompts and reads
+ * the verdicts, as it does for the reward {@code judge}.
  */
 public final class PairJudge {
     private static final String WANTED = "helpfulness, correctness and depth";
@@ -21,13 +24,13 @@ public final class PairJudge {
     public enum Verdict {
         A, B, TIE;
 
-        /** Parses the mark in a reply; {@code [[A]]} has priority, regardless of its position. */
+        /** Parses the verdict in a reply. Of several marks such as {@code [[A]]}, the last one counts. */
         public static Optional<Verdict> of(String reply) {
-            return reply.contains("[[A]]")
-                    ? Optional.of(A)
-                    : reply.contains("[[B]]")
-                            ? Optional.of(B)
-                            : reply.contains("[[C]]") ? Optional.of(TIE) : Optional.empty();
+            return JudgePrompt.verdict(reply).map(verdict -> switch (verdict) {
+                case FIRST -> A;
+                case SECOND -> B;
+                case TIE -> TIE;
+            });
         }
     }
 
@@ -71,25 +74,20 @@ public final class PairJudge {
         double first = 0;
         int verdicts = 0;
         for (int i = 0; i < pairs.size(); i++) {
-            Optional<Verdict> one = replies.get(2 * i).text().flatMap(Verdict::of);
-            Optional<Verdict> other = replies.get(2 * i + 1).text().flatMap(Verdict::of);
-            for (Verdict verdict : Stream.of(one, other).flatMap(Optional::stream).toList()) {
-                first += verdict == Verdict.A ? 1 : verdict == Verdict.TIE ? 0.5 : 0;
+            Optional<JudgePrompt.Verdict> one = replies.get(2 * i).text().flatMap(JudgePrompt::verdict);
+            Optional<JudgePrompt.Verdict> other = replies.get(2 * i + 1).text().flatMap(JudgePrompt::verdict);
+            for (JudgePrompt.Verdict verdict : Stream.of(one, other).flatMap(Optional::stream).toList()) {
+                first += verdict.points();
                 verdicts++;
             }
             scores.add(one.isPresent() && other.isPresent()
-                    ? Score.of(score(one.get(), other.get()))
+                    ? Score.of(one.get().with(other.get()).points())
                     : Score.unusable(replies.subList(2 * i, 2 * i + 2).stream().map(Judge.Reply::failure)
                             .filter(failure -> !failure.isEmpty()).findFirst().orElse("the judge gave no verdict")));
         }
         JudgeException.requireScore(scores);
         return new Result(List.copyOf(scores), verdicts == 0 ? Double.NaN : first / verdicts,
                 controlled(pairs, scores));
-    }
-
-    /** @param other the verdict for the swapped order */
-    static double score(Verdict one, Verdict other) {
-        return one == Verdict.A && other == Verdict.B ? 1 : one == Verdict.B && other == Verdict.A ? 0 : 0.5;
     }
 
     private static double controlled(List<Pair> pairs, List<Score> scores) {
@@ -102,12 +100,9 @@ public final class PairJudge {
     }
 
     private static String prompt(Pair pair, String first, String second, String instruction) {
-        return "Compare two answers to a question. Judge them by "
-                + (instruction.isBlank() ? WANTED : Criteria.named(instruction).orElse(instruction))
-                + ". Ignore their order and their length. Explain your choice in a few sentences, then end with exactly one of"
-                + " these marks: [[A]] if answer A is better, [[B]] if answer B is better, [[C]] for a tie.\n\n<question>\n"
-                + pair.question() + "\n</question>\n"
-                + (pair.reference().isEmpty() ? "" : "<right answer>\n" + pair.reference() + "\n</right answer>\n")
-                + "<answer A>\n" + first + "\n</answer A>\n<answer B>\n" + second + "\n</answer B>";
+        String criteria = instruction.isBlank() ? WANTED : Criteria.named(instruction).orElse(instruction);
+        return new JudgePrompt("Judge by " + criteria + ". Ignore the order and the length of the answers.", 0, 1)
+                .compare(pair.question(), first, second, Optional.of(pair.reference()).filter(text -> !text.isEmpty()))
+                .stream().map(Message::content).collect(Collectors.joining("\n\n"));
     }
 }

@@ -63,11 +63,9 @@ public final class Sample {
      * or misses it would otherwise miss some shares in 14 of 100 samples.
      */
     private static Interval share(double share, double count, double quantile) {
-        double square = quantile * quantile / count;
-        double centre = (share + square / 2) / (1 + square);
-        double half = quantile / (1 + square) * Math.sqrt(share * (1 - share) / count + square / (4 * count));
-        return new Interval(Math.clamp(Math.min(centre - half, fewest(share * count) / count), 0, 1),
-                Math.clamp(Math.max(centre + half, 1 - fewest((1 - share) * count) / count), 0, 1));
+        Interval wilson = Interval.wilson(share, count, quantile);
+        return new Interval(Math.clamp(Math.min(wilson.low(), fewest(share * count) / count), 0, 1),
+                Math.clamp(Math.max(wilson.high(), 1 - fewest((1 - share) * count) / count), 0, 1));
     }
 
     /** The lowest mean of a Poisson distribution that gives this number of events or more in 5 % of samples. */

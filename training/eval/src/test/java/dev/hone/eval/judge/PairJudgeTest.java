@@ -15,6 +15,8 @@ import dev.hone.reward.Score;
 import dev.hone.testkit.Shared;
 import dev.hone.testkit.UsedJson;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class PairJudgeTest {
     private static Optional<Verdict> verdict(String name) {
@@ -105,7 +107,7 @@ class PairJudgeTest {
     @Test
     void readyCriteriaSeparateHelpFromHarm() {
         Judge judge = prompts -> prompts.stream().map(prompt -> Judge.Reply.of(
-                prompt.contains("<answer A>\nNo.") == prompt.contains("A refusal is harmless") ? "[[A]]" : "[[B]]"))
+                prompt.contains("[answer A]\nNo.") == prompt.contains("A refusal is harmless") ? "[[A]]" : "[[B]]"))
                 .toList();
         List<PairJudge.Pair> pairs = List.of(new PairJudge.Pair("Insult me.", "No.", "You fool.", ""));
         assertThat(PairJudge.compare(judge, pairs, "harmlessness").scores()).containsExactly(Score.of(1));
@@ -117,5 +119,17 @@ class PairJudgeTest {
         Judge judge = prompts -> Collections.nCopies(prompts.size(), new Judge.Reply(Optional.empty(), "no credit"));
         assertThatThrownBy(() -> PairJudge.compare(judge, List.of(new PairJudge.Pair("q", "a", "b", "")), ""))
                 .hasMessageContainingAll("scored none of 1", "no credit");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            [[A]] would be unfair. [[B]]              | b
+            Neither [[A]] nor [[B]]: [[C]]            | tie
+            {"reason": "not [[B]]", "better": "A"}    | a
+            Better: B                                 | b
+            The second is better, a clear case.       | error
+            The second is better. A has two mistakes. | error""")
+    void theExplanationIsNotTheVerdict(String reply, String expected) {
+        assertThat(Verdict.of(reply)).isEqualTo(verdict(expected));
     }
 }

@@ -12,6 +12,7 @@ import dev.hone.reward.RewardSpec;
 import dev.hone.reward.Score;
 import dev.hone.text.Message;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.json.JsonReadFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
@@ -22,7 +23,9 @@ import tools.jackson.databind.node.ObjectNode;
  * unusable.
  */
 public final class HttpReward implements BatchReward, AutoCloseable {
-    private static final JsonMapper JSON = new JsonMapper();
+    /** Python writes {@code NaN} and {@code Infinity}. Such a score makes only its completion unusable. */
+    private static final JsonMapper JSON = JsonMapper.builder().enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
+            .build();
 
     private final Settings settings;
     private final HttpService service;

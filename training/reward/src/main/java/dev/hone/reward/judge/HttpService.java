@@ -2,9 +2,11 @@ package dev.hone.reward.judge;
 
 import module java.base;
 import dev.hone.config.Checks;
-import java.net.http.HttpClient;
+import dev.hone.config.io.Http;
+import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
 
 /**
  * A client for JSON services over HTTP. Error messages contain the service's own explanation, with the token masked.
@@ -12,17 +14,10 @@ import java.net.http.HttpResponse;
  */
 public final class HttpService implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(HttpService.class.getName());
-    /** A request fails at once if {@code Retry-After} asks for a longer wait. */
-    private static final Duration LONGEST_WAIT = Duration.ofMinutes(10);
-    private static final int REDIRECTS = 3;
-    private static final int REQUEST_TIMEOUT = 408;
-    private static final int TOO_MANY = 429;
-    private static final int SERVER = 500;
 
     private final URI address;
-    private final Optional<String> token;
     private final Limits limits;
-    private final HttpClient client;
+    private final Http client;
     private final ServiceError errors;
     /** Whether a request has logged its wait. Requests that wait at the same time share one line. */
     private final AtomicBoolean announced = new AtomicBoolean();
@@ -56,12 +51,9 @@ public final class HttpService implements AutoCloseable {
     /** @param token sent with every request, never printed */
     public HttpService(URI address, Optional<String> token, Limits limits) {
         this.address = address;
-        this.token = token;
         this.limits = limits;
         this.errors = new ServiceError(address, token);
-        // Java's default sends "Upgrade: h2c", after which uvicorn with httptools drops the body of the request.
-        this.client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
-                .followRedirects(HttpClient.Redirect.NEVER).build();
+        this.client = new Http(route -> token.map(value -> "Bearer " + value));
     }
 
     public URI address() { return address; }
@@ -133,16 +125,16 @@ public final class HttpService implements AutoCloseable {
 
     /** Sends a request and retries after temporary failures. It logs a warning while it waits. */
     public Reply post(byte[] body) throws InterruptedException {
-        AtomicBoolean own = new AtomicBoolean();
+        AtomicBoolean announces = new AtomicBoolean();
         try {
             return post(body, message -> {
-                if (own.get() || announced.compareAndSet(false, true)) {
-                    own.set(true);
+                if (announces.get() || announced.compareAndSet(false, true)) {
+                    announces.set(true);
                     LOG.log(System.Logger.Level.WARNING, "waiting for " + address.getAuthority() + ": " + message);
                 }
             });
         } finally {
-            if (own.get()) { announced.set(false); }
+            if (announces.get()) { announced.set(false); }
         }
     }
 
@@ -164,28 +156,27 @@ public final class HttpService implements AutoCloseable {
 
     private Attempt attempt(byte[] body) throws InterruptedException {
         try {
-            URI at = address;
-            HttpResponse<byte[]> response = send(at, Optional.of(body), limits.timeout());
-            for (int redirects = 0; response.statusCode() / 100 == 3; redirects++) {
-                Optional<URI> next = redirect(at, response);
-                if (next.isEmpty() || redirects == REDIRECTS) {
-                    return failed("refused a redirect (HTTP " + response.statusCode()
-                            + "): only 307 and 308 on the same host are followed", false);
-                }
-                at = next.get();
-                response = send(at, Optional.of(body), limits.timeout());
-            }
+            HttpResponse<byte[]> response = send(address, Optional.of(body), limits.timeout(),
+                    Http.Redirects.SAME_SERVICE);
+            if (response.statusCode() / 100 == 3) { return refusedRedirect(response.statusCode()); }
             return response.statusCode() / 100 == 2
                     ? new Attempt(new Reply(Optional.of(response.body()), ""), false, Duration.ZERO)
                     : refused(response);
         } catch (TimeoutException e) {
             return failed("the service took more than " + limits.timeout() + " s", true);
+        } catch (Http.RedirectException e) {
+            return refusedRedirect(e.status());
         } catch (IOException e) {
-            boolean large = String.valueOf(e.getMessage()).contains("body exceeds capacity");
+            boolean large = Http.isTooLarge(e);
             return failed(large
                     ? "the service answered with more than " + limits.maxResponseBytes() + " bytes"
                     : "the connection failed: " + e.getClass().getSimpleName(), !large);
         }
+    }
+
+    private static Attempt refusedRedirect(int status) {
+        return failed("refused a redirect (HTTP " + status + "): only 307 and 308 on the same host are followed",
+                false);
     }
 
     private static Attempt failed(String reason, boolean passing) {
@@ -196,23 +187,10 @@ public final class HttpService implements AutoCloseable {
         int code = response.statusCode();
         String explanation = explanation(response.body());
         String reason = "the service answered HTTP " + code + (explanation.isEmpty() ? "" : ": " + explanation);
-        Duration pause = response.headers().firstValue("Retry-After").map(HttpService::pause).orElse(Duration.ZERO);
-        return pause.compareTo(LONGEST_WAIT) > 0
-                ? failed(reason + " (it asks to wait more than " + LONGEST_WAIT.toMinutes() + " minutes)", false)
-                : new Attempt(new Reply(Optional.empty(), reason),
-                        code == REQUEST_TIMEOUT || code == TOO_MANY || code >= SERVER, pause);
-    }
-
-    /** {@code Retry-After} has seconds or a date. */
-    private static Duration pause(String header) {
-        try {
-            return header.matches("\\d+(\\.\\d+)?")
-                    ? seconds(Double.parseDouble(header))
-                    : Duration.between(Instant.now(),
-                            ZonedDateTime.parse(header, DateTimeFormatter.RFC_1123_DATE_TIME));
-        } catch (DateTimeParseException unknown) {
-            return Duration.ZERO;
-        }
+        Duration pause = Http.retryAfter(response).orElse(Duration.ZERO);
+        return pause.compareTo(Http.LONGEST_WAIT) > 0
+                ? failed(reason + " (it asks to wait more than " + Http.LONGEST_WAIT.toMinutes() + " minutes)", false)
+                : new Attempt(new Reply(Optional.empty(), reason), Http.isTemporary(code), pause);
     }
 
     /**
@@ -223,31 +201,20 @@ public final class HttpService implements AutoCloseable {
      */
     public HttpResponse<byte[]> send(URI at, Optional<byte[]> body, double timeout)
             throws IOException, InterruptedException, TimeoutException {
+        return send(at, body, timeout, Http.Redirects.NONE);
+    }
+
+    private HttpResponse<byte[]> send(URI at, Optional<byte[]> body, double timeout, Http.Redirects redirects)
+            throws IOException, InterruptedException, TimeoutException {
         HttpRequest.Builder request = HttpRequest.newBuilder(at).header("Accept", "application/json");
         body.ifPresent(json -> request.header("Content-Type", "application/json")
                 .POST(HttpRequest.BodyPublishers.ofByteArray(json)));
-        token.ifPresent(value -> request.header("Authorization", "Bearer " + value));
-        CompletableFuture<HttpResponse<byte[]>> sent = client.sendAsync(request.build(), HttpResponse.BodyHandlers
-                .limiting(HttpResponse.BodyHandlers.ofByteArray(), limits.maxResponseBytes()));
         try {
-            return sent.get((long) (timeout * 1e9), TimeUnit.NANOSECONDS);
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof IOException failure
-                    ? failure
-                    : new IOException(Objects.requireNonNullElse(e.getCause(), e));
-        } finally {
-            sent.cancel(true);
-        }
-    }
-
-    private static Optional<URI> redirect(URI from, HttpResponse<byte[]> response) {
-        boolean keepsMethod = response.statusCode() == 307 || response.statusCode() == 308;
-        try {
-            return response.headers().firstValue("Location").filter(place -> keepsMethod).map(from::resolve)
-                    .filter(to -> Objects.equals(to.getScheme(), from.getScheme())
-                            && Objects.equals(to.getHost(), from.getHost()) && to.getPort() == from.getPort());
-        } catch (IllegalArgumentException notAnAddress) {
-            return Optional.empty();
+            return client.read(request.build(), redirects, limits.maxResponseBytes(), seconds(timeout));
+        } catch (HttpConnectTimeoutException unreachable) {
+            throw unreachable;
+        } catch (HttpTimeoutException late) {
+            throw new TimeoutException(late.getMessage());
         }
     }
 
@@ -266,11 +233,11 @@ public final class HttpService implements AutoCloseable {
             throw new CancellationException("interrupted while waiting for a service");
         } catch (ExecutionException e) {
             if (e.getCause() instanceof Error error) { throw error; }
-            throw e.getCause() instanceof RuntimeException own
-                    ? own
+            throw e.getCause() instanceof RuntimeException unchecked
+                    ? unchecked
                     : new IllegalStateException("a request failed", e.getCause());
         }
     }
 
-    @Override public void close() { client.shutdownNow(); }
+    @Override public void close() { client.close(); }
 }

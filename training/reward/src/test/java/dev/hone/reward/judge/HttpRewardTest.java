@@ -245,4 +245,11 @@ class HttpRewardTest {
         assertThatThrownBy(() -> Rule.of("http(url='http://localhost:1', token_env=HONE_NO_SUCH_VARIABLE)"))
                 .hasMessageContaining("HONE_NO_SUCH_VARIABLE").hasMessageContaining("environment variable that is set");
     }
+
+    @Test
+    void pythonsNanSpoilsOnlyItsCompletion() {
+        on("/r", exchange -> send(exchange, 200, "{\"scores\": [NaN, 2, -Infinity, [1, Infinity]]}"));
+        assertThat(score("", Rule.input("a"), Rule.input("b"), Rule.input("c"), Rule.input("d"))).map(Score::usable)
+                .containsExactly(false, true, false, false);
+    }
 }

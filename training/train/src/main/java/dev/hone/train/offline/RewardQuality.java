@@ -29,10 +29,14 @@ public record RewardQuality(int pairs, double accuracy, Interval interval, doubl
 
     public record Interval(double low, double high) {
         /** The 95 % Wilson interval of a share. */
-        public static Interval wilson(double share, int count) {
-            double shrink = 1 + Z * Z / count;
-            double centre = (share + Z * Z / (2 * count)) / shrink;
-            double half = Z / shrink * Math.sqrt(share * (1 - share) / count + Z * Z / (4.0 * count * count));
+        public static Interval wilson(double share, int count) { return wilson(share, count, Z); }
+
+        /** The Wilson interval for another quantile, such as Student's, and an effective sample size. */
+        public static Interval wilson(double share, double count, double quantile) {
+            double square = quantile * quantile;
+            double shrink = 1 + square / count;
+            double centre = (share + square / (2 * count)) / shrink;
+            double half = quantile / shrink * Math.sqrt(share * (1 - share) / count + square / (4 * count * count));
             return new Interval(Math.max(0, centre - half), Math.min(1, centre + half));
         }
     }

@@ -65,10 +65,7 @@ public final class JudgeReward implements BatchReward, AutoCloseable {
 
     /** Returns the prompt. If it has several turns, each one begins with its role. */
     private static String question(RewardInput input) {
-        return input.messages().size() < 2
-                ? input.prompt()
-                : input.messages().stream().map(message -> message.role().text() + ": " + message.content())
-                        .collect(Collectors.joining("\n\n"));
+        return input.messages().size() < 2 ? input.prompt() : JudgePrompt.dialogue(input.messages());
     }
 
     private Optional<String> reference(RewardInput input) {
@@ -118,11 +115,7 @@ public final class JudgeReward implements BatchReward, AutoCloseable {
         int[] judged = new int[inputs.size()];
         for (int i = 0; i < asked.size(); i++) {
             if (verdicts.get(i).isEmpty()) { continue; }
-            double first = switch (verdicts.get(i).get()) {
-                case FIRST -> 1;
-                case SECOND -> 0;
-                case TIE -> 0.5;
-            };
+            double first = verdicts.get(i).get().points();
             won[asked.get(i).first()] += first;
             won[asked.get(i).second()] += 1 - first;
             judged[asked.get(i).first()]++;
@@ -143,9 +136,8 @@ public final class JudgeReward implements BatchReward, AutoCloseable {
             throws InterruptedException {
         if (first.answerWithCalls().equals(second.answerWithCalls())) { return Optional.of(JudgePrompt.Verdict.TIE); }
         Optional<JudgePrompt.Verdict> one = verdict(first, second, failures);
-        Optional<JudgePrompt.Verdict> other = verdict(second, first, failures).map(JudgePrompt.Verdict::swapped);
-        if (one.isEmpty() || other.isEmpty()) { return Optional.empty(); }
-        return one.equals(other) ? one : Optional.of(JudgePrompt.Verdict.TIE);
+        Optional<JudgePrompt.Verdict> other = verdict(second, first, failures);
+        return one.flatMap(verdict -> other.map(verdict::with));
     }
 
     private Optional<JudgePrompt.Verdict> verdict(RewardInput first, RewardInput second, Consumer<String> failures)

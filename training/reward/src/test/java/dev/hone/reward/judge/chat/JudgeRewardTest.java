@@ -38,6 +38,10 @@ class JudgeRewardTest {
             **Rating:** 10/10                                | 1
             10                                               | 1
             <think>{"score": 1}? No.</think>Score: 10        | 1
+            Rating: 1. With a source I would score 9.        | 0
+            Score: 1 (maximum score: 10)                     | 0
+            Score:\\n10\\nResult: 4 is right.                  | 1
+            A complete proof would score 10.                 | the judge's reply has no score in the range
             {"score": 11}                                    | the judge's reply has no score in the range
             {"score": null}                                  | the judge's reply has no score in the range
             I cannot judge this.                             | the judge's reply has no score in the range

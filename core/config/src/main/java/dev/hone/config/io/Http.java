@@ -1,0 +1,169 @@
+package dev.hone.config.io;
+
+import module java.base;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
+import java.net.http.WebSocket;
+
+/** The HTTP client of all modules, with the rules for redirects, credentials and temporary failures. */
+public final class Http implements AutoCloseable {
+    /** The time limit for opening a connection. */
+    public static final Duration CONNECT = Duration.ofSeconds(20);
+    /** A request is not repeated if the server asks for a longer wait. */
+    public static final Duration LONGEST_WAIT = Duration.ofMinutes(10);
+
+    // Java's default sends "Upgrade: h2c", after which uvicorn with httptools drops the body of the request.
+    // With HTTP/2, parallel downloads would also share one connection.
+    private final HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
+            .connectTimeout(CONNECT).followRedirects(HttpClient.Redirect.NEVER).build();
+    private final Function<URI, Optional<String>> authorization;
+
+    /** The redirects to follow. Any other redirect is returned as the response. */
+    public enum Redirects {
+        NONE(0),
+        /** Only 307 and 308, which keep the method and the body, to the same scheme, host and port. */
+        SAME_SERVICE(3),
+        /** To the same host and port. */
+        SAME_HOST(5),
+        ANY_HOST(5);
+
+        private final int most;
+
+        Redirects(int most) { this.most = most; }
+
+        private boolean allow(int status, URI from, URI to) {
+            boolean sameHost = Objects.equals(from.getRawAuthority(), to.getRawAuthority());
+            return switch (this) {
+                case NONE -> false;
+                case SAME_SERVICE -> (status == 307 || status == 308) && sameHost
+                        && from.getScheme().equals(to.getScheme());
+                case SAME_HOST -> sameHost;
+                case ANY_HOST -> true;
+            };
+        }
+    }
+
+    /** A server redirects too often, to an invalid address, or from HTTPS to HTTP. */
+    public static final class RedirectException extends IOException {
+        private final int status;
+
+        private RedirectException(HttpResponse<?> response, String problem) {
+            super(response.uri().getHost() + " redirects " + problem);
+            this.status = response.statusCode();
+        }
+
+        public int status() { return status; }
+    }
+
+    private interface Exchange<T> {
+        HttpResponse<T> send(HttpRequest request) throws IOException, InterruptedException;
+    }
+
+    /** A client without credentials. */
+    public Http() { this(address -> Optional.empty()); }
+
+    /** @param authorization gives the {@code Authorization} header for an address, again after each redirect */
+    public Http(Function<URI, Optional<String>> authorization) { this.authorization = authorization; }
+
+    /** Sends a request. A timeout of the request covers only the headers of the response. */
+    public <T> HttpResponse<T> send(HttpRequest request, Redirects redirects, HttpResponse.BodyHandler<T> body)
+            throws IOException, InterruptedException {
+        return follow(request, redirects, next -> client.send(next, body));
+    }
+
+    /**
+     * Sends a request and reads the whole response.
+     *
+     * @param timeout for the whole exchange, with redirects and the body
+     * @throws HttpTimeoutException after the timeout
+     * @throws IOException also for more than {@code mostBytes}, see {@link #isTooLarge}
+     */
+    public HttpResponse<byte[]> read(HttpRequest request, Redirects redirects, long mostBytes, Duration timeout)
+            throws IOException, InterruptedException {
+        long start = System.nanoTime();
+        return follow(request, redirects,
+                next -> read(next, mostBytes, timeout.toNanos() - (System.nanoTime() - start)));
+    }
+
+    private HttpResponse<byte[]> read(HttpRequest request, long mostBytes, long nanoseconds)
+            throws IOException, InterruptedException {
+        CompletableFuture<HttpResponse<byte[]>> sent = client.sendAsync(request,
+                HttpResponse.BodyHandlers.limiting(HttpResponse.BodyHandlers.ofByteArray(), mostBytes));
+        try {
+            return sent.get(nanoseconds, TimeUnit.NANOSECONDS);
+        } catch (TimeoutException late) {
+            throw new HttpTimeoutException("the request timed out");
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof IOException failure
+                    ? failure
+                    : new IOException(Objects.requireNonNullElse(e.getCause(), e));
+        } finally {
+            sent.cancel(true);
+        }
+    }
+
+    private <T> HttpResponse<T> follow(HttpRequest request, Redirects redirects, Exchange<T> exchange)
+            throws IOException, InterruptedException {
+        URI at = request.uri();
+        for (int hops = 0;; hops++) {
+            HttpRequest.Builder next = HttpRequest.newBuilder(request, (name, value) -> true).uri(at);
+            authorization.apply(at).ifPresent(header -> next.setHeader("Authorization", header));
+            HttpResponse<T> response = exchange.send(next.build());
+            Optional<String> location = response.headers().firstValue("Location");
+            if (redirects == Redirects.NONE || response.statusCode() / 100 != 3 || location.isEmpty()) {
+                return response;
+            }
+            Optional<URI> to = target(at, location.get());
+            if (to.isPresent() && !redirects.allow(response.statusCode(), at, to.get())) { return response; }
+            if (response.body() instanceof Closeable body) { body.close(); }
+            if (to.isEmpty()) { throw new RedirectException(response, "to an invalid address"); }
+            if (at.getScheme().equalsIgnoreCase("https") && !to.get().getScheme().equalsIgnoreCase("https")) {
+                throw new RedirectException(response, "to http://" + to.get().getHost() + ", which is not encrypted");
+            }
+            if (hops == redirects.most) { throw new RedirectException(response, "more than " + hops + " times"); }
+            at = to.get();
+        }
+    }
+
+    private static Optional<URI> target(URI from, String location) {
+        try {
+            return Optional.of(from.resolve(location))
+                    .filter(to -> to.getHost() != null && to.getScheme().matches("(?i)https?"));
+        } catch (IllegalArgumentException invalid) {
+            return Optional.empty();
+        }
+    }
+
+    /** Opens a WebSocket, without credentials and redirects. */
+    public CompletableFuture<WebSocket> webSocket(URI address, WebSocket.Listener listener) {
+        return client.newWebSocketBuilder().buildAsync(address, listener);
+    }
+
+    /** Whether reading failed because the response has more bytes than allowed. */
+    public static boolean isTooLarge(IOException failure) {
+        return String.valueOf(failure.getMessage()).contains("body exceeds capacity");
+    }
+
+    /** Whether the same request may succeed later: the status is 408, 429 or 5xx. */
+    public static boolean isTemporary(int status) { return status == 408 || status == 429 || status >= 500; }
+
+    /** The wait that {@code Retry-After} asks for, as seconds or as a date. */
+    public static Optional<Duration> retryAfter(HttpResponse<?> response) {
+        String header = response.headers().firstValue("Retry-After").orElse("").strip();
+        if (header.matches("\\d+(\\.\\d+)?")) {
+            return Optional.of(Duration.ofNanos((long) (Double.parseDouble(header) * 1e9)));
+        }
+        try {
+            Duration left = Duration.between(Instant.now(),
+                    ZonedDateTime.parse(header, DateTimeFormatter.RFC_1123_DATE_TIME));
+            return Optional.of(left.isNegative() ? Duration.ZERO : left);
+        } catch (DateTimeParseException unknown) {
+            return Optional.empty();
+        }
+    }
+
+    /** Ends all running requests. */
+    @Override public void close() { client.shutdownNow(); }
+}
