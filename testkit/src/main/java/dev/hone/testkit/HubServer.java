@@ -44,6 +44,7 @@ public final class HubServer implements AutoCloseable {
     private final HttpServer hub;
     private final HttpServer storage;
     private volatile int partSize;
+    private volatile int pageSize = 1000;
     private volatile long claimed = -1;
     private volatile boolean privateByDefault;
     private volatile String overloaded = "";
@@ -216,6 +217,9 @@ public final class HubServer implements AutoCloseable {
                 .commit("main", digests);
     }
 
+    /** The most files in the description of a repository, and in a page of its tree. */
+    public void pageSize(int files) { pageSize = files; }
+
     /** Deletes a repository. */
     public void remove(String repository) { repositories.remove(repository); }
 
@@ -347,7 +351,7 @@ public final class HubServer implements AutoCloseable {
         } else if (api.matches()) {
             String name = api.group(1) + "/" + api.group(2);
             return visible(name, api.group(4), right, false, (repository, commit) -> "tree".equals(api.group(3))
-                    ? tree(repository.files(commit))
+                    ? tree(repository.files(commit), exchange.getRequestURI())
                     : about(api.group(2), repository, commit));
         } else if (file.matches()) {
             String name = (file.group(1) == null ? "models/" : "datasets/") + file.group(2);
@@ -375,17 +379,17 @@ public final class HubServer implements AutoCloseable {
                 : Answer.refused(404, "RevisionNotFound", "Invalid rev id: " + asked);
     }
 
-    private static Answer about(String id, Repository repository, String commit) {
+    private Answer about(String id, Repository repository, String commit) {
         ObjectNode about = JSON.createObjectNode().put("id", id).put("sha", commit)
                 .put("private", repository.access() == Access.OWNER).put("downloads", 0).put("likes", 0);
         about.putArray("tags");
         about.set("cardData", repository.card());
-        repository.files(commit).keySet()
+        repository.files(commit).keySet().stream().limit(pageSize)
                 .forEach(file -> about.withArray("siblings").addObject().put("rfilename", file));
         return Answer.of(about);
     }
 
-    private Answer tree(Map<String, String> files) {
+    private Answer tree(Map<String, String> files, URI request) {
         var tree = JSON.createArrayNode();
         files.forEach((name, digest) -> {
             long size = contents.file(digest).toFile().length();
@@ -395,7 +399,12 @@ public final class HubServer implements AutoCloseable {
                 file.putObject("lfs").put("oid", digest).put("size", size).put("pointerSize", 134);
             }
         });
-        return Answer.of(tree);
+        Matcher cursor = Pattern.compile("cursor=(\\d+)").matcher(request.toString());
+        int first = cursor.find() ? Integer.parseInt(cursor.group(1)) : 0;
+        String next = "<" + address() + request.getRawPath() + "?recursive=true&cursor=" + (first + pageSize)
+                + ">; rel=\"next\"";
+        return Answer.of(JSON.createArrayNode().addAll(tree.valueStream().skip(first).limit(pageSize).toList()))
+                .with(first + pageSize < tree.size() ? Map.of("Link", next) : Map.of());
     }
 
     /** Small files come from the hub itself after one more step, large ones from the storage. */

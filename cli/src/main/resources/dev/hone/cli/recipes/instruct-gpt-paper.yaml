@@ -25,8 +25,8 @@ stages:
     lr_scheduler_kwargs: {min_lr_rate: 0.1}
   - command: reward-ranked        # learns from all pairs in each ranking
     name: reward
-    data: OpenAssistant/oasst1:train
-    eval_data: OpenAssistant/oasst1:validation
+    data: OpenAssistant/oasst1:data/train
+    eval_data: OpenAssistant/oasst1:data/validation
     per_device_train_batch_size: 64
     num_train_epochs: 1
     learning_rate: 9e-6

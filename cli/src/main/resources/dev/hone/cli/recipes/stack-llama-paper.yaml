@@ -27,14 +27,14 @@ stages:
     learning_rate: 1e-4
   - command: dpo
     data: lvwerra/stack-exchange-paired:data/rl/train
-    eval_data: lvwerra/stack-exchange-paired:data/evaluation/test(size=1000)
+    eval_data: lvwerra/stack-exchange-paired:data/evaluation/train(size=1000)
     columns: {prompt: question, chosen: response_j, rejected: response_k}
     beta: 0.1
     gradient_accumulation_steps: 4
     max_steps: 1000
     learning_rate: 5e-4
   - command: evaluate             # beside the model after SFT
-    data: lvwerra/stack-exchange-paired:data/evaluation/test(size=500)
+    data: lvwerra/stack-exchange-paired:data/evaluation/train(size=500)
     prompt_field: question
     answer_field: response_j
     metrics: rouge_l              # similarity to the answer with more votes

@@ -59,7 +59,10 @@ record CachedRepository(Path root) {
             if (!revision.equals(listing.commit())) {
                 replace(root.resolve("refs").resolve(revision), listing.commit());
             }
-            if (!Files.exists(listing(listing.commit()))) { replace(listing(listing.commit()), answer.toString()); }
+            if (!Files.exists(listing(listing.commit()))
+                    || kept(listing.commit()).orElseThrow().files().size() < listing.files().size()) {
+                replace(listing(listing.commit()), answer.toString());
+            }
             return listing;
         } catch (IOException e) {
             throw unusable(e);

@@ -6,15 +6,20 @@ import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Setting;
 import dev.hone.config.io.Log;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Finds models and data sets by their Hugging Face names: {@code org/name}, {@code org/name@revision},
  * {@code org/name:split}. The required files are fetched once, into the cache of the hub's Python client. The client's
- * variables apply ({@code HF_HOME}, {@code HF_TOKEN}, {@code HF_HUB_OFFLINE} …), also as system properties. Weights are
- * read only from *.safetensors.
+ * variables apply ({@code HF_HOME}, {@code HF_TOKEN}, {@code HF_HUB_OFFLINE} …), also as system properties.
  */
 public final class Hub {
     private static final String CONFIG = "config.json";
+    private static final String README = "README.md";
+    /** The number of chosen data files that a message names. */
+    private static final int SHOWN = 4;
     private static final Pattern CACHED = Pattern.compile("(?<![^\\s\"'(=\\[])[^\\s\"'(=\\[]*?(?:models|datasets)--"
             + "([\\w.-]+?)--([\\w.-]+)[/\\\\]snapshots[/\\\\][0-9a-f]{40}");
     private static final Map<String, Path> MODELS = new ConcurrentHashMap<>();
@@ -177,21 +182,40 @@ public final class Hub {
         HubClient client = new HubClient(settings, pause, lines);
         CachedRepository cached = CachedRepository.of(settings, wanted, name.repository());
         Listing listing = listing(settings, client, cached, name, data ? "datasets/" : "models/");
-        List<String> files = Selection.of(wanted, name, listing);
         Path snapshot = cached.snapshot(listing.commit());
         String folder = (data ? "datasets/" : "") + name.repository() + "/resolve/" + listing.commit();
         Download download = new Download(client, cached, name, folder, snapshot, settings.links(), lines,
                 new LongAdder(), new LongAdder());
+        if (data) { return dataFiles(listing, settings, download); }
+        List<String> files = Selection.of(wanted, name, listing);
         if (wanted == Setting.Names.MODEL && files.contains(CONFIG) && !Files.exists(snapshot.resolve(CONFIG))) {
             fetch(List.of(CONFIG), settings, download);
             usable.accept(snapshot);
         }
-        if (wanted == Setting.Names.MODEL && files.contains(Selection.INDEX)) {
-            fetch(List.of(Selection.INDEX), settings, download);
-            files = Selection.withShards(files, name, listing, snapshot.resolve(Selection.INDEX));
+        Optional<String> index = files.stream().filter(file -> file.endsWith(Selection.INDEX)).findFirst();
+        if (index.isPresent()) {
+            fetch(List.of(index.get()), settings, download);
+            files = Selection.withShards(files, name, listing, snapshot.resolve(index.get()));
         }
         fetch(files, settings, download);
-        return data || !name.part().isEmpty() ? files.stream().map(snapshot::resolve).toList() : List.of(snapshot);
+        return name.part().isEmpty() ? List.of(snapshot) : files.stream().map(snapshot::resolve).toList();
+    }
+
+    private List<Path> dataFiles(Listing listing, HubSettings settings, Download download) {
+        HubName name = download.name();
+        boolean oneFile = listing.files().contains(name.part());
+        Path readme = download.snapshot().resolve(README);
+        // The hub sends the card with the list. Some mirrors and the caches of other clients have only the README.
+        boolean readsCard = !oneFile && listing.card().isEmpty() && listing.files().contains(README)
+                && (!settings.offline() || Files.exists(readme));
+        if (readsCard) { fetch(List.of(README), settings, download); }
+        List<String> files = Selection.of(Setting.Names.DATASET, name, readsCard ? listing.withCard(readme) : listing);
+        if (!oneFile) {
+            lines.accept(name + " is " + files.stream().limit(SHOWN).collect(Collectors.joining(", "))
+                    + (files.size() > SHOWN ? " and " + (files.size() - SHOWN) + " more files" : ""));
+        }
+        fetch(files, settings, download);
+        return files.stream().map(download.snapshot()::resolve).toList();
     }
 
     /** Fetches the files that are missing in the cache. */
@@ -226,9 +250,11 @@ public final class Hub {
         HttpRequest.Builder request = HubClient.request().GET();
         URI address = client.at("api/" + kind + name.repository() + revision);
         try {
-            return cached.keep(name.revision(), kept.isPresent()
+            JsonNode answer = kept.isPresent()
                     ? client.jsonSoon(request, address, name)
-                    : client.json(request, address, name));
+                    : client.json(request, address, name);
+            if (Listing.of(answer).mayLackFiles()) { complete(answer.asObject(), client, name, kind); }
+            return cached.keep(name.revision(), answer);
         } catch (HubException refused) {
             kept.ifPresent(listing -> lines.accept(refused.getMessage() + ". Using the cached copy of " + name));
             return kept.orElseThrow(() -> refused);
@@ -239,6 +265,22 @@ public final class Hub {
                     "there is no folder %s here, and %s: %s, or give a folder".formatted(name, why,
                             client.advice(unreachable)),
                     true));
+        }
+    }
+
+    /** Replaces the files in the description of a repository by those of its tree. */
+    private void complete(ObjectNode answer, HubClient client, HubName name, String kind) throws IOException {
+        URI tree = client
+                .at("api/" + kind + name.repository() + "/tree/" + Listing.of(answer).commit() + "?recursive=true");
+        try {
+            List<JsonNode> entries = client.pages(tree, name);
+            ArrayNode files = answer.putArray("siblings");
+            entries.stream().filter(entry -> entry.path("type").asString("").equals("file"))
+                    .map(entry -> entry.path("path").asString("")).sorted()
+                    .forEach(path -> files.addObject().put("rfilename", path));
+        } catch (HubException refused) { // a mirror without this route
+            lines.accept(
+                    "warning: the list of files of " + name + " may be incomplete, because " + tree + " was refused");
         }
     }
 }

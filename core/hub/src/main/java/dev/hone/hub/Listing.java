@@ -1,13 +1,25 @@
 package dev.hone.hub;
 
 import module java.base;
+import org.jspecify.annotations.Nullable;
+import org.snakeyaml.engine.v2.api.Load;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The files of a repository at one commit, with slashes in their names. The names are checked, since they become local
  * paths.
+ *
+ * @param card the front matter of its README
  */
-record Listing(String commit, List<String> files) {
+record Listing(String commit, List<String> files, JsonNode card) {
+    /** The hub's description of a repository with so many files may list only some of them. */
+    private static final int MANY = 1000;
+    private static final Pattern SHARD = Pattern.compile("(.*)-\\d{5}-of-(\\d{5})[^/]*");
+    private static final Pattern FRONT_MATTER = Pattern.compile("(?s)\\uFEFF?\\s*---[ \\t]*\\R(.*?)\\R---");
     private static final Pattern SAFE = Pattern.compile("[\\w-]+");
     private static final Pattern OUTSIDE = Pattern
             .compile("(?s).{2000,}|(/|[A-Za-z]:).*|.*[\\\\\\p{Cntrl}].*|(.*/)?(\\.\\.?)?(/.*)?");
@@ -22,10 +34,49 @@ record Listing(String commit, List<String> files) {
         });
     }
 
+    Listing(String commit, List<String> files) { this(commit, files, JsonMapper.shared().missingNode()); }
+
     /** Reads the hub's answer about a repository. */
     static Listing of(JsonNode answer) {
         return new Listing(answer.path("sha").asString(""),
-                answer.path("siblings").valueStream().map(file -> file.path("rfilename").asString("")).toList());
+                answer.path("siblings").valueStream().map(file -> file.path("rfilename").asString("")).toList(),
+                answer.path("cardData"));
+    }
+
+    /** Whether the list is empty, very long, or lacks some of the shards that its names count. */
+    boolean mayLackFiles() {
+        Map<List<String>, Long> shards = files.stream().map(SHARD::matcher).filter(Matcher::matches)
+                .collect(
+                        Collectors.groupingBy(shard -> List.of(shard.group(1), shard.group(2)), Collectors.counting()));
+        return files.isEmpty() || files.size() >= MANY
+                || shards.entrySet().stream().anyMatch(set -> set.getValue() < Long.parseLong(set.getKey().getLast()));
+    }
+
+    /** Returns a copy with the front matter of this README. */
+    Listing withCard(Path readme) {
+        try {
+            Matcher front = FRONT_MATTER.matcher(new String(Files.readAllBytes(readme), StandardCharsets.UTF_8));
+            if (!front.lookingAt()) { return this; }
+            Object yaml = new Load(LoadSettings.builder().setAllowDuplicateKeys(true).build())
+                    .loadFromString(front.group(1));
+            return new Listing(commit, files, tree(yaml, 0));
+        } catch (IOException | YamlEngineException | StackOverflowError broken) {
+            throw new HubException(readme + " cannot be read (" + broken
+                    + "), expected YAML between its lines of ---: name one file of the data set, as org/name:FILE");
+        }
+    }
+
+    /** Copies the levels down to the paths of a split. Aliases can make a YAML value contain itself. */
+    private static JsonNode tree(@Nullable Object yaml, int depth) {
+        JsonMapper json = JsonMapper.shared();
+        if (yaml == null || depth > 6) { return json.nullNode(); }
+        if (yaml instanceof Collection<?> list) {
+            return json.createArrayNode().addAll(list.stream().map(each -> tree(each, depth + 1)).toList());
+        }
+        if (!(yaml instanceof Map<?, ?> map)) { return json.stringNode(yaml.toString()); }
+        ObjectNode object = json.createObjectNode();
+        map.forEach((key, value) -> { if (key instanceof String text) { object.set(text, tree(value, depth + 1)); } });
+        return object;
     }
 
     static String requireSafe(String name) {

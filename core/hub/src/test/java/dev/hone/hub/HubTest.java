@@ -303,9 +303,9 @@ class HubTest {
     }
 
     @Test
-    void pickledWeightsAreRefusedWithTheWayOut() {
-        server.put("models/org/model", Access.ALL, Map.of("config.json", bytes("{}"), "pytorch_model.bin", WEIGHTS));
-        refused(Names.MODEL, "org/model", "pytorch_model.bin", "safe_serialization=True", "@refs/pr/1");
+    void otherWeightsAreRefusedWithTheWayOut() {
+        server.put("models/org/model", Access.ALL, Map.of("config.json", bytes("{}"), "tf_model.h5", WEIGHTS));
+        refused(Names.MODEL, "org/model", "tf_model.h5", "@refs/pr/1");
         assertThat(server.requests()).hasSize(1);
     }
 
@@ -361,5 +361,44 @@ class HubTest {
                 .satisfies(data -> assertThat(data.subList(1, 4)).allMatch(each -> Files.isRegularFile(Path.of(each))));
         assertThat(hub().resolve(found)).isEqualTo(found);
         assertThat(Hub.nameOf(Path.of(found.data().get(3))).orElseThrow().part()).isEqualTo("test.jsonl");
+    }
+
+    @Test
+    void pickledShardsAreFetchedIfThereAreNoSafetensors() {
+        server.put("models/org/model", Access.ALL,
+                Map.of("config.json", bytes("{}"), "a.bin", bytes("a"), "training_args.bin",
+                        bytes("no"), "pytorch_model.bin.index.json", bytes("{\"weight_map\": {\"w\": \"a.bin\"}}")));
+        assertThat(model().toFile().list()).containsExactlyInAnyOrder("config.json", "a.bin",
+                "pytorch_model.bin.index.json");
+    }
+
+    @Test
+    void anIncompleteListIsReadPageByPage() {
+        server.pageSize(2);
+        server.put("datasets/org/rows", Access.ALL, IntStream.range(0, 5).boxed()
+                .collect(Collectors.toMap(i -> "data/train-0000" + i + "-of-00005.jsonl", i -> bytes("row " + i))));
+        assertThat(hub().fetch(Names.DATASET, name("org/rows"))).hasSize(5);
+        variables.put("HF_HUB_OFFLINE", "1");
+        assertThat(hub().fetch(Names.DATASET, name("org/rows"))).hasSize(5);
+    }
+
+    @Test
+    void theReadmeNamesTheFilesOfAConfiguration() {
+        server.put("datasets/org/rows", Access.ALL,
+                Map.of("a.csv", bytes("a"), "b.csv", bytes("b"), "README.md", bytes("""
+                        ---
+                        configs:
+                        - config_name: north
+                          data_files: a.csv
+                        - config_name: south
+                          default: true
+                          data_files:
+                          - split: train
+                            path: [b.csv]
+                        ---
+                        Text""")));
+        assertThat(hub().fetch(Names.DATASET, name("org/rows"))).map(file -> file.getFileName().toString())
+                .containsExactly("b.csv");
+        assertThat(told).contains("org/rows is b.csv");
     }
 }
