@@ -22,7 +22,7 @@ import dev.hone.train.report.RunManifest;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
-/** {@code hone doctor}: whether this machine is ready, and how fast it is. */
+/** {@code hone doctor}: whether this machine is ready, and how fast it is; or whether a model is intact. */
 public final class DoctorCommand extends Command {
     private static final int JAVA = 25;
     private static final double GIBIBYTE = 1L << 30;
@@ -32,10 +32,13 @@ public final class DoctorCommand extends Command {
     private static final double MUCH_FASTER = 1.5;
     private static final Duration SELF_TEST = Duration.ofSeconds(1);
 
-    @SettingGroup("Output")
+    @SettingGroup("Checks")
     record Settings(
             @Setting(value = "false", doc = "Print a JSON object instead of text.")
-            boolean json) {}
+            boolean json,
+            @Setting(names = Setting.Names.MODEL, doc = "Check this model or adapter instead of the machine: whether it"
+                    + " opens, and gives the outputs that its run has stored.")
+            Optional<Path> model) {}
 
     public DoctorCommand() { super("doctor", List.of(Settings.class)); }
 
@@ -56,8 +59,19 @@ public final class DoctorCommand extends Command {
 
     @Override public int run(Call call, Terminal terminal) {
         Map<String, Object> json = Results.row("hone", RunManifest.version());
-        List<Finding> findings = new ArrayList<>(List.of(jdk(), processor(), memory(), heap()));
+        List<Finding> findings = call.get(Settings.class).model().map(ModelFindings::of).orElseGet(() -> machine(json));
         json.put("findings", findings);
+        if (call.get(Settings.class).json()) {
+            terminal.result(JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build()
+                    .writeValueAsString(json));
+        } else {
+            findings.forEach(finding -> printFinding(finding, terminal));
+        }
+        return findings.stream().anyMatch(Finding::failed) ? 1 : 0;
+    }
+
+    private static List<Finding> machine(Map<String, Object> json) {
+        List<Finding> findings = new ArrayList<>(List.of(jdk(), processor(), memory(), heap()));
         try {
             Engine.EngineInfo engine = Engine.info();
             Gpu gpu = Gpu.here();
@@ -72,13 +86,7 @@ public final class DoctorCommand extends Command {
             findings.add(new Finding("natives", "not loaded", "failed",
                     Objects.requireNonNullElse(broken.getMessage(), broken.toString())));
         }
-        if (call.get(Settings.class).json()) {
-            terminal.result(JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build()
-                    .writeValueAsString(json));
-        } else {
-            findings.forEach(finding -> printFinding(finding, terminal));
-        }
-        return findings.stream().anyMatch(Finding::failed) ? 1 : 0;
+        return findings;
     }
 
     private static void printFinding(Finding finding, Terminal terminal) {

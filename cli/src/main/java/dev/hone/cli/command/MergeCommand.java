@@ -3,25 +3,21 @@ package dev.hone.cli.command;
 import module java.base;
 import dev.hone.cli.Command;
 import dev.hone.cli.LoadedModel;
-import dev.hone.cli.Results;
 import dev.hone.cli.Terminal;
 import dev.hone.config.Checks;
-import dev.hone.config.ConfigReader;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.ModelException;
 import dev.hone.model.adapter.Adapter;
-import dev.hone.model.hub.Models;
 import dev.hone.model.hub.ModelFolder;
+import dev.hone.model.hub.ModelProbe;
+import dev.hone.model.hub.Models;
+import dev.hone.model.hub.WeightFormat;
 import dev.hone.model.layer.Quantisation;
+import dev.hone.tensor.DType;
 import dev.hone.train.checkpoint.RunFiles;
-import dev.hone.train.checkpoint.RunFolder;
-import dev.hone.train.settings.AdapterSettings;
 import dev.hone.train.settings.SavedDType;
-import dev.hone.train.settings.TrainMode;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.MissingNode;
 
 /** {@code hone merge}: merges an adapter into its base model. */
 public final class MergeCommand extends Command {
@@ -37,7 +33,7 @@ public final class MergeCommand extends Command {
                     + " model that the adapter names.")
             Optional<Path> base,
             @Setting(value = "true", doc = "After QLoRA, merge into the dequantised weights, on which the adapter was"
-                    + " trained. The run's manifest.json names their format. false = the original weights.")
+                    + " trained. false = the original weights.")
             boolean asTrained,
             @Setting(value = "fp32", doc = "Number type of the saved model.")
             SavedDType saveDtype,
@@ -59,28 +55,31 @@ public final class MergeCommand extends Command {
             throw new ModelException("the base " + base + " is an adapter: expected the complete model that "
                     + settings.model() + " belongs to");
         }
-        Models.merge(settings.model(), base, settings.out(), new ModelFolder.Format(settings.saveDtype().dtype(),
-                (long) (settings.maxShardSize() * 1e9)), codes(settings, terminal));
+        Quantisation quantisation = settings.asTrained() ? WeightFormat.trained(settings.model()) : Quantisation.NONE;
+        if (!quantisation.equals(Quantisation.NONE)) {
+            terminal.note("merging into the dequantised weights of the QLoRA run");
+        }
+        List<String> warnings = Models.warnings(settings.model(), base, quantisation);
+        warnings.forEach(warning -> terminal.note("warning: " + warning));
+        Optional<ModelProbe> trained = ModelProbe.read(settings.model());
+        DType dtype = settings.saveDtype().dtype();
+        Models.merge(settings.model(), base, settings.out(),
+                new ModelFolder.Format(dtype, (long) (settings.maxShardSize() * 1e9)), quantisation);
+        trained.ifPresent(probe -> compare(probe.roundedTo(dtype), settings, warnings.isEmpty(), terminal));
         terminal.result("model:  " + settings.out());
         return 0;
     }
 
-    /** The quantisation of the run that has trained the adapter, if the adapter is in the folder of a run. */
-    private static Quantisation codes(Settings settings, Terminal terminal) {
-        Path manifest = new RunFolder(RunFiles.folderOf(settings.model().toAbsolutePath().normalize())).manifest();
-        JsonNode run = Results.read(manifest, JsonNode.class).map(each -> each.path("configuration"))
-                .orElse(MissingNode.getInstance());
-        if (!run.path("train_mode").asString("").equals(TrainMode.QLORA.key())) { return Quantisation.NONE; }
-        Map<String, Object> values = new HashMap<>();
-        for (String key : List.of("train_mode", "quantisation", "quant_block_size", "double_quant")) {
-            if (run.has(key)) { values.put(key, run.get(key).asString()); }
+    /** @param sameBase whether the base is that of the training, so that the outputs must agree */
+    private static void compare(ModelProbe trained, Settings settings, boolean sameBase, Terminal terminal) {
+        ModelProbe merged = ModelProbe.measure(settings.out());
+        Optional<String> mismatch = trained.mismatch(merged);
+        if (mismatch.isPresent() && sameBase) {
+            throw new ModelException(
+                    "the merged model in " + settings.out() + " is not the trained one: " + mismatch.get()
+                            + ". Check the adapter with hone doctor --model " + settings.model());
         }
-        terminal.note(settings.asTrained()
-                ? "merging into the dequantised weights of the QLoRA run, so the result is the trained model"
-                : "warning: the adapter was trained on quantised weights, so the merged model differs from the trained"
-                        + " one; --as_trained true gives the trained model");
-        return settings.asTrained()
-                ? ConfigReader.record(AdapterSettings.class, values).mergedCodes()
-                : Quantisation.NONE;
+        terminal.note(String.format(Locale.ROOT, "outputs differ from those of the run by %.4f on average",
+                trained.difference(merged)));
     }
 }

@@ -29,6 +29,11 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** {@code hone new}: creates an untrained model, or adds tokens to a trained one. */
 public final class NewCommand extends Command {
+    /** The tokens with which the built-in chat templates begin and end turns. */
+    private static final Set<String> TURN_MARKERS = Set.of("<end_of_turn>", "<start_of_turn>", "<|assistant|>",
+            "<|end_header_id|>", "<|eot_id|>", "<|im_end|>", "<|im_start|>", "<|prompter|>", "<|start_header_id|>",
+            "<|system|>", "[/INST]", "[INST]");
+
     @SettingGroup("New model")
     record Settings(
             @Setting(required = true, doc = "Folder for the model; new or empty.")
@@ -96,8 +101,11 @@ public final class NewCommand extends Command {
             Optional<Path> mergeTokenizer,
             @Setting(value = "false", doc = "Make each digit a separate token in the copied tokenizer.")
             boolean perDigitTokens,
-            @Setting(doc = "Special tokens to add.")
+            @Setting(doc = "Tokens to add, such as tags. They are never split, and appear in answers. Turn markers of"
+                    + " the built-in chat templates become special tokens.")
             List<String> addTokens,
+            @Setting(doc = "Special tokens to add, such as the turn markers of your chat template. Answers leave them out.")
+            List<String> addSpecialTokens,
             @Setting(doc = "Token that ends a text or a reply; added if it is new.")
             Optional<String> eosToken,
             @Setting(doc = "Padding token for other tools; added if it is new.")
@@ -183,7 +191,9 @@ public final class NewCommand extends Command {
                     trained(texts, BpeSettings.world(words.vocabSize(), positions, template("rwkv"))).writeTrie(out);
             }
         }
-        Vocabulary vocabulary = AddedTokens.add(out, words.addTokens(), words.roles());
+        List<String> tokens = Stream.concat(words.addTokens().stream(), words.addSpecialTokens().stream()).toList();
+        Vocabulary vocabulary = AddedTokens.add(out, tokens,
+                token -> words.addSpecialTokens().contains(token) || TURN_MARKERS.contains(token), words.roles());
         AddedTokens.writeIds(out.resolve("generation_config.json"), vocabulary);
         return vocabulary;
     }

@@ -2,6 +2,7 @@ package dev.hone.rollout;
 
 import module java.base;
 import dev.hone.model.AdapterFolder;
+import dev.hone.model.TrainingRecord;
 import dev.hone.model.vision.ProcessorConfig;
 import dev.hone.text.data.ImageOptions;
 import dev.hone.text.image.ImageTokenizer;
@@ -35,7 +36,7 @@ public record ModelText(Path folder, Tokenizer tokenizer, Optional<ChatTemplate>
         Path folder = AdapterFolder.text(model);
         Tokenizer words = Tokenizer.load(folder);
         Optional<ChatTemplate> chat = TemplateVariables.apply(variables,
-                ChatTemplate.of(folder, words.vocabulary(), template));
+                TrainingRecord.template(model, words.vocabulary(), template));
         return ProcessorConfig.open(model, folder, words.vocabulary(), imageProcessor)
                 .map(processor -> new ModelText(folder, new ImageTokenizer(words, processor),
                         chat.map(own -> own.withImageMarker(processor.marker()))))
@@ -43,7 +44,7 @@ public record ModelText(Path folder, Tokenizer tokenizer, Optional<ChatTemplate>
     }
 
     /** Whether the tokenizer accepts {@linkplain dev.hone.text.Image images}. */
-    public boolean seesImages() { return tokenizer instanceof ImageTokenizer; }
+    public boolean seesImages() { return ImageTokenizer.of(tokenizer).isPresent(); }
 
     /**
      * The options for reading rows for this model. A model that reads only text gets {@link ImageOptions#NONE}.

@@ -3,6 +3,10 @@ package dev.hone.serve.openai;
 import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.model.AdapterFolder;
+import dev.hone.model.adapter.Adapter;
+import dev.hone.model.adapter.LoraSpec;
+import dev.hone.model.hub.Models;
+import dev.hone.model.layer.Quantisation;
 import dev.hone.rollout.chat.LocalModel;
 import dev.hone.serve.ApiException;
 import dev.hone.serve.Fields;
@@ -54,7 +58,7 @@ public final class ServedModels implements AutoCloseable {
         this.offered = offered;
     }
 
-    /** Opens a model. An adapter is added to its base if that is already open. */
+    /** Opens a model. A LoRA adapter is added to its base if that is already open, unless it needs a quantised one. */
     public synchronized Served add(String name, Path folder) {
         reserve(name);
         return open(name, folder);
@@ -89,7 +93,8 @@ public final class ServedModels implements AutoCloseable {
     private Served open(String name, Path folder) {
         long created = Instant.now().getEpochSecond();
         Optional<LocalModel> base = opened.stream().filter(model -> !AdapterFolder.isAdapter(model.folder())
-                && AdapterFolder.standsOn(folder, model.folder())).findFirst();
+                && Models.sharesBase(folder, model.folder(), Quantisation.NONE)
+                && Adapter.spec(folder) instanceof LoraSpec).findFirst();
         Served served = base.map(model -> {
             model.addAdapter(name, folder);
             return new Served(name, model, Optional.of(name), folder, created);

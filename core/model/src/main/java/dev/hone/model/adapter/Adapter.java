@@ -1,6 +1,7 @@
 package dev.hone.model.adapter;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubFolder;
 import dev.hone.model.ModelException;
@@ -19,6 +20,7 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.safetensors.SafetensorsEntry;
 import dev.hone.tensor.safetensors.SafetensorsFile;
+import dev.hone.tensor.safetensors.SafetensorsWriter;
 
 /**
  * An adapter on a model: LoRA (arXiv 2106.09685), prompt tuning (arXiv 2104.08691) or prefix tuning (arXiv 2101.00190).
@@ -76,7 +78,10 @@ public final class Adapter implements ModuleTree.ActiveAdapter {
      *     model
      */
     public static Adapter load(Model model, Path folder) {
-        AdapterConfig config = AdapterConfig.read(folder);
+        boolean experts = model.backbone().spec().feedForward().experts().isPresent();
+        AdapterConfig config = experts
+                ? AdapterConfig.read(folder).withTrainedDropout(folder)
+                : AdapterConfig.read(folder);
         AdapterSpec spec = config.spec();
         ModuleTree modules = model.modules();
         Vision vision = model.backbone().vision();
@@ -184,6 +189,12 @@ public final class Adapter implements ModuleTree.ActiveAdapter {
         }
     }
 
+    /** Names another folder as the base in the saved configuration, after the adapter was loaded on that model. */
+    @Internal
+    public void nameBase(Path base) {
+        AdapterConfig.nameBase(config.json(), base.toAbsolutePath().normalize().toString());
+    }
+
     public AdapterSpec spec() { return config.spec(); }
 
     /** The trainable parameters, with the names from PEFT's files. */
@@ -251,12 +262,8 @@ public final class Adapter implements ModuleTree.ActiveAdapter {
      */
     public Optional<Tensor> merged(QuantisedWeight weight, String name, Function<Parameter, Tensor> weights) {
         return changes().filter(part -> part.held().quantised().anyMatch(own -> own == weight)).findFirst()
-                .map(part -> {
-                    Tensor whole = part.merged(weights);
-                    Parameter.Slice slice = part.held().weight().slices().stream()
-                            .filter(each -> each.name().equals(name)).findFirst().orElseThrow();
-                    return whole.narrow(0, slice.start(), slice.rows());
-                });
+                .map(part -> part.merged(weight.slices().stream().map(Parameter.Slice::name).toList().indexOf(name),
+                        weights));
     }
 
     /**
@@ -306,12 +313,63 @@ public final class Adapter implements ModuleTree.ActiveAdapter {
 
     /** Writes the adapter and its configuration, with the value that {@code weights} returns for each parameter. */
     public void save(Path folder, DType dtype, Function<Parameter, Tensor> weights) {
-        List<SafetensorsEntry> entries = parts.stream().flatMap(AdapterPart::stored).map(
+        HubFolder.create(folder);
+        SafetensorsWriter.write(folder.resolve(AdapterFolder.WEIGHTS), arrange(entries(dtype, weights)));
+        saveConfig(folder);
+    }
+
+    /** Writes only the configuration of {@link #save}. */
+    @Internal
+    public void saveConfig(Path folder) {
+        HubFolder.write(folder.resolve(AdapterFolder.CONFIG),
+                layout.arrange(config.json(), entries(DType.FLOAT32, Parameter::value)).config());
+    }
+
+    private List<SafetensorsEntry> entries(DType dtype, Function<Parameter, Tensor> weights) {
+        return parts.stream().flatMap(AdapterPart::stored).map(
                 stored -> HubFolder.entry(stored.name(), dtype, stored.shape(), () -> stored.value().apply(weights)))
                 .toList();
-        HubFolder.create(folder);
-        layout.write(folder, config.json(), entries);
     }
+
+    /** Gives copies of the {@link #tensors} the names and shapes of PEFT's file. */
+    @Internal
+    public List<SafetensorsEntry> arrange(List<SafetensorsEntry> tensors) {
+        return layout.arrange(config.json(), tensors).tensors();
+    }
+
+    /** A warning if PEFT would refuse this adapter, or would ignore a part of it. */
+    @Internal
+    public Optional<String> peftWarning() {
+        return layout.unsupported(config.json(), entries(DType.FLOAT32, Parameter::value))
+                .filter(_ -> spec() instanceof LoraSpec)
+                .map(reason -> "PEFT cannot use an adapter with " + reason
+                        + ". Hone can; for other programs, make a whole model with hone merge");
+    }
+
+    /** Describes which projections of the layers have LoRA factors, and which have none. */
+    @Internal
+    public String coverage() {
+        Set<String> adapted = new HashSet<>();
+        for (AdapterPart part : parts) {
+            if (part instanceof LoraLinear lora) {
+                lora.trained().parts().forEach(factors -> adapted.add(factors.module()));
+            }
+        }
+        List<String> all = modules.linears().stream()
+                .filter(linear -> modules.output().filter(linear::equals).isEmpty())
+                .flatMap(linear -> linear.held().modules().stream()).toList();
+        List<String> others = all.stream().filter(module -> !adapted.contains(module))
+                .map(module -> module.substring(module.lastIndexOf('.') + 1)).toList();
+        return "LoRA on " + (all.size() - others.size()) + " of " + all.size() + " projections"
+                + (others.isEmpty()
+                        ? ""
+                        : "; not on " + others.stream().distinct()
+                                .map(name -> name + " (" + Collections.frequency(others, name) + ")")
+                                .collect(Collectors.joining(", ")));
+    }
+
+    /** Opens the tensors of a folder with the names of this adapter's parameters. */
+    StoredTensors read(Path folder) { return layout.open(folder, modules.names()); }
 
     /**
      * Reads the values of the parameters again, without rounding them to the model's type. A parameter that the folder

@@ -163,7 +163,7 @@ final class AdapterBuilder {
         ModuleWeight held = table.get();
         Part part = new Part(prefix + held.names().getFirst(), held.own().value().shape());
         parts.add(new AdapterPart.SharedCopy(held, head.get(), prefix + head.get().names().getFirst(), seed.isPresent()
-                ? ParameterSource.assemble(List.of(part), Scope.tidy(() -> held.own().value().copy()))
+                ? ParameterSource.assemble(List.of(part), Scope.tidy(() -> held.own().value().here().copy()))
                 : make(model.dtype(), List.of(part), Start.constant(0))));
         return List.of(held, head.get());
     }

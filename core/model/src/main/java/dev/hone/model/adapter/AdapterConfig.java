@@ -8,6 +8,7 @@ import dev.hone.model.GgufFolder;
 import dev.hone.model.HubConfig;
 import dev.hone.model.ModelException;
 import dev.hone.model.ModelSpec;
+import dev.hone.model.TrainingRecord;
 import dev.hone.model.adapter.LoraSpec.AllLinear;
 import dev.hone.model.adapter.LoraSpec.Choice;
 import dev.hone.model.adapter.LoraSpec.Gaussian;
@@ -73,14 +74,19 @@ public record AdapterConfig(AdapterSpec spec, ObjectNode json) {
             case StateSpec _ -> JSON.createObjectNode().put("peft_type", type(spec));
             case PromptSpec _,PrefixSpec _ -> virtual(AdapterBuilder.decoder(model, spec).spec(), spec);
         };
-        Optional<HubName> name = Hub.nameOf(Path.of(base));
-        json.put("base_model_name_or_path", name.map(HubName::repository)
-                .or(() -> GgufFolder.weights(Path.of(base)).map(Path::toString)).orElse(base));
-        name.ifPresent(known -> json.put("revision", known.revision()));
+        nameBase(json, base);
         boolean reads = model.backbone().spec().architecture() instanceof ModelSpec.Architecture.EncoderDecoder;
         json.put("task_type", model instanceof RewardModel ? "SEQ_CLS" : reads ? "SEQ_2_SEQ_LM" : "CAUSAL_LM");
         put(json, "modules_to_save", new Names(matcher.saved()));
         return new AdapterConfig(spec, json);
+    }
+
+    static void nameBase(ObjectNode json, String base) {
+        if (json.has("revision")) { json.putNull("revision"); }
+        Optional<HubName> name = Hub.nameOf(Path.of(base));
+        json.put("base_model_name_or_path", name.map(HubName::repository)
+                .or(() -> GgufFolder.weights(Path.of(base)).map(Path::toString)).orElse(base));
+        name.ifPresent(known -> json.put("revision", known.revision()));
     }
 
     private static ObjectNode lora(Model model, LoraSpec spec, TargetMatcher matcher) {
@@ -184,6 +190,13 @@ public record AdapterConfig(AdapterSpec spec, ObjectNode json) {
             case "STATE_TUNING" -> new StateSpec(saved);
             default -> throw config.wrong("peft_type", type, "LORA, PROMPT_TUNING or PREFIX_TUNING");
         }, config.json());
+    }
+
+    /** Restores the dropout of the training, which PEFT's file cannot hold if experts have factors. */
+    AdapterConfig withTrainedDropout(Path folder) {
+        if (!(spec instanceof LoraSpec lora) || lora.dropout() != 0 || !TrainingRecord.isIn(folder)) { return this; }
+        return new AdapterConfig(lora.withDropout(TrainingRecord.read(folder).settings().number("lora_dropout", 0)),
+                json);
     }
 
     private static int required(HubConfig config, String key, String expected) {

@@ -48,6 +48,12 @@ interface AdapterPart extends AutoCloseable {
          */
         Tensor merged(Function<Parameter, Tensor> weights);
 
+        /** One of the matrices that a quantised projection joins, with this change merged. */
+        default Tensor merged(int matrix, Function<Parameter, Tensor> weights) {
+            Parameter.Slice slice = held().weight().slices().get(matrix);
+            return merged(weights).narrow(0, slice.start(), slice.rows());
+        }
+
         /**
          * Whether the change applies to both the embedding and the head of a model that shares one table between them.
          */
@@ -69,8 +75,6 @@ interface AdapterPart extends AutoCloseable {
             return Stream.concat(AdapterPart.each(parameters()),
                     Stream.of(new Stored(headName, copy.value().shape(), weights -> weights.apply(copy))));
         }
-
-        @Override public Stream<Stored> kept() { return AdapterPart.each(parameters()); }
 
         @Override public Tensor merged(Function<Parameter, Tensor> weights) { return weights.apply(copy); }
 

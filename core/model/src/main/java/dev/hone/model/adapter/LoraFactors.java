@@ -25,7 +25,7 @@ record LoraFactors(Parameter a, List<Part> parts) {
         return parameter -> wide(weights.apply(parameter));
     }
 
-    static Tensor wide(Tensor tensor) { return tensor.to(tensor.dtype().wide()).to(Device.CPU); }
+    static Tensor wide(Tensor tensor) { return tensor.here().to(tensor.dtype().wide()).to(Device.CPU); }
 
     /**
      * The factors of one matrix.
@@ -64,7 +64,8 @@ record LoraFactors(Parameter a, List<Part> parts) {
     LoraFactors startPrincipal(Linear linear, OptionalInt iterations, long seed) {
         for (Part part : parts) {
             try (Scope scope = Scope.open()) {
-                Tensor stored = linear.held().weight().whole(Parameter::value, a.value().dtype()).to(DType.FLOAT32)
+                Tensor stored = linear.held().weight().whole(Parameter::value, a.value().dtype()).here()
+                        .to(DType.FLOAT32)
                         .to(Device.CPU);
                 Tensor matrix = (linear.inOut() ? stored.t() : stored).narrow(0, part.start, part.outputs);
                 Singular largest = part.decompose(matrix, iterations, seed);

@@ -118,6 +118,22 @@ record LoraLinear(Linear linear, LoraFactors trained, Optional<LoraFactors> init
         return linear.inOut() ? whole.t().contiguous() : whole;
     }
 
+    /** Plain LoRA dequantises only this matrix. */
+    @Override public Tensor merged(int matrix, Function<Parameter, Tensor> weights) {
+        if (linear.inOut() || initial.isPresent() || magnitudes.isPresent()) {
+            return Change.super.merged(matrix, weights);
+        }
+        long start = held().weight().slices().get(matrix).start();
+        Tensor values = LoraFactors.wide(held().weight().part(matrix, trained.a().value().dtype()));
+        Function<Parameter, Tensor> wide = LoraFactors.wide(weights);
+        for (LoraFactors.Part part : trained.parts()) {
+            if (part.start() == start) {
+                return values.add(part.product(wide.apply(trained.a()), wide.apply(part.b())));
+            }
+        }
+        return values;
+    }
+
     /**
      * PiSSA is stored with its initial factors as [A, A₀] and [B, −B₀]. PEFT does the same when it saves an adapter for
      * the original base.

@@ -9,6 +9,7 @@ import dev.hone.model.layer.ModuleWeight;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
+import dev.hone.tensor.Tensors;
 import dev.hone.text.image.ImageTokens;
 
 /**
@@ -55,12 +56,24 @@ public final class NewTokens {
     private static List<Integer> untrained(Tensor table, int[] used) {
         if (used.length == 0) { return List.of(); }
         try (Scope scope = Scope.open()) {
-            Tensor mean = table.mean(0, true).to(DType.FLOAT32);
-            double usual = Arrays.stream(distances(table.narrow(0, 0, Math.min(SAMPLE, table.size(0))), mean)).average()
+            Tensor mean = mean(table);
+            double usual = Arrays.stream(distances(table.part(0, 0, Math.min(SAMPLE, table.size(0))), mean)).average()
                     .orElseThrow();
             double[] own = distances(table.indexSelect(0, TokenBatch.index(used, table.device())), mean);
             return IntStream.range(0, used.length).filter(i -> own[i] < NEAR * usual).mapToObj(i -> used[i]).toList();
         }
+    }
+
+    /** Reads the table in pieces, because a frozen one may be packed. */
+    private static Tensor mean(Tensor table) {
+        long rows = table.size(0);
+        Tensor sum = Tensors.zeros(DType.FLOAT32, table.device(), 1, table.size(1));
+        for (long first = 0; first < rows; first += SAMPLE) {
+            try (Scope scope = Scope.open()) {
+                sum.addInPlace(table.part(0, first, Math.min(SAMPLE, rows - first)).to(DType.FLOAT32).sum(0, true));
+            }
+        }
+        return sum.div((double) rows);
     }
 
     private static double[] distances(Tensor rows, Tensor mean) {

@@ -2,6 +2,7 @@ package dev.hone.model.adapter;
 
 import module java.base;
 import dev.hone.model.AdapterFolder;
+import dev.hone.model.GgufFolder;
 import dev.hone.model.HubConfig;
 import dev.hone.model.HubFolder;
 import dev.hone.model.ModelSpec;
@@ -19,23 +20,23 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.safetensors.SafetensorsEntry;
 import dev.hone.tensor.safetensors.SafetensorsFile;
-import dev.hone.tensor.safetensors.SafetensorsWriter;
 import dev.hone.tensor.safetensors.TensorInfo;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The names and shapes that PEFT gives to the tensors of an adapter, where they differ from those in memory and in
- * checkpoints. The modules of a multimodal model have the paths of its wrapper. Experts that are stacked in the model's
+ * The names and shapes that PEFT gives to the tensors of an adapter, where they differ from those in memory.
+ * The modules of a multimodal model have the paths of its wrapper. Experts that are stacked in the model's
  * files are PEFT's {@code target_parameters}, with one pair of factors for all experts of a projection.
  */
-record PeftLayout(String prefix, StoredNames names, HubConfig model, int experts) {
+record PeftLayout(String prefix, StoredNames names, HubConfig model, int experts, boolean stacksExperts) {
     static final String PARAMETERS = "target_parameters";
     private static final Pattern EXPERT = Pattern.compile("(.*\\.experts)\\.\\d+\\.(gate_up_proj|up_proj|down_proj)");
+    private static final Pattern NUMBERED = Pattern.compile("\\.experts\\.\\d+\\.");
     private static final Pattern FACTOR = Pattern.compile("(.*)\\.lora_(?:embedding_)?([AB])(?:\\.weight)?");
     private static final Pattern STACKED = Pattern.compile("\\.experts\\.(base_layer\\.)?lora_");
-    private static final Pattern PROJECTOR = Pattern.compile("projector|connector|merger");
+    private static final Pattern PROJECTOR = Pattern.compile("projector|connector|merger|embedding_projection");
     /** PEFT wraps the experts once for each projection; gate and up are inside if both have factors. */
     private static final String INNER = ".base_layer";
 
@@ -46,14 +47,14 @@ record PeftLayout(String prefix, StoredNames names, HubConfig model, int experts
         // PEFT converts the factors of separate experts itself, but only of those with a gate
         boolean stacked = names.experts() != ExpertLayout.SEPARATE || !inner.gated();
         return new PeftLayout(AdapterBuilder.prefix(spec), names, config,
-                stacked ? inner.experts().map(ModelSpec.Experts::count).orElse(0) : 0);
+                inner.experts().map(ModelSpec.Experts::count).orElse(0), stacked);
     }
 
     /** Whether an entry of {@code target_parameters} names a projection of experts. */
     static boolean isExperts(String parameter) { return parameter.matches("(.*\\.)?(gate_up|up|down)_proj"); }
 
     /** Whether a module is one of several that are one parameter in transformers. */
-    boolean isStacked(String module) { return experts > 0 && EXPERT.matcher(module).matches(); }
+    boolean isStacked(String module) { return stacksExperts && experts > 0 && EXPERT.matcher(module).matches(); }
 
     /** Whether only the tensors of a saved adapter tell if a module has factors, and not its targets. */
     boolean isKnownByTensors(String module) { return isStacked(module) || StoredNames.isOtherPart(module); }
@@ -69,8 +70,11 @@ record PeftLayout(String prefix, StoredNames names, HubConfig model, int experts
         return name.startsWith(prefix) ? prefix + inWrapper(name.substring(prefix.length())) : name;
     }
 
-    /** Writes an adapter. */
-    void write(Path folder, ObjectNode config, List<SafetensorsEntry> entries) {
+    /** The content of an adapter's two files. */
+    record Saved(ObjectNode config, List<SafetensorsEntry> tensors) {}
+
+    /** Converts the configuration and the tensors in memory to those of PEFT's files. */
+    Saved arrange(ObjectNode config, List<SafetensorsEntry> entries) {
         Map<String, Map<String, List<SafetensorsEntry>>> stacks = stacks(config, entries);
         Set<SafetensorsEntry> stacked = stacks.values().stream().flatMap(each -> each.values().stream())
                 .flatMap(List::stream).collect(Collectors.toSet());
@@ -84,11 +88,30 @@ record PeftLayout(String prefix, StoredNames names, HubConfig model, int experts
         }
         stacks.forEach((parameter, factors) -> factors.forEach((factor, each) -> all.add(
                 stack(wrapper(parameter, stacks::containsKey) + ".lora_" + factor + ".weight", parameter, each))));
-        SafetensorsWriter.write(folder.resolve(AdapterFolder.WEIGHTS), all);
-        HubFolder.write(folder.resolve(AdapterFolder.CONFIG),
-                withAllExperts(model.isWrapped() || !stacks.isEmpty()
-                        ? config(config.deepCopy(), modules, stacks.keySet())
-                        : config.deepCopy()));
+        ObjectNode json = config.deepCopy();
+        // PEFT treats experts as parameters in every layout of files, and refuses dropout for parameters
+        if (!expertFactors(entries).isEmpty()) { json.put("lora_dropout", 0.0); }
+        return new Saved(
+                withAllExperts(model.isWrapped() || !stacks.isEmpty() ? config(json, modules, stacks.keySet()) : json),
+                all);
+    }
+
+    /** The factors of experts, grouped by their name without the expert's number. */
+    private static Collection<List<SafetensorsEntry>> expertFactors(List<SafetensorsEntry> entries) {
+        return entries.stream()
+                .filter(entry -> NUMBERED.matcher(entry.name()).find() && FACTOR.matcher(entry.name()).matches())
+                .collect(Collectors.groupingBy(entry -> NUMBERED.matcher(entry.name()).replaceFirst("."))).values();
+    }
+
+    /** The property of an adapter that PEFT cannot express. */
+    Optional<String> unsupported(ObjectNode config, List<SafetensorsEntry> entries) {
+        if (model.folder().flatMap(GgufFolder::weights).isPresent()) { return Optional.of("a GGUF file as its base"); }
+        Collection<List<SafetensorsEntry>> factors = expertFactors(entries);
+        if (factors.isEmpty()) { return Optional.empty(); }
+        if (config.path("use_dora").asBoolean(false)) { return Optional.of("DoRA on experts"); }
+        boolean even = factors.stream().allMatch(
+                each -> each.size() == experts && each.stream().map(SafetensorsEntry::bytes).distinct().count() == 1);
+        return even ? Optional.empty() : Optional.of("different ranks among the experts of a layer");
     }
 
     /**
@@ -154,10 +177,7 @@ record PeftLayout(String prefix, StoredNames names, HubConfig model, int experts
             modules.forEach(json.putNull("exclude_modules").putNull("layers_to_transform")
                     .putArray("target_modules")::add);
         }
-        if (!parameters.isEmpty()) {
-            json.put("lora_dropout", 0.0); // PEFT has no dropout for parameters, and refuses any other value
-            parameters.forEach(json.putArray(PARAMETERS)::add);
-        }
+        if (!parameters.isEmpty()) { parameters.forEach(json.putArray(PARAMETERS)::add); }
         if (json.get("modules_to_save") instanceof ArrayNode saved) {
             ArrayNode paths = json.putArray("modules_to_save");
             saved.forEach(module -> paths.add(inWrapper(module.asString())));
@@ -192,6 +212,7 @@ record PeftLayout(String prefix, StoredNames names, HubConfig model, int experts
                 all.put(current, new Derived(info.dtype(), info.shape(), List.of(name), () -> file.read(name)));
             }
         }
+        if (file.names().stream().noneMatch(STACKED.asPredicate())) { return all; }
         List<String> listed = HubConfig.readFile(folder.resolve(AdapterFolder.CONFIG)).texts(PARAMETERS);
         Predicate<String> hasFactors = parameter -> listed.stream().anyMatch(("." + parameter)::endsWith);
         for (String module : modules) {

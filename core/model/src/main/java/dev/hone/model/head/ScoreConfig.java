@@ -1,6 +1,7 @@
 package dev.hone.model.head;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubConfig;
 import dev.hone.model.ModelException;
@@ -32,6 +33,11 @@ public final class ScoreConfig {
     private static final String PROBLEM = "problem_type";
     /** Hugging Face's default number of labels. */
     private static final int USUAL_LABELS = 2;
+
+    /** The families that transformers 5.27 cannot open for sequence classification. */
+    private static final Set<String> WITHOUT_CLASS = Set.of("chatglm", "cohere", "cohere2", "gemma4_text",
+            "gemma4_unified_text", "glm4_moe", "glm4_moe_lite", "granite", "granitemoehybrid", "internlm3", "lfm2",
+            "minicpm", "nemotron_h", "olmoe", "qwen3_5_moe_text", "rwkv", "rwkv5", "rwkv6", "rwkv7");
 
     private ScoreConfig() {}
 
@@ -117,6 +123,18 @@ public final class ScoreConfig {
 
     private static List<Double> numbers(JsonNode found, String key) {
         return found.path(key).valueStream().map(node -> node.isNumber() ? node.doubleValue() : Double.NaN).toList();
+    }
+
+    /** A warning if transformers cannot open a reward model of this family with its trained head. */
+    @Internal
+    public static Optional<String> transformersWarning(HubConfig config) {
+        String type = config.modelType();
+        if (!WITHOUT_CLASS.contains(type) && !config.flag("is_encoder_decoder", false)) { return Optional.empty(); }
+        return Optional.of("transformers "
+                + (WITHOUT_CLASS.contains(type)
+                        ? "has no class for a reward model of the family " + type
+                        : "opens a reward model of the family " + type + " with a new random head")
+                + ". Other programs can get its scores from hone serve");
     }
 
     /** The configuration to save with the model. */

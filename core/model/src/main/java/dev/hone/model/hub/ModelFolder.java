@@ -2,26 +2,17 @@ package dev.hone.model.hub;
 
 import module java.base;
 import dev.hone.model.AdapterFolder;
-import dev.hone.model.HubConfig;
 import dev.hone.model.HubFolder;
 import dev.hone.model.ModelException;
 import dev.hone.model.TrainingRecord;
 import dev.hone.model.adapter.Adapter;
 import dev.hone.model.backbone.Model;
-import dev.hone.model.family.Families;
-import dev.hone.model.family.StoredNames;
-import dev.hone.model.family.TensorNames;
 import dev.hone.model.head.QValueHeads;
-import dev.hone.model.head.RewardModel;
-import dev.hone.model.layer.ExpertTensors;
-import dev.hone.model.layer.QuantisedFormat;
-import dev.hone.model.layer.StoredTensors;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.safetensors.SafetensorsEntry;
 import dev.hone.tensor.safetensors.SafetensorsWriter;
-import dev.hone.tensor.safetensors.TensorInfo;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -79,55 +70,12 @@ public final class ModelFolder {
     public static void saveDequantised(Model model, Path folder, Format format, Function<Parameter, Tensor> weights) {
         HubFolder.create(folder);
         ObjectNode config = model.savedConfig();
-        HubConfig source = model.backbone().config();
-        TensorNames names = Families.of(source).names();
-        List<SafetensorsEntry> entries = ExpertTensors.stacked(entries(model, config, format.dtype(), weights),
-                names.stored().experts());
-        config.remove(List.of("torch_dtype", QuantisedFormat.KEY));
-        config.put("dtype", format.dtype().name().toLowerCase(Locale.ROOT));
-        // transformers has no class for scores for most wrappers, so only a reward model that sees stays whole
-        boolean textOnly = model instanceof RewardModel && !model.backbone().vision().isUsed();
-        Optional<Path> origin = textOnly ? Optional.empty() : origin(source);
-        if (origin.isEmpty()) {
-            write(folder, entries, config, format);
-            return;
+        List<SafetensorsEntry> entries = entries(model, config, format.dtype(), weights);
+        try (WeightLayout layout = new WeightLayout(model)) {
+            SafetensorsWriter.writeModel(folder, layout.arrange(entries, Optional.of(format.dtype())),
+                    format.shardBytes());
+            layout.writeConfig(folder, config, format.dtype());
         }
-        try (StoredTensors stored = StoredTensors.ofModel(origin.get())) {
-            String words = names.stored().find(names.words(), stored::contains).orElse(names.words());
-            List<SafetensorsEntry> all = new ArrayList<>();
-            for (SafetensorsEntry entry : entries) {
-                boolean scores = model instanceof RewardModel && !entry.name().startsWith(names.stored().root());
-                String name = scores || StoredNames.isOtherPart(entry.name())
-                        ? names.stored().find(entry.name(), stored::contains).orElse(entry.name())
-                        : names.stored().spelledLike(words, entry.name());
-                all.add(new SafetensorsEntry(name, entry.dtype(), entry.shape(), entry.source()));
-            }
-            Set<String> own = all.stream().map(SafetensorsEntry::name).collect(Collectors.toSet());
-            stored.names().stream().filter(name -> names.stored().isKept(name) && !own.contains(name))
-                    .forEach(name -> all.add(copy(stored, name, format.dtype())));
-            // a checkpoint of a run has the configuration of the wrapper, but only the text side
-            boolean whole = source.isWrapped() && (!words.equals(names.words())
-                    || all.stream().anyMatch(entry -> names.stored().isKept(entry.name())));
-            write(folder, all, whole ? source.wrapped(config) : config, format);
-            if (whole) { HubFolder.processorFiles().forEach(name -> HubFolder.copy(origin.get(), folder, name)); }
-        }
-    }
-
-    /** The folder that has the tensors which the model did not load, and the spelling of all names. */
-    private static Optional<Path> origin(HubConfig config) {
-        return config.folder().filter(folder -> config.isWrapped() || Stream.of("", ".index.json")
-                .anyMatch(ending -> Files.isRegularFile(folder.resolve("model.safetensors" + ending))));
-    }
-
-    private static SafetensorsEntry copy(StoredTensors stored, String name, DType dtype) {
-        TensorInfo info = stored.info(name);
-        return HubFolder.entry(name, info.dtype().floating() ? dtype : info.dtype(), info.shape(),
-                () -> stored.read(name));
-    }
-
-    private static void write(Path folder, List<SafetensorsEntry> entries, ObjectNode config, Format format) {
-        SafetensorsWriter.writeModel(folder, entries, format.shardBytes());
-        HubFolder.write(folder.resolve("config.json"), config);
     }
 
     /**
@@ -145,7 +93,7 @@ public final class ModelFolder {
                             long[] shape = parameter.value().shape();
                             if (shape.length > 0) { shape[0] = slice.rows(); }
                             return HubFolder.entry(slice.name(), dtype, shape,
-                                    () -> parameter.part(merged.apply(parameter), slice));
+                                    () -> parameter.part(merged.apply(parameter).here(), slice));
                         }));
         Stream<SafetensorsEntry> quantised = model.quantised().stream().flatMap(weight -> weight.parts().stream()
                 .map(part -> HubFolder.entry(part.name(), dtype, part.storedShape(),

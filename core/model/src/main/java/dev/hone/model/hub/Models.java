@@ -1,6 +1,7 @@
 package dev.hone.model.hub;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.config.io.Log;
 import dev.hone.hub.Hub;
 import dev.hone.model.AdapterFolder;
@@ -76,6 +77,7 @@ public final class Models {
     }
 
     /** The reasons why an adapter on this base, with this quantisation, is not the model that was trained. */
+    @Internal
     public static List<String> warnings(Path adapter, Path base, Quantisation quantisation) {
         List<String> warnings = new ArrayList<>(TrainingRecord.changedBase(adapter, base).stream().toList());
         Quantisation trained = WeightFormat.trained(adapter);
@@ -93,6 +95,7 @@ public final class Models {
     }
 
     /** Whether a folder holds an adapter that can use the open weights of this base and still be the trained model. */
+    @Internal
     public static boolean sharesBase(Path adapter, Path weights, Quantisation quantisation) {
         if (!AdapterFolder.standsOn(adapter, weights)) { return false; }
         Quantisation trained = WeightFormat.trained(adapter);
@@ -234,7 +237,9 @@ public final class Models {
         if (Tokenizer.file(out).isEmpty()) { return; }
         Vocabulary vocabulary = Vocabulary.read(out);
         if (!complete) { TrainingRecord.completeTemplate(adapter, out, vocabulary); }
-        if (!scores) { vocabulary.eos().ifPresent(end -> EndTokenFiles.name(out, end)); }
+        if (scores) { return; }
+        EndTokenFiles.merge(base, out);
+        if (!complete) { vocabulary.eos().ifPresent(end -> EndTokenFiles.name(out, end)); }
     }
 
     private static void save(Path adapter, Path base, Path out, ModelFolder.Format format, Quantisation codes) {

@@ -1,9 +1,14 @@
 package dev.hone.rollout.chat;
 
 import module java.base;
+import dev.hone.config.io.Log;
+import dev.hone.model.AdapterFolder;
 import dev.hone.model.ModelException;
 import dev.hone.model.adapter.Adapter;
 import dev.hone.model.backbone.Decoder;
+import dev.hone.model.hub.Models;
+import dev.hone.model.hub.WeightFormat;
+import dev.hone.model.layer.Quantisation;
 import dev.hone.rollout.DrawKey;
 import dev.hone.rollout.EngineLoad;
 import dev.hone.rollout.GenerationDefaults;
@@ -107,6 +112,11 @@ public final class LocalModel implements AutoCloseable {
     public void addAdapter(String name, Path adapter) {
         engine.requireOpen();
         Adapter.requireMergeable(Adapter.spec(adapter));
+        Quantisation open = engine.call(model -> model.quantised().isEmpty())
+                ? Quantisation.NONE
+                : WeightFormat.trained(adapter);
+        Models.warnings(adapter, AdapterFolder.weights(folder), open)
+                .forEach(warning -> Log.message("warning: " + warning));
         ModelText text = texts.apply(adapter);
         addAdapter(name, adapter, new ChatProtocol(text.tokenizer(), text.template(), text.defaults(), positions()));
     }

@@ -1,6 +1,7 @@
 package dev.hone.text.template;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.text.DataException;
 import dev.hone.text.Message;
 import dev.hone.text.RenderedText;
@@ -237,6 +238,7 @@ public final class ChatTemplate {
      *
      * @param systemPrompt for conversations without a system message; empty keeps the current default
      */
+    @Internal
     public ChatTemplate withDefaults(String systemPrompt) {
         Map<String, Object> variables = new LinkedHashMap<>(defaults);
         if (!systemPrompt.isEmpty()) { variables.put(TemplateDefaults.SYSTEM, systemPrompt); }
@@ -255,14 +257,15 @@ public final class ChatTemplate {
     }
 
     /** Renders conversations without adding the {@link #systemPrompt}. */
+    @Internal
     public ChatTemplate withoutSystemPrompt() { return withVariables(Map.of(TemplateDefaults.SYSTEM, "")); }
 
     /** Replaces the templates of a model folder by this one, and by its separate template for tools if it has one. */
-    public void save(Path folder) {
-        new ChatTemplateFolder(folder).write(source, withTools.map(ChatTemplate::source));
-    }
+    @Internal
+    public void save(Path folder) { new ChatTemplateFolder(folder).write(source, withTools.map(ChatTemplate::source)); }
 
     /** Removes the templates of a model folder, for a model that reads plain text. */
+    @Internal
     public static void remove(Path folder) { new ChatTemplateFolder(folder).remove(); }
 
     /** Whether the source contains the name of a variable. */

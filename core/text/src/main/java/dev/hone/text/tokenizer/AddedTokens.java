@@ -7,7 +7,7 @@ import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Adds special tokens to the tokenizer of a model folder and assigns their roles. */
+/** Adds tokens to the tokenizer of a model folder and assigns their roles. */
 public final class AddedTokens {
     private static final JsonMapper JSON = JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
 
@@ -17,12 +17,22 @@ public final class AddedTokens {
     private AddedTokens() {}
 
     /**
-     * Gives each new token the next free id.
+     * Gives each new special token the next free id.
      *
      * @param roles tokens by role ({@code eos_token}, {@code pad_token}, …), which are also added
      * @return the new vocabulary
      */
     public static Vocabulary add(Path folder, List<String> tokens, Map<String, String> roles) {
+        return add(folder, tokens, _ -> true, roles);
+    }
+
+    /**
+     * Like {@link #add(Path, List, Map)}, also for ordinary tokens. No added token is ever split.
+     *
+     * @param special selects the tokens that answers leave out; tokens with a role are always special
+     */
+    public static Vocabulary add(Path folder, List<String> tokens, Predicate<String> special,
+            Map<String, String> roles) {
         Vocabulary before = Vocabulary.read(folder);
         Set<String> known = IntStream.range(0, before.size()).mapToObj(before::token).flatMap(Optional::stream)
                 .collect(Collectors.toSet());
@@ -40,7 +50,8 @@ public final class AddedTokens {
                         ? file.withArray("/added_tokens").addObject().put("id", id)
                         : file.withObject("/added_tokens_decoder").putObject(String.valueOf(id));
                 entry.put("content", fresh.get(i)).put("single_word", false).put("lstrip", false).put("rstrip", false)
-                        .put("normalized", false).put("special", true);
+                        .put("normalized", false)
+                        .put("special", special.test(fresh.get(i)) || roles.containsValue(fresh.get(i)));
             }
         });
         for (String name : List.of(CONFIG, "special_tokens_map.json")) {

@@ -1,6 +1,7 @@
 package dev.hone.text.tokenizer;
 
 import module java.base;
+import dev.hone.config.Internal;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 
@@ -29,7 +30,7 @@ public final class EndTokenFiles {
         boolean known = named.contains(id);
         boolean whole = Files.isRegularFile(config);
         if (!known && whole) { AddedTokens.change(config, file -> file.put(IDS, id)); }
-        if (!known && (whole || !named.isEmpty())) {
+        if (!known && (whole || Files.isRegularFile(generation))) {
             AddedTokens.change(generation, file -> {
                 ArrayNode all = file.putArray(IDS).add(id);
                 named.forEach(all::add);
@@ -44,6 +45,23 @@ public final class EndTokenFiles {
             Path map = folder.resolve("special_tokens_map.json");
             if (Files.isRegularFile(map)) { AddedTokens.change(map, file -> file.put(ROLE, text)); }
         }
+    }
+
+    /** Gives an adapter's folder the end tokens in its base's {@code config.json}, unless it names some. */
+    @Internal
+    public static void inherit(Path adapter, List<Integer> ofBase) {
+        Path generation = adapter.resolve("generation_config.json");
+        if (!ids(generation).isEmpty()) { return; }
+        AddedTokens.change(generation, file -> { if (!ofBase.isEmpty()) { ofBase.forEach(file.putArray(IDS)::add); } });
+    }
+
+    /** Writes the end token that an adapter has added to those of its base into the merged model's {@code config.json}. */
+    @Internal
+    public static void merge(Path base, Path merged) {
+        List<Integer> known = Stream.of("generation_config.json", "config.json")
+                .flatMap(name -> ids(base.resolve(name)).stream()).toList();
+        ids(merged.resolve("generation_config.json")).stream().filter(id -> !known.contains(id)).findFirst()
+                .ifPresent(id -> AddedTokens.change(merged.resolve("config.json"), file -> file.put(IDS, id)));
     }
 
     private static List<Integer> ids(Path file) {

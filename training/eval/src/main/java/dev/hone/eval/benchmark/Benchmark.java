@@ -10,6 +10,7 @@ import dev.hone.eval.benchmark.Likelihood.Request;
 import dev.hone.hub.Hub;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.hub.Models;
+import dev.hone.model.hub.WeightFormat;
 import dev.hone.reward.Score;
 import dev.hone.reward.code.CodeRunner;
 import dev.hone.reward.code.CodeSettings;
@@ -121,7 +122,7 @@ public final class Benchmark {
                 questions.variables());
         Marks marks = new Marks(new LinkedHashMap<>(), new LinkedHashMap<>(), new ArrayList<>(),
                 new ArrayList<>(), new PositionLoss(), new BitSet());
-        try (Decoder policy = Models.decoder(folder, model.computed(), model.place())) {
+        try (Decoder policy = Models.decoder(folder, model.computed(), model.place(), WeightFormat.AUTO)) {
             if (suite == Suite.TEXT) {
                 perplexity(items, new Likelihood(policy, tokenizer), tokenizer, policy.longest(), marks);
             } else if (suite.chooses()) {

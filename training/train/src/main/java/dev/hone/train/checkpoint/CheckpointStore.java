@@ -1,6 +1,7 @@
 package dev.hone.train.checkpoint;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.tensor.Machine;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.collective.Collective;
@@ -38,6 +39,16 @@ public final class CheckpointStore implements AutoCloseable {
     private Future<Path> inFlight = CompletableFuture.completedFuture(Path.of(""));
     private boolean closed;
     private long saves;
+    private volatile Layout layout = weights -> weights;
+
+    /** Arranges the copied tensors as the files of a model folder. Its methods run on the background thread. */
+    public interface Layout {
+        /** The tensors of the weights file. */
+        List<SafetensorsEntry> weights(List<SafetensorsEntry> weights);
+
+        /** Further files of the model, by name, with tensors from the run's state. */
+        default Map<String, List<SafetensorsEntry>> extraFiles(List<SafetensorsEntry> state) { return Map.of(); }
+    }
 
     /** Writes and syncs a file of tensors. */
     @FunctionalInterface
@@ -107,6 +118,10 @@ public final class CheckpointStore implements AutoCloseable {
         return new CheckpointStore(new CheckpointFolder(folder, warnings), 1, SafetensorsWriter::write,
                 Optional.empty(), new CheckpointParts(ranks));
     }
+
+    /** Sets the layout of later checkpoints. By default the weights are written as they are given. */
+    @Internal
+    public void layout(Layout chosen) { layout = chosen; }
 
     /** Returns whether this store writes checkpoints. */
     public boolean writes() { return lock.isPresent(); }
@@ -214,7 +229,8 @@ public final class CheckpointStore implements AutoCloseable {
     private void fill(Path staging, CheckpointState state, long save, List<SafetensorsEntry> model,
             List<SafetensorsEntry> optimizer, Map<String, byte[]> extras) {
         List<Checkpoint.Entry> files = new ArrayList<>();
-        files.add(tensors(staging.resolve(Checkpoint.weights(extras.keySet())), model));
+        files.add(tensors(staging.resolve(Checkpoint.weights(extras.keySet())), layout.weights(model)));
+        layout.extraFiles(optimizer).forEach((name, entries) -> files.add(tensors(staging.resolve(name), entries)));
         files.add(tensors(staging.resolve(Checkpoint.OPTIMIZER), optimizer));
         extras.forEach((name, bytes) -> files.add(small(staging, name, bytes)));
         files.add(small(staging, Checkpoint.STATE, CheckpointJson.bytes(state)));

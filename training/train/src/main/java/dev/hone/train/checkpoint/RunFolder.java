@@ -1,6 +1,8 @@
 package dev.hone.train.checkpoint;
 
 import module java.base;
+import dev.hone.config.Internal;
+import dev.hone.model.HubFolder;
 import dev.hone.model.hub.ModelFolder;
 import dev.hone.tensor.collective.Collective;
 import tools.jackson.core.JacksonException;
@@ -134,6 +136,21 @@ public record RunFolder(Path root) {
             RunFiles.replace(target, writer);
         } catch (IOException failure) {
             throw RunFiles.unwritable(target, failure);
+        }
+    }
+
+    /** Lets a writer fill a temporary folder, and returns the content of its files by name. */
+    @Internal
+    public Map<String, byte[]> capture(Consumer<Path> writer) {
+        Path staging = RunFiles.temporary(root.resolve("model"));
+        RunFiles.createFolder(staging);
+        try {
+            writer.accept(staging);
+            Map<String, byte[]> files = new TreeMap<>();
+            RunFiles.names(staging).forEach(name -> files.put(name, RunFiles.read(staging.resolve(name))));
+            return files;
+        } finally {
+            HubFolder.remove(staging);
         }
     }
 

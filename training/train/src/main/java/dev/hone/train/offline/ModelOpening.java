@@ -252,7 +252,7 @@ public record ModelOpening(ModelSettings model, AdapterSettings adapter, long se
         try {
             unfrozen().keySet().forEach(part -> base.backbone().vision().include(base, part, true));
             if (adapter.trainMode().adapts()) {
-                saved.ifPresentOrElse(folder -> Adapter.load(base, folder), () -> Adapter.fresh(base,
+                saved.ifPresentOrElse(folder -> Adapter.load(base, folder).nameBase(weights), () -> Adapter.fresh(base,
                         fitted.apply(adapter.spec(base, model.text().toAbsolutePath().normalize())),
                         weights.toAbsolutePath().normalize().toString(), seed));
                 unfrozen().forEach((part, key) -> requireAdapted(base, part, key));

@@ -8,10 +8,10 @@ import dev.hone.train.optim.LearningSettings;
 
 /**
  * Checks the adapter settings against each other and against the rest of the run. It reports all errors together,
- * before any file is read.
+ * before data or weights are read.
  */
 final class AdapterChecks {
-    private static final List<String> OF_CODES = List.of("quantisation", "double_quant", "quant_block_size");
+    static final List<String> OF_CODES = List.of("quantisation", "double_quant", "quant_block_size");
     private static final List<String> OF_PROMPTS = List.of("prompt_tuning_init", "prompt_tuning_init_text");
     private static final List<String> OF_PREFIXES = List.of("prefix_projection", "encoder_hidden_size");
     private static final List<String> OF_ANY_ADAPTER = List.of("train_mode", "adapter", "merge_adapter");
@@ -34,7 +34,9 @@ final class AdapterChecks {
         AdapterChecks own = new AdapterChecks(adapter);
         boolean saved = AdapterFolder.isAdapter(model.model());
         if (adapter.trainMode().adapts()) {
-            own.meaning(saved || adapter.adapter().isPresent());
+            own.meaning();
+            // An adapter on a hub, or from an earlier stage of a pipeline, is checked when its folder exists.
+            adapter.former(model).filter(AdapterFolder::isAdapter).ifPresent(own::requireSame);
             own.values();
             own.requireFitsRun(learning);
             own.checks.require(!(saved && adapter.adapter().isPresent()), "adapter",
@@ -59,7 +61,7 @@ final class AdapterChecks {
     }
 
     /** Refuses settings that do not apply to this type of adapter. */
-    private void meaning(boolean saved) {
+    private void meaning() {
         if (adapter.trainMode() == TrainMode.STATE_TUNING) {
             refuse(given.keySet().stream().filter(key -> !OF_CODES.contains(key) && !OF_ANY_ADAPTER.contains(key))
                     .toList(), "its default with train_mode " + mode(), "This setting is for another train_mode.");
@@ -78,12 +80,19 @@ final class AdapterChecks {
             refuse(List.of("double_quant", "quant_block_size"), "its default with quantisation "
                     + adapter.quantisation().name().toLowerCase(Locale.ROOT), "This setting applies only to nf4.");
         }
-        if (saved) {
-            refuse(given.keySet().stream().filter(key -> !OF_CODES.contains(key) && !OF_ANY_ADAPTER.contains(key))
-                    .toList(), "its default with a saved adapter",
-                    "The value is read from the adapter's"
-                            + " adapter_config.json.");
-        }
+    }
+
+    /** Whether a saved adapter determines a setting. */
+    static boolean isOfAdapter(String key) {
+        return Stream.of(OF_CODES, OF_ANY_ADAPTER, AdapterSettings.OF_VISION).noneMatch(keys -> keys.contains(key));
+    }
+
+    private void requireSame(Path former) {
+        SavedAdapter saved = SavedAdapter.read(former);
+        given.forEach((key, value) -> checks.require(!isOfAdapter(key) || saved.agrees(key, value), key, value,
+                saved.value(key) + ", as in the saved adapter",
+                "The run continues the adapter of " + former.resolve(AdapterFolder.CONFIG)
+                        + ". Remove the setting, or merge the adapter with hone merge and train a new one."));
     }
 
     /** Refuses settings that do not apply to prompt tuning or prefix tuning. */

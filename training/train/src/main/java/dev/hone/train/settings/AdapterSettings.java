@@ -3,6 +3,7 @@ package dev.hone.train.settings;
 import module java.base;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.ConfigWriter;
+import dev.hone.config.Internal;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.model.AdapterFolder;
@@ -179,6 +180,7 @@ public record AdapterSettings(
     }
 
     /** The adapter to continue from: the {@code adapter} setting, or the model folder if it contains an adapter. */
+    @Internal
     public Optional<Path> former(ModelSettings model) {
         return adapter.or(() -> Optional.of(model.model()).filter(AdapterFolder::isAdapter));
     }

@@ -3,6 +3,7 @@ package dev.hone.train.settings;
 import module java.base;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigWriter;
+import dev.hone.config.Internal;
 import dev.hone.hub.Hub;
 import dev.hone.objective.Need;
 import dev.hone.objective.Objective;
@@ -53,9 +54,11 @@ public record JobSettings(ModelSettings model, DataSettings data, TrainingSettin
     }
 
     /** The adapter to continue from: the {@code adapter} setting, or the model folder if it contains an adapter. */
+    @Internal
     public Optional<Path> formerAdapter() { return adapter.former(model); }
 
     /** The folder with the run's tokenizer and chat template: that of the adapter to continue from, or of the model. */
+    @Internal
     public Path text() {
         return adapter.adapter().filter(folder -> Tokenizer.file(folder).isPresent()).orElseGet(model::text);
     }
@@ -72,10 +75,34 @@ public record JobSettings(ModelSettings model, DataSettings data, TrainingSettin
                 origins);
     }
 
-    /** The same run with local paths instead of hub names. Models and data sets are downloaded. */
+    /**
+     * The same run with local paths instead of hub names, and with the quantisation of the adapter to continue from.
+     * Models and data sets are downloaded.
+     */
     public JobSettings resolved(Hub hub) {
-        return new JobSettings(hub.resolve(model), hub.resolve(data), training, learning, hub.resolve(adapter), run,
+        JobSettings local = new JobSettings(hub.resolve(model), hub.resolve(data), training, learning,
+                hub.resolve(adapter), run,
                 own.stream().map(hub::resolve).toList(), origins);
+        return new JobSettings(local.model, local.data, training, learning, SavedAdapter.withTrainedQuantisation(local),
+                run, local.own, origins);
+    }
+
+    /** The settings that describe the run's adapter and the quantisation of its base. */
+    @Internal
+    public Map<String, Object> adapterRecord() { return SavedAdapter.recorded(adapter, formerAdapter()); }
+
+    /** A warning for each chosen setting that the adapter to continue from overrides. */
+    @Internal
+    public List<String> ignoredAdapterSettings() {
+        if (formerAdapter().isEmpty()) { return List.of(); }
+        SavedAdapter saved = SavedAdapter.read(formerAdapter().get());
+        List<String> warnings = new ArrayList<>();
+        adapter.identity().forEach((key, value) -> {
+            if (origins.containsKey(key) && AdapterChecks.isOfAdapter(key) && !saved.agrees(key, value)) {
+                warnings.add(key + " " + value + " has no effect: the saved adapter keeps " + saved.value(key));
+            }
+        });
+        return warnings;
     }
 
     /** The method's record of the given type. */
