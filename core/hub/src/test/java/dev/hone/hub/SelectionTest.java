@@ -34,8 +34,8 @@ class SelectionTest {
     void onlyTheLibrarysOwnFilesAreNoData() {
         assertThat(data("", "dataset_train.jsonl", "dataset_infos.json", "README.md")).containsExactly(
                 "dataset_train.jsonl");
-        assertThat(data("", "config.train.csv", "state.csv", "config.json", "a/dataset_info.json", ".a.csv",
-                "__pycache__/a.csv", ".b/c.csv")).containsExactly("config.train.csv", "state.csv");
+        assertThat(data("", "config.rows.csv", "state.csv", "config.json", "a/dataset_info.json", ".a.csv",
+                "__pycache__/a.csv", ".b/c.csv")).containsExactly("config.rows.csv", "state.csv");
     }
 
     @Test

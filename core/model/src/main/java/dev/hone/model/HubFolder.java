@@ -1,6 +1,9 @@
 package dev.hone.model;
 
 import module java.base;
+import dev.hone.config.Internal;
+import dev.hone.config.io.AtomicFiles;
+import dev.hone.hub.Hub;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
@@ -30,6 +33,63 @@ public final class HubFolder {
 
     /** The {@link #companions} that prepare images and sound for a multimodal model. */
     public static List<String> processorFiles() { return PROCESSOR; }
+
+    /** The files with a folder's weights, if it has them only as {@code pytorch_model.bin} or as shards of it. */
+    @Internal
+    public static List<Path> pickledWeights(Path folder) {
+        Path single = folder.resolve("pytorch_model.bin");
+        Path index = folder.resolve("pytorch_model.bin.index.json");
+        if (Stream.of("", ".index.json")
+                .anyMatch(ending -> Files.exists(folder.resolve("model.safetensors" + ending)))) {
+            return List.of();
+        }
+        if (Files.exists(single)) { return List.of(single); }
+        if (!Files.exists(index)) { return List.of(); }
+        List<String> shards = HubConfig.readFile(index).json().path("weight_map").valueStream()
+                .map(name -> name.asString(""))
+                .distinct().sorted().toList();
+        if (shards.isEmpty() || !shards.stream().allMatch(name -> name.matches("\\w[\\w .-]*"))) {
+            throw new ModelException(index + " has an invalid weight_map, expected names of files in the same folder:"
+                    + " download or save the model again");
+        }
+        return shards.stream().map(folder::resolve).toList();
+    }
+
+    /**
+     * Returns a folder in the cache that is derived from a file, and writes it if it is missing. Other processes never see
+     * a partial folder.
+     *
+     * @param kind the ending of the file without its dot, and the place in the cache
+     * @param version of everything else that the content depends on
+     */
+    static Path derived(Path path, String kind, String version, Derivation derivation) {
+        try {
+            Path file = path.toAbsolutePath().normalize();
+            String state = version + " " + file + " " + Files.size(file) + " " + Files.getLastModifiedTime(file);
+            Path cache = Hub.made().resolve(kind);
+            Path folder = cache.resolve(path.getFileName().toString().replace("." + kind, "") + "-"
+                    + UUID.nameUUIDFromBytes(state.getBytes(StandardCharsets.UTF_8)));
+            if (Files.isDirectory(folder)) { return folder; }
+            Path partial = Files.createTempDirectory(Files.createDirectories(cache), ".new-");
+            try {
+                derivation.write(file, partial);
+                AtomicFiles.rename(partial, folder);
+            } catch (FileSystemException e) {
+                if (!Files.isDirectory(folder)) { throw e; } // else another process was faster
+            } finally {
+                remove(partial);
+            }
+            return folder;
+        } catch (IOException e) {
+            throw new ModelException("cannot create a cache folder for " + path + " (" + e + "). Free some space, or"
+                    + " set HF_HOME to a writable folder", e);
+        }
+    }
+
+    /** Writes the model folder of a file. */
+    interface Derivation {
+        void write(Path file, Path folder) throws IOException;
+    }
 
     /** Copies the tokenizer, the chat template and the generation defaults of one model folder into another. */
     public static void copyCompanions(Path from, Path to) {

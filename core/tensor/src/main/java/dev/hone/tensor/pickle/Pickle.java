@@ -11,10 +11,16 @@ import module java.base;
  * containers.
  */
 final class Pickle {
+    /** Limits the memory for values. A tensor takes about 30 opcodes. */
+    private static final int MOST_OPCODES = 2_000_000;
+    private static final int LONGEST_NAME = 200;
+
     private final ByteBuffer bytes;
     private final List<Object> stack = new ArrayList<>();
     private final Deque<Integer> marks = new ArrayDeque<>();
     private final Map<Integer, Object> memo = new HashMap<>();
+    private final Set<String> names = new LinkedHashSet<>();
+    private final List<Persistent> references = new ArrayList<>();
 
     /** Values without content. {@code SKIPPED} replaces bytes and integers above 64 bits. */
     enum Blank {
@@ -35,19 +41,36 @@ final class Pickle {
      */
     record Instance(String callable, List<?> arguments, Map<String, Object> items) {}
 
-    private Pickle(byte[] bytes) { this.bytes = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN); }
+    /** Reads bytes that begin with one or more pickles. */
+    Pickle(byte[] bytes) { this.bytes = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN); }
 
-    /** @throws IllegalArgumentException if the bytes are not a pickle; the message describes the defect */
-    static Object parse(byte[] bytes) {
-        Pickle pickle = new Pickle(bytes);
+    /** The classes and functions that the pickles so far have named, even in values that were discarded. */
+    Set<String> names() { return names; }
+
+    /** The references of the pickles so far. */
+    List<Persistent> references() { return references; }
+
+    /** The offset after the last pickle that was read. */
+    int position() { return bytes.position(); }
+
+    /** @throws IllegalArgumentException if no pickle follows; the message describes the defect */
+    Object next() {
+        stack.clear();
+        marks.clear();
+        memo.clear();
         try {
-            for (int code = pickle.unsigned(); code != '.'; code = pickle.unsigned()) { pickle.step(code); }
-            return pickle.stack.removeLast();
+            int opcodes = 0;
+            for (int code = unsigned(); code != '.'; code = unsigned()) {
+                if (++opcodes > MOST_OPCODES) {
+                    throw new IllegalArgumentException("a pickle with more than " + MOST_OPCODES + " opcodes");
+                }
+                step(code);
+            }
+            return stack.removeLast();
         } catch (BufferUnderflowException cut) {
             throw new IllegalArgumentException("a pickle that ends early", cut);
         } catch (NoSuchElementException | IndexOutOfBoundsException missing) {
-            throw new IllegalArgumentException("a pickle that lacks a value at byte " + pickle.bytes.position(),
-                    missing);
+            throw new IllegalArgumentException("a pickle that lacks a value at byte " + position(), missing);
         }
     }
 
@@ -65,8 +88,14 @@ final class Pickle {
             case 'e', 0x90 -> append(marked()); // APPENDS, ADDITEMS
             case 's' -> put(last(2)); // SETITEM
             case 'u' -> put(marked()); // SETITEMS
-            default -> stack.add(value(code));
+            default -> push(value(code));
         }
+    }
+
+    private void push(Object value) {
+        if (value instanceof Global global) { names.add(global.name()); }
+        if (value instanceof Persistent reference) { references.add(reference); }
+        stack.add(value);
     }
 
     private Object value(int code) {
@@ -158,6 +187,9 @@ final class Pickle {
 
     private static Global global(List<Object> parts) {
         if (parts.get(0) instanceof String module && parts.get(1) instanceof String name) {
+            if (module.length() + name.length() > LONGEST_NAME) {
+                throw new IllegalArgumentException("a name of more than " + LONGEST_NAME + " characters");
+            }
             return new Global(module + "." + name);
         }
         throw new NoSuchElementException();

@@ -54,8 +54,8 @@ public final class SafetensorsFile implements AutoCloseable {
             "F8_E5M2", "F8_E4M3FNUZ", "F8_E5M2FNUZ");
     /** The 8-bit floating-point types of quantised folders. They are read as bytes; the folder says what they mean. */
     private static final Set<String> CODES = Set.of("F8_E4M3", "F8_E8M0");
-    /** Advice for pickle files, which Hone does not accept as the weights of a model folder. */
-    private static final String CONVERT = "Pickle files can run code when they are opened, so Hone does not read them: "
+    /** Advice for pickle files under other names than those that Hone opens. */
+    private static final String CONVERT = "Name a model's pickled weights pytorch_model.bin (shards need their index), or "
             + "open the model with Python and save it with safe serialization: "
             + "model.save_pretrained(folder, safe_serialization=True).";
     private static final String AGAIN = "Download or save the model again.";

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class PickleTest {
-    private static Object parse(String hex) { return Pickle.parse(HexFormat.of().parseHex(hex.replace(" ", ""))); }
+    private static Object parse(String hex) { return new Pickle(HexFormat.of().parseHex(hex.replace(" ", ""))).next(); }
 
     @Test
     void readsIntegersOfEachWidth() {
@@ -19,7 +19,7 @@ class PickleTest {
 
     @Test
     void aCallIsOnlyRecorded() {
-        assertThat(Pickle.parse("cbuiltins\nprint\n(K\7tR.".getBytes(StandardCharsets.US_ASCII)))
+        assertThat(new Pickle("cbuiltins\nprint\n(K\7tR.".getBytes(StandardCharsets.US_ASCII)).next())
                 .isEqualTo(new Pickle.Instance("builtins.print", List.of(7L), Map.of()));
     }
 

@@ -49,7 +49,7 @@ class TorchFileTest {
             assertThat(read(file, "scalar").toLongs()).containsExactly(7);
             assertThat(read(file, "empty").shape()).containsExactly(0, 2);
             assertThat(read(file, "parameter").toDoubles()).containsExactly(1, 1);
-            assertThatThrownBy(() -> read(file, "transposed")).hasMessageContainingAll("transposed", "contiguous()");
+            assertThat(read(file, "transposed").toDoubles()).isEqualTo(read(file, "matrix").t().toDoubles());
             assertThat(file.scalars("plain")).isEqualTo(Map.of("text", "größer", "rate", "0.5", "flag", "true"));
             assertThat(file.tensors("plain", "absent")).isEmpty();
         }
@@ -74,19 +74,57 @@ class TorchFileTest {
                 .isInstanceOf(TorchFileException.class).hasMessageContaining("ends early");
     }
 
+    private Path withPickle(String opcodes) throws IOException {
+        return changed("data.pkl", _ -> opcodes.getBytes(StandardCharsets.ISO_8859_1));
+    }
+
+    /** A dictionary with one matrix on the storage of twelve floats. */
+    private static String matrix(String shape, String strides) {
+        return "}U\1wctorch._utils\n_rebuild_tensor_v2\n((U\7storagectorch\nFloatStorage\nU\0010tQK\0(" + shape + "t("
+                + strides + "ttRs";
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"cshop\nBasket\n0", "U\4shopU\6Basket\u0093)Rb"})
+    void weightsNameNoOtherClassEvenInADiscardedValue(String more) throws IOException {
+        String weights = matrix("K\3K\4", "K\4K\1");
+        TorchFile.openWeights(withPickle(weights + ".")).close();
+        assertThatThrownBy(() -> TorchFile.openWeights(withPickle(weights + more + ".")))
+                .hasMessageContaining("names shop.Basket");
+    }
+
     @Test
-    void aDamagedPickleIsReadOrRefused() throws IOException {
-        Random random = new Random(1);
-        for (int i = 0; i < 100; i++) {
-            Path damaged = changed("data.pkl", bytes -> {
-                bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
-                return bytes;
-            });
-            try (TorchFile file = TorchFile.open(damaged); Scope scope = Scope.open()) {
-                file.tensors("tensors").values().stream().filter(TorchFile.Entry::contiguous).forEach(file::read);
-            } catch (TorchFileException refused) {
-                assertThat(refused).hasMessageContaining(damaged.toString());
+    void hugeSizesAreRefusedWithoutTakingMemory() {
+        String billion = "J\0\0\0@";
+        for (String strides : List.of("K\4K\1", "K\0K\0")) {
+            assertThatThrownBy(() -> TorchFile.openWeights(withPickle(matrix(billion + billion, strides) + ".")))
+                    .hasMessageContaining("48 bytes for w");
+        }
+        assertThatThrownBy(() -> TorchFile.open(withPickle("N".repeat(2_000_001)))).hasMessageContaining("opcodes");
+    }
+
+    /** {@code -Dhone.fuzz} sets the number of damaged files of each format. */
+    @ParameterizedTest
+    @ValueSource(strings = {"zipped", "sequential"})
+    void aDamagedFileIsReadOrRefused(String format) throws IOException {
+        byte[] whole = Files.readAllBytes(Golden.path("older_files", format, "pytorch_model.bin"));
+        Random random = new Random(Integer.getInteger("hone.fuzz.seed", 1));
+        int files = Integer.getInteger("hone.fuzz", 300);
+        int refused = 0;
+        for (int i = 0; i < files; i++) {
+            byte[] bytes = Arrays.copyOf(whole, i % 10 == 0 ? 1 + random.nextInt(whole.length) : whole.length);
+            for (int changes = 0; changes <= i % 3; changes++) { // the pickle is at the start
+                int at = random.nextInt(random.nextBoolean() ? bytes.length : Math.min(bytes.length, 2000));
+                bytes[at] = random.nextBoolean() ? (byte) random.nextInt() : whole[random.nextInt(2000)];
+            }
+            Path damaged = Files.write(folder.resolve("damaged.bin"), bytes);
+            try (TorchFile file = TorchFile.openWeights(damaged); Scope scope = Scope.open()) {
+                file.tensors().values().forEach(file::read);
+            } catch (TorchFileException refusal) {
+                assertThat(refusal).hasMessageContaining(damaged.toString());
+                refused++;
             }
         }
+        assertThat(refused).isStrictlyBetween(0, files);
     }
 }

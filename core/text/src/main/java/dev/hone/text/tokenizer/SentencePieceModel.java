@@ -15,8 +15,15 @@ record SentencePieceModel(List<Piece> pieces, int unknown, byte[] characters) {
     static final int UNIGRAM = 1;
     static final int BPE = 2;
     private static final int TYPE_UNKNOWN = 2;
+    private static final int TYPE_CONTROL = 3;
+    private static final int TYPE_USER_DEFINED = 4;
 
-    record Piece(String text, float score, int type) {}
+    record Piece(String text, float score, int type) {
+        boolean isSpecial() { return type == TYPE_UNKNOWN || type == TYPE_CONTROL; }
+
+        /** Whether the piece is found in a text as a whole, before any merge. */
+        boolean isSymbol() { return isSpecial() || type == TYPE_USER_DEFINED; }
+    }
 
     /** @throws DataException for a damaged file, and for a model of another kind than {@code expected} */
     static SentencePieceModel read(Path file, int expected) throws IOException {
@@ -33,7 +40,7 @@ record SentencePieceModel(List<Piece> pieces, int unknown, byte[] characters) {
                     }
                 }
             }
-        } catch (BufferUnderflowException | IllegalArgumentException e) {
+        } catch (BufferUnderflowException | IllegalArgumentException | ArithmeticException e) {
             throw new DataException(file + " is not a SentencePiece model: it is damaged or incomplete; download"
                     + " or copy it again", e);
         }

@@ -12,7 +12,8 @@ import tools.jackson.databind.node.ObjectNode;
 /**
  * Converts the vocabulary files of older models ("slow tokenizers") to a {@code tokenizer.json} in memory: {@code
  * vocab.txt} of BERT, {@code vocab.json} with {@code merges.txt} of GPT-2 and RoBERTa, {@code spiece.model} of T5, {@code
- * tokenizer.model} of ChatGLM. The result equals that of transformers 5. The special tokens in a vocabulary determine its type.
+ * tokenizer.model} of Llama, Gemma and ChatGLM. The result equals that of transformers 5.
+ * The special tokens in a vocabulary determine its type.
  */
 final class SlowTokenizer {
     private static final JsonMapper JSON = new JsonMapper();
@@ -21,6 +22,9 @@ final class SlowTokenizer {
     private static final String MERGES = "merges.txt";
     private static final String UNIGRAM = "spiece.model";
     private static final String SCORED = "tokenizer.model";
+    /** Other classes can number the pieces of this file differently. */
+    private static final Set<String> SCORED_KINDS = Set.of("llama", "codellama", "mistral", "mixtral", "gemma",
+            "chatglm");
     private static final String CONFIG = "tokenizer_config.json";
 
     /** Number of tokens that T5 adds after those in its file, unless {@code extra_ids} is set. */
@@ -32,6 +36,7 @@ final class SlowTokenizer {
     private final Path folder;
     private final JsonNode config;
     private final ObjectNode root;
+    private final Set<Integer> addedIds = new HashSet<>();
 
     private SlowTokenizer(Path folder) {
         this.folder = folder;
@@ -44,10 +49,16 @@ final class SlowTokenizer {
     static Optional<Path> in(Path folder) {
         return Stream.of(WORDS, PIECES, UNIGRAM, SCORED).filter(name -> has(folder, name) && switch (name) {
             case PIECES -> has(folder, MERGES);
-            case SCORED -> optional(folder.resolve(CONFIG)).path("tokenizer_class").asString("")
-                    .equals("ChatGLMTokenizer");
+            case SCORED -> SCORED_KINDS.contains(kind(folder));
             default -> true;
         }).findFirst().map(folder::resolve);
+    }
+
+    /** The name of the tokenizer's class or else of the model's family, without a version. */
+    private static String kind(Path folder) {
+        String name = optional(folder.resolve(CONFIG)).path("tokenizer_class").asString("");
+        if (name.isEmpty()) { name = optional(folder.resolve("config.json")).path("model_type").asString(""); }
+        return name.toLowerCase(Locale.ROOT).replaceFirst("tokenizer(fast)?$|\\d(_text)?$", "");
     }
 
     private static boolean has(Path folder, String file) { return Files.isRegularFile(folder.resolve(file)); }
@@ -64,7 +75,7 @@ final class SlowTokenizer {
             switch (file.getFileName().toString()) {
                 case WORDS -> tokenizer.wordPiece(Files.readAllLines(file));
                 case PIECES -> tokenizer.byteLevel(file);
-                case SCORED -> tokenizer.glm(SentencePieceModel.read(file, SentencePieceModel.BPE));
+                case SCORED -> tokenizer.scored(SentencePieceModel.read(file, SentencePieceModel.BPE));
                 default -> tokenizer.unigram(SentencePieceModel.read(file, SentencePieceModel.UNIGRAM));
             }
         } catch (IOException | JacksonException e) {
@@ -72,6 +83,10 @@ final class SlowTokenizer {
                     + "): it is damaged or incomplete; download or copy it again", e);
         }
         tokenizer.addListed();
+        // The library numbers new tokens in the order of this list.
+        List<JsonNode> added = tokenizer.root.path("added_tokens").valueStream()
+                .sorted(Comparator.comparingInt(token -> token.path("id").asInt())).toList();
+        tokenizer.root.putArray("added_tokens").addAll(added);
         return JSON.writeValueAsBytes(tokenizer.root);
     }
 
@@ -192,6 +207,55 @@ final class SlowTokenizer {
         mark(around.withArray("/pair"), end, 0);
     }
 
+    private void scored(SentencePieceModel pieces) {
+        switch (kind(folder)) {
+            case "chatglm" -> glm(pieces);
+            case "gemma" -> bpe(pieces, false, "<bos>", "<eos>");
+            default -> {
+                boolean spaced = !config.hasNonNull("add_prefix_space")
+                        || config.path("add_prefix_space").asBoolean(true);
+                bpe(pieces, spaced, "<s>", "</s>");
+                root.putNull("normalizer").putObject("pre_tokenizer").put("type", "Metaspace")
+                        .put("replacement", "\u2581").put("split", false)
+                        .put("prepend_scheme",
+                                !spaced ? "never" : config.path("legacy").asBoolean(false) ? "always" : "first");
+            }
+        }
+    }
+
+    /** transformers orders the merges by the ids of their results, not by the scores. */
+    private void bpe(SentencePieceModel pieces, boolean spaced, String usualBegin, String usualEnd) {
+        List<String> tokens = pieces.pieces().stream().map(SentencePieceModel.Piece::text).toList();
+        root.setAll(ScoredBpe.json(tokens, Collections.nCopies(tokens.size(), 0f), pieces.unknown(), spaced));
+        ObjectNode ids = root.withObject("/model").putObject("vocab");
+        addListed(); // their flags have priority
+        for (int id = 0; id < tokens.size(); id++) {
+            ids.put(tokens.get(id), id);
+            if (pieces.pieces().get(id).isSymbol()) {
+                add(id, tokens.get(id), JSON.createObjectNode().put("special", pieces.pieces().get(id).isSpecial()));
+            }
+        }
+        ObjectNode known = ids.deepCopy();
+        root.withArray("/added_tokens")
+                .forEach(token -> known.set(token.path("content").asString(""), token.path("id")));
+        List<String> before = config.path("add_bos_token").asBoolean(false)
+                ? List.of(role("bos_token", usualBegin))
+                : List.of();
+        List<String> after = config.path("add_eos_token").asBoolean(false)
+                ? List.of(role("eos_token", usualEnd))
+                : List.of();
+        ObjectNode around = template(known, Stream.concat(before.stream(), after.stream()).toList());
+        enclosed(around.putArray("single"), before, 0, after);
+        enclosed(around.putArray("pair"), before, 0, after);
+        enclosed(around.withArray("/pair"), before, 1, after);
+    }
+
+    private static void enclosed(ArrayNode form, List<String> before, int type, List<String> after) {
+        before.forEach(token -> mark(form, token, type));
+        sequence(form, type == 0 ? "A" : "B", type);
+        after.forEach(token -> mark(form, token, type));
+    }
+
     private void glm(SentencePieceModel pieces) {
         List<String> tokens = pieces.pieces().stream().map(SentencePieceModel.Piece::text).toList();
         root.setAll(ScoredBpe.json(tokens, pieces.pieces().stream().map(SentencePieceModel.Piece::score).toList(),
@@ -273,7 +337,7 @@ final class SlowTokenizer {
 
     private void add(int id, String text, @Nullable JsonNode flags) {
         ArrayNode added = root.withArray("/added_tokens");
-        if (added.valueStream().anyMatch(token -> token.path("id").asInt() == id)) { return; }
+        if (!addedIds.add(id)) { return; }
         ObjectNode entry = added.addObject().put("id", id).put("content", text);
         for (String flag : List.of("single_word", "lstrip", "rstrip", "normalized", "special")) {
             entry.put(flag, flags == null ? flag.equals("special") : flags.path(flag).asBoolean(false));
