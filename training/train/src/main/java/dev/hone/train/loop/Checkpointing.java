@@ -2,6 +2,7 @@ package dev.hone.train.loop;
 
 import module java.base;
 import dev.hone.model.adapter.Adapter;
+import dev.hone.model.adapter.CheckpointWeights;
 import dev.hone.model.adapter.LoraSpec;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.layer.ModuleTree.ActiveAdapter;
@@ -10,8 +11,6 @@ import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.Parameter;
-import dev.hone.tensor.safetensors.SafetensorsFile;
-import dev.hone.tensor.safetensors.TensorInfo;
 import dev.hone.train.checkpoint.Checkpoint;
 import dev.hone.train.checkpoint.CheckpointException;
 import dev.hone.train.checkpoint.CheckpointState;
@@ -88,6 +87,9 @@ public final class Checkpointing implements AutoCloseable {
         }
     }
 
+    /** The name in a checkpoint's state of a parameter outside the saved model. */
+    public static String stateName(Parameter parameter) { return EXTRA_TENSORS + "/" + parameter.name(); }
+
     /** Returns all state except the saved model. */
     private StateDict stateDict() {
         StateDict all = StateDict.NONE.with(OPTIMIZER, optimizer.stateDict());
@@ -144,8 +146,9 @@ public final class Checkpointing implements AutoCloseable {
      */
     public CheckpointState restore(Checkpoint checkpoint) {
         steps.accept(checkpoint.state().step());
-        weights(checkpoint);
-        try (Scope scope = Scope.open()) {
+        try (CheckpointWeights stored = new CheckpointWeights(policy, checkpoint.folder());
+                Scope scope = Scope.open()) {
+            weights(stored);
             Map<String, Tensor> tensors = checkpoint.tensors(name -> !name.startsWith(OPTIMIZER + "/")
                     || optimizer.reads(name.substring(OPTIMIZER.length() + 1)));
             StateDict all = new StateDict(checkpoint.state().values(), tensors);
@@ -153,7 +156,7 @@ public final class Checkpointing implements AutoCloseable {
             own.values().removeIf(Tensor::isSharded);
             all.part(EXTRA_TENSORS).copyTo(own);
             others.forEach((name, other) -> other.loadStateDict(all.part(name)));
-            optimizer.loadStateDict(withMasters(all, checkpoint));
+            optimizer.loadStateDict(withMasters(all, stored));
         }
         return checkpoint.state();
     }
@@ -162,7 +165,7 @@ public final class Checkpointing implements AutoCloseable {
      * Adds missing master weights. A run in float32 stores none, so if it resumes in a narrower type, its weights are
      * used.
      */
-    private StateDict withMasters(StateDict all, Checkpoint checkpoint) {
+    private StateDict withMasters(StateDict all, CheckpointWeights checkpoint) {
         Map<String, Tensor> state = new LinkedHashMap<>(all.part(OPTIMIZER).tensors());
         Set<String> expected = optimizer.stateDict().tensors().keySet();
         for (Parameter parameter : whole.parameters()) {
@@ -176,7 +179,7 @@ public final class Checkpointing implements AutoCloseable {
     }
 
     /** Reads a parameter from the checkpoint in float32. */
-    private Tensor weights(Parameter parameter, Checkpoint checkpoint) {
+    private Tensor weights(Parameter parameter, CheckpointWeights checkpoint) {
         Tensor wide = Tensors.zeros(DType.FLOAT32, parameter.value().shape());
         parameter.slices().forEach(slice -> copy(checkpoint, slice.name(), parameter.part(wide, slice)));
         return wide;
@@ -214,7 +217,7 @@ public final class Checkpointing implements AutoCloseable {
         }
     }
 
-    private void weights(Checkpoint checkpoint) {
+    private void weights(CheckpointWeights checkpoint) {
         for (Parameter parameter : policy.adapter().map(ActiveAdapter::parameters).orElseGet(policy::parameters)) {
             if (parameter.value().isSharded()) { continue; } // loaded by the rank that owns it
             for (Parameter.Slice slice : parameter.slices()) {
@@ -225,12 +228,11 @@ public final class Checkpointing implements AutoCloseable {
         }
     }
 
-    private void copy(Checkpoint checkpoint, String name, Tensor place) {
-        if (!checkpoint.model().contains(name)) {
-            throw CheckpointException.of("no tensor " + name, "the weights of the same model",
-                    checkpoint.folder().toString(), "Resume with the model and settings that the run began with.");
-        }
-        Tensor stored = leading(read(checkpoint.model(), name), place);
+    private void copy(CheckpointWeights checkpoint, String name, Tensor place) {
+        Tensor stored = leading(checkpoint.read(name)
+                .orElseThrow(() -> CheckpointException.of("no tensor " + name, "the weights of the same model",
+                        checkpoint.folder().toString(), "Resume with the model and settings that the run began with.")),
+                place);
         if (!Arrays.equals(stored.shape(), place.shape()) || !stored.dtype().floating()) {
             throw CheckpointException.of(name + " as " + stored.describe(), place.describe(),
                     checkpoint.folder().toString(), "Resume with the model that the run began with.");
@@ -250,11 +252,6 @@ public final class Checkpointing implements AutoCloseable {
             part = part.size(axis) == 2 * like.size(axis) ? part.narrow(axis, 0, like.size(axis)) : part;
         }
         return part;
-    }
-
-    private static Tensor read(SafetensorsFile file, String name) {
-        TensorInfo info = file.info(name);
-        return Tensors.copyOf(file.data(name), info.dtype(), info.shape());
     }
 
     /**

@@ -28,7 +28,7 @@ public abstract class OfflineRecipe<M extends Model> implements Recipe<M> {
     }
 
     static TrainingData labelled(JobSettings settings, DataKind kind, SampleOrder.Reads reads) {
-        return TrainingData.load(kind, settings.model().text(), settings.data(), settings.own(LabelledSettings.class),
+        return TrainingData.load(kind, settings.text(), settings.data(), settings.own(LabelledSettings.class),
                 reads);
     }
 

@@ -22,7 +22,7 @@ public final class SftRecipe extends OfflineRecipe<Decoder> {
     private final Objective<TokenInputs> objective;
 
     public SftRecipe(JobSettings settings, Objective<TokenInputs> objective) {
-        super(settings, TrainingData.demonstrations(settings.model().text(), settings.data(),
+        super(settings, TrainingData.demonstrations(settings.text(), settings.data(),
                 SampleOrder.Reads.of(settings)));
         this.objective = objective;
     }
