@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.text.DataException;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.ReadOptions;
+import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.DataFolder;
 import dev.hone.train.settings.DataSettings;
 
@@ -18,9 +19,29 @@ record DataSplit(Dataset training, Optional<Dataset> evaluation) {
     /** Holds out the last samples. */
     static DataSplit byRow(DataSettings settings, Function<List<String>, Dataset> reader) {
         Dataset whole = reader.apply(DataFolder.forTraining(settings.inputs()));
-        boolean[] out = new boolean[whole.size()];
-        Arrays.fill(out, whole.size() - held(settings, whole.size()), whole.size(), true);
-        return of(whole, out, settings, reader);
+        return of(whole, lastOut(whole.size(), held(settings, whole.size())), settings, reader);
+    }
+
+    /** Splits demonstrations or prompts, see {@link #heldOut}. */
+    static DataSplit byRule(DataSettings settings, Function<List<String>, Dataset> reader) {
+        Dataset whole = reader.apply(DataFolder.forTraining(settings.inputs()));
+        return of(whole, heldOut(whole.samples(), settings), settings, reader);
+    }
+
+    /** Marks the samples to hold out by the current {@link SplitRule}; the last ones if all have the same prompt. */
+    static boolean[] heldOut(List<Sample> samples, DataSettings settings) {
+        int held = held(settings, samples.size());
+        if (held == 0 || SplitRule.current() == SplitRule.ROW) { return lastOut(samples.size(), held); }
+        int[] groups = PromptGroups.of(samples);
+        return Arrays.stream(groups).allMatch(group -> group == 0)
+                ? lastOut(samples.size(), held)
+                : groupsOut(groups, held, settings);
+    }
+
+    private static boolean[] lastOut(int rows, int held) {
+        boolean[] out = new boolean[rows];
+        Arrays.fill(out, rows - held, rows, true);
+        return out;
     }
 
     /**
@@ -31,13 +52,14 @@ record DataSplit(Dataset training, Optional<Dataset> evaluation) {
     static DataSplit byPrompt(DataSettings settings, ReadOptions options) {
         Dataset whole = Dataset.read(DataFolder.forTraining(settings.inputs()), options);
         int held = held(settings, whole.size());
-        return of(whole, held == 0 ? new boolean[whole.size()] : groupsOut(whole, held, settings), settings,
+        return of(whole,
+                held == 0 ? new boolean[whole.size()] : groupsOut(PromptGroups.of(whole.samples()), held, settings),
+                settings,
                 files -> Dataset.read(files, options));
     }
 
-    private static boolean[] groupsOut(Dataset whole, int held, DataSettings settings) {
-        int[] groups = PromptGroups.of(whole);
-        int[] sizes = new int[whole.size()];
+    private static boolean[] groupsOut(int[] groups, int held, DataSettings settings) {
+        int[] sizes = new int[groups.length];
         Arrays.stream(groups).forEach(group -> sizes[group]++);
         boolean[] chosen = new boolean[sizes.length];
         int taken = 0;
@@ -48,8 +70,8 @@ record DataSplit(Dataset training, Optional<Dataset> evaluation) {
         if (taken == 0) {
             int smallest = IntStream.range(0, sizes.length).filter(group -> sizes[group] > 0)
                     .reduce((a, b) -> sizes[b] <= sizes[a] ? b : a).orElseThrow();
-            if (sizes[smallest] == whole.size()) {
-                throw new DataException("eval_split " + settings.evalSplit() + " of " + whole.size()
+            if (sizes[smallest] == groups.length) {
+                throw new DataException("eval_split " + settings.evalSplit() + " of " + groups.length
                         + " rows that all have the same prompt: expected several prompts, because rows with the same"
                         + " prompt stay together. Give the held-out rows as eval_data");
             }

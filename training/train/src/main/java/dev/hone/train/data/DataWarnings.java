@@ -29,8 +29,7 @@ final class DataWarnings {
                 : demonstrations ? unwrittenTools(training, template.get()) : unmarked(training);
         return Stream.of(form, UnwrittenCalls.warning(training, template), LostWords.warning(training, template),
                 RewrittenSamples.warning(training, template),
-                evaluation.filter(held -> !demonstrations)
-                        .flatMap(held -> seen(training.samples(), held.samples())))
+                evaluation.flatMap(held -> seen(training.samples(), held.samples())))
                 .flatMap(Optional::stream).toList();
     }
 
@@ -101,7 +100,7 @@ final class DataWarnings {
                 ? Optional.empty()
                 : Optional.of(String.format(Locale.ROOT,
                         "%,d of %,d held-out rows have a prompt that is also in the training rows, so the evaluation"
-                                + " is too optimistic: remove them from eval_data",
+                                + " is too optimistic: give rows with other prompts as eval_data",
                         both, held.size()));
     }
 }

@@ -1,7 +1,6 @@
 package dev.hone.train.data;
 
 import module java.base;
-import dev.hone.text.data.Dataset;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.Origin;
@@ -10,23 +9,32 @@ import dev.hone.text.data.file.Origin;
 final class PromptGroups {
     private final int[] first;
 
+    /** Stands for a prompt, because the texts of a data set can be larger than the memory. */
+    private record Digest(UUID text, int structure) {
+        static Digest of(Passage prompt) {
+            return new Digest(UUID.nameUUIDFromBytes(prompt.text().getBytes(StandardCharsets.UTF_8)),
+                    prompt.hashCode());
+        }
+    }
+
     private PromptGroups(int samples) { first = IntStream.range(0, samples).toArray(); }
 
     /** [samples] for each sample, the index of the first sample in its group. */
-    static int[] of(Dataset dataset) {
-        PromptGroups groups = new PromptGroups(dataset.size());
+    static int[] of(List<Sample> samples) {
+        PromptGroups groups = new PromptGroups(samples.size());
         Map<Object, Integer> seen = new HashMap<>();
-        for (int i = 0; i < dataset.size(); i++) {
-            Origin row = dataset.samples().get(i).origin();
+        for (int i = 0; i < samples.size(); i++) {
+            Sample sample = samples.get(i);
+            Origin row = sample.origin();
             groups.join(i, seen.getOrDefault(row, i));
             seen.putIfAbsent(row, i);
-            Optional<Passage> key = key(dataset.samples().get(i));
+            Optional<Digest> key = key(sample).map(Digest::of);
             if (key.isPresent()) {
                 groups.join(i, seen.getOrDefault(key.get(), i));
                 seen.putIfAbsent(key.get(), i);
             }
         }
-        return IntStream.range(0, dataset.size()).map(groups::root).toArray();
+        return IntStream.range(0, samples.size()).map(groups::root).toArray();
     }
 
     /**

@@ -5,24 +5,43 @@ import dev.hone.tensor.collective.Collective;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.train.checkpoint.CheckpointFolder;
 import dev.hone.train.checkpoint.CheckpointJson;
+import dev.hone.train.data.SplitRule;
 import dev.hone.train.settings.RunSettings;
 import tools.jackson.core.JacksonException;
 
 /**
  * The date and time that chat templates use during a run. It is the start of the run, even if the run resumes on
  * another day, because a different date would change the tokens of the rows.
+ *
+ * @param split the rule for held-out rows when the run began, which is kept for the same reason
  */
-record RunDate(OffsetDateTime began) {
+record RunDate(OffsetDateTime began, SplitRule split) {
     /** Returns the date of the resumed run, or the current time for a new run. */
     static RunDate of(RunSettings run) {
         return new RunDate((run.resume() ? former(run.out()) : Optional.<OffsetDateTime>empty())
-                .orElseGet(OffsetDateTime::now));
+                .orElseGet(OffsetDateTime::now), run.resume() ? formerSplit(run.out()) : SplitRule.PROMPT);
+    }
+
+    private static SplitRule formerSplit(Path out) {
+        CheckpointFolder checkpoints = new CheckpointFolder(out, warning -> {});
+        return checkpoints.steps().stream()
+                .flatMap(step -> stored(checkpoints.path(step).resolve(RunIdentity.FILE), "data/" + SplitRule.KEY,
+                        SplitRule::valueOf))
+                .findFirst().orElse(checkpoints.steps().isEmpty() ? SplitRule.PROMPT : SplitRule.ROW);
+    }
+
+    /** Adds the rule for held-out rows to the data settings that a checkpoint stores. */
+    Map<String, Object> withSplit(Map<String, Object> data) {
+        Map<String, Object> all = new LinkedHashMap<>(data);
+        all.put(SplitRule.KEY, split.name());
+        return all;
     }
 
     /** Returns the date of the first rank. */
     RunDate among(Collective ranks) {
-        byte[] first = ranks.gather(text().getBytes(StandardCharsets.UTF_8)).getFirst();
-        return new RunDate(OffsetDateTime.parse(new String(first, StandardCharsets.UTF_8)));
+        byte[] first = ranks.gather((text() + " " + split).getBytes(StandardCharsets.UTF_8)).getFirst();
+        String[] parts = new String(first, StandardCharsets.UTF_8).split(" ", 2);
+        return new RunDate(OffsetDateTime.parse(parts[0]), SplitRule.valueOf(parts[1]));
     }
 
     /**
@@ -33,27 +52,29 @@ record RunDate(OffsetDateTime began) {
         CheckpointFolder checkpoints = new CheckpointFolder(out, warning -> {});
         return Stream.concat(
                 checkpoints.steps().stream().flatMap(
-                        step -> date(checkpoints.path(step).resolve(RunIdentity.FILE), "date", OffsetDateTime::parse)),
-                date(out.resolve("manifest.json"), "started",
+                        step -> stored(checkpoints.path(step).resolve(RunIdentity.FILE), "date",
+                                OffsetDateTime::parse)),
+                stored(out.resolve("manifest.json"), "started",
                         text -> Instant.parse(text).atZone(ZoneId.systemDefault()).toOffsetDateTime()))
                 .findFirst();
     }
 
-    private static Stream<OffsetDateTime> date(Path file, String key, Function<String, OffsetDateTime> parser) {
+    private static <T> Stream<T> stored(Path file, String key, Function<String, T> parser) {
         try {
             return Files.isRegularFile(file)
-                    ? CheckpointJson.MAPPER.readTree(Files.readAllBytes(file)).path(key).stringValueOpt().map(parser)
+                    ? CheckpointJson.MAPPER.readTree(Files.readAllBytes(file)).at("/" + key).stringValueOpt()
+                            .map(parser)
                             .stream()
                     : Stream.empty();
-        } catch (IOException | JacksonException | DateTimeException damaged) {
+        } catch (IOException | JacksonException | DateTimeException | IllegalArgumentException damaged) {
             return Stream.empty(); // opening a damaged checkpoint later reports the reason
         }
     }
 
     String text() { return began.toString(); }
 
-    /** Runs a task in which chat templates use this date. */
+    /** Runs a task in which chat templates use this date, and data is split by this rule. */
     <T> T during(Supplier<T> work) {
-        return ChatTemplate.at(Clock.fixed(began.toInstant(), began.getOffset()), work);
+        return ChatTemplate.at(Clock.fixed(began.toInstant(), began.getOffset()), () -> split.during(work));
     }
 }
