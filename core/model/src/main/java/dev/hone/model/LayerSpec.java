@@ -3,7 +3,7 @@ package dev.hone.model;
 import module java.base;
 
 /**
- * One layer of a {@linkplain ModelSpec.Architecture.Mixed mixed stack}: a mixer that reads earlier tokens, then a
+ * One of the {@linkplain ModelSpec#layers layers} of a model: a mixer that reads earlier tokens, then a
  * feed-forward network. Either can be missing.
  *
  * @param width inner columns of the dense feed-forward network; 0 = none. {@link ModelSpec.Experts} says which layers
@@ -11,7 +11,10 @@ import module java.base;
  */
 public record LayerSpec(Optional<Mixer> mixer, int width) {
     /** How a layer reads earlier tokens. */
-    public sealed interface Mixer permits SelfAttention, StateMixer {}
+    public sealed interface Mixer permits SelfAttention, StateMixer, ModelSpec.Architecture.Recurrent {
+        /** The maximum number of devices that can share its heads. A state is not split. */
+        default int parts() { return 1; }
+    }
 
     /** A mixer with a state of constant size. Its input passes through a causal convolution of each channel. */
     public sealed interface StateMixer extends Mixer permits DeltaRule, Mamba, GatedConvolution {
@@ -24,9 +27,20 @@ public record LayerSpec(Optional<Mixer> mixer, int width) {
      *
      * @param gated whether the query projection also computes a sigmoid gate for the result
      * @param source the layer whose keys and values this one reads: its own index, or that of an earlier layer
+     * @param causal whether even the tokens of an image attend only to earlier tokens
      */
     public record SelfAttention(int keyHeads, int headSize, boolean gated, Values values, int source,
-            Optional<QueryScale> queryScale) implements Mixer {}
+            Optional<QueryScale> queryScale, boolean causal) implements Mixer {
+        public SelfAttention(int keyHeads, int headSize, boolean gated, Values values, int source, Optional<QueryScale> queryScale) {
+            this(keyHeads, headSize, gated, values, source, queryScale, false);
+        }
+
+        @Override public int parts() { return keyHeads; }
+
+        SelfAttention part(int which, int parts) {
+            return new SelfAttention(keyHeads * (which + 1) / parts - keyHeads * which / parts, headSize, gated, values, source, queryScale, causal);
+        }
+    }
 
     /** How attention computes its values. */
     public enum Values {

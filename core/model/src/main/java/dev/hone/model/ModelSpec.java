@@ -1,6 +1,7 @@
 package dev.hone.model;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.tensor.autograd.Activation;
 import dev.hone.tensor.kernel.AttentionShape;
 
@@ -17,24 +18,70 @@ public record ModelSpec(Architecture architecture, Size size, Attention attentio
      * Whether the model supports tensor parallelism over this number of devices. Each device computes a part of the
      * heads and of the feed-forward columns in every layer.
      */
-    public boolean splits(int parts) {
-        return architecture instanceof Architecture.Transformer && parts <= attention.keyHeads
-                && attention.latent.isEmpty() && attention.headNorm != HeadNorm.ALL && feedForward.experts.isEmpty();
+    public boolean splits(int parts) { return parts <= parts(); }
+
+    /** The maximum number of devices that can share the heads of every layer. */
+    @Internal
+    public int parts() {
+        if (architecture instanceof Architecture.EncoderDecoder) { return 1; }
+        return layers().stream().flatMap(layer -> layer.mixer().stream()).mapToInt(LayerSpec.Mixer::parts).min().orElse(1);
     }
 
     /** The specification of one tensor-parallel part. */
     public ModelSpec part(int which, int parts) {
-        return new ModelSpec(architecture, size, attention.part(which, parts), feedForward, norm, embedding,
+        Architecture split = architecture;
+        if (architecture instanceof Architecture.Mixed mixed) {
+            List<LayerSpec> layers = new ArrayList<>(mixed.layers);
+            layers.replaceAll(layer -> layer.mixer().orElse(null) instanceof LayerSpec.SelfAttention heads
+                    ? new LayerSpec(Optional.of(heads.part(which, parts)), layer.width()) : layer);
+            split = new Architecture.Mixed(layers, mixed.scaled, mixed.inputs);
+        }
+        return new ModelSpec(split, size, attention.part(which, parts), feedForward, norm, embedding,
                 multipliers, dropout, initialDeviation);
     }
 
-    /** How a model combines information from different tokens. */
+    /** The layers from the lowest to the highest, whatever the architecture. */
+    public List<LayerSpec> layers() {
+        if (architecture instanceof Architecture.Mixed mixed) { return mixed.layers; }
+        List<LayerSpec> layers = new ArrayList<>();
+        for (int layer = 0; layer < size.layers; layer++) {
+            LayerSpec.Mixer mixer = architecture instanceof Architecture.Recurrent recurrent ? recurrent
+                    : new LayerSpec.SelfAttention(attention.keyHeads, attention.headSize, false, LayerSpec.Values.PROJECTED, layer, Optional.empty());
+            layers.add(new LayerSpec(Optional.of(mixer), hasExperts(layer) ? 0 : feedForward.width));
+        }
+        return List.copyOf(layers);
+    }
+
+    @Internal
+    public boolean hasExperts(int layer) { return feedForward.experts.filter(all -> all.layers.get(layer)).isPresent(); }
+
+    /** The second embedding of each token, if the layers read one. */
+    @Internal
+    public Optional<LayerInputs> layerInputs() {
+        return architecture instanceof Architecture.Mixed mixed ? mixed.inputs : Optional.empty();
+    }
+
+    /** The smallest shape that holds the key heads of any layer. */
+    @Internal
+    public AttentionShape widestHeads() {
+        int keyHeads = attention.keyHeads;
+        int headSize = attention.headSize;
+        for (LayerSpec layer : layers()) {
+            if (layer.mixer().orElse(null) instanceof LayerSpec.SelfAttention heads) {
+                keyHeads = Math.max(keyHeads, heads.keyHeads());
+                headSize = Math.max(headSize, heads.headSize());
+            }
+        }
+        return new AttentionShape(attention.heads, keyHeads, headSize, attention.windows);
+    }
+
+    /** How a model combines information from different tokens: a short form of its {@link #layers}. */
     public sealed interface Architecture {
         /** Attention over all visible tokens. */
         record Transformer() implements Architecture {}
 
         /**
-         * Each layer has its own kind and its own cache. All layers with a state have the same {@code StateMixer}.
+         * The layers are listed one by one.
          *
          * @param scaled whether each layer ends by multiplying its output by a stored number
          */
@@ -61,7 +108,7 @@ public record ModelSpec(Architecture architecture, Size size, Attention attentio
          * @param ranks of the low-rank matrices that compute values from each token. RWKV 7: decay, in-context learning
          *     rate, value residual, gate. RWKV 6: decay, token-shift mixing
          */
-        record Recurrent(Memory memory, double headEpsilon, List<Integer> ranks) implements Architecture {
+        record Recurrent(Memory memory, double headEpsilon, List<Integer> ranks) implements Architecture, LayerSpec.Mixer {
             public Recurrent { ranks = List.copyOf(ranks); }
         }
     }

@@ -1,6 +1,7 @@
 package dev.hone.model.adapter;
 
 import module java.base;
+import dev.hone.model.LayerSpec;
 import dev.hone.model.ModelSpec;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.TokenPrefix;
@@ -10,12 +11,15 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
+import dev.hone.tensor.kernel.AttentionShape;
 import dev.hone.tensor.kernel.KeysValues;
 
 /**
  * Prefix tuning (arXiv 2101.00190): learned keys and values before every sequence, in each layer. These keys have no
  * rotary positions. They are either parameters or computed from learned rows e by a two-layer network (the
  * reparametrisation of section 4.3): W₂ tanh(W₁ e + b₁) + b₂. Each layer has its part of W₂ and b₂.
+ *
+ * <p>As in PEFT, all layers have parameters of one shape. A layer with fewer or smaller heads reads their beginning.
  */
 record PrefixKeys(Decoder decoder, Optional<Projection> projection,
         List<Layer> layers) implements AdapterPart, TokenPrefix.PerLayer {
@@ -48,8 +52,7 @@ record PrefixKeys(Decoder decoder, Optional<Projection> projection,
     }
 
     static PrefixKeys make(Decoder decoder, PrefixSpec spec, AdapterBuilder builder) {
-        ModelSpec.Attention attention = decoder.spec().attention();
-        long width = (long) attention.keyHeads() * attention.headSize();
+        long width = width(decoder);
         long tokens = spec.virtualTokens();
         int layers = decoder.spec().size().layers();
         if (spec.projection().isPresent() && (builder.seed().isPresent() || builder.isStored(ROWS))) {
@@ -73,6 +76,11 @@ record PrefixKeys(Decoder decoder, Optional<Projection> projection,
                 () -> whole.value().narrow(1, layer * 2 * width, 2 * width).copy())), Optional.empty()));
         whole.close();
         return new PrefixKeys(decoder, Optional.empty(), own);
+    }
+
+    private static long width(Decoder decoder) {
+        AttentionShape widest = decoder.spec().widestHeads();
+        return (long) widest.keyHeads() * widest.size();
     }
 
     private static List<Layer> layers(int count, IntFunction<Layer> layer) {
@@ -109,19 +117,20 @@ record PrefixKeys(Decoder decoder, Optional<Projection> projection,
         @Override public KeysValues keys(int layer) {
             Tensor both = prefix.both(layer, inner, Parameter::value).to(prefix.decoder.dtype());
             long width = both.size(1) / 2;
-            return new KeysValues(byHead(both.narrow(1, 0, width)), byHead(both.narrow(1, width, width)));
+            return new KeysValues(byHead(both.narrow(1, 0, width), layer).contiguous(), byHead(both.narrow(1, width, width), layer).contiguous());
         }
 
-        /** Reshapes [n, Hkv·K] to [Hkv, n, K]. */
-        private Tensor byHead(Tensor rows) {
-            ModelSpec.Attention spec = prefix.decoder.spec().attention();
-            return rows.reshape(rows.size(0), spec.keyHeads(), spec.headSize()).transpose(0, 1).contiguous();
+        /** A view of a layer's heads in rows of the widest shape, [Hkv, n, K]. */
+        private Tensor byHead(Tensor rows, int layer) {
+            ModelSpec spec = prefix.decoder.spec();
+            LayerSpec.SelfAttention heads = (LayerSpec.SelfAttention) spec.layers().get(layer).mixer().orElseThrow();
+            return rows.view(rows.size(0), spec.widestHeads().keyHeads(), -1).narrow(1, 0, heads.keyHeads()).narrow(2, 0, heads.headSize()).transpose(0, 1);
         }
 
         @Override public void addGradient(int layer, KeysValues owed) {
             Layer own = prefix.layers.get(layer);
             if (!own.weight().trainable()) { return; }
-            Tensor gradient = Tensors.cat(List.of(byRow(owed.keys()), byRow(owed.values())), 1)
+            Tensor gradient = Tensors.cat(List.of(byRow(owed.keys(), layer), byRow(owed.values(), layer)), 1)
                     .to(own.weight().value().dtype()); // [n, 2·Hkv·K]
             inner.ifPresentOrElse(rows -> {
                 own.weight().accumulate(gradient.t().matmul(rows));
@@ -130,8 +139,10 @@ record PrefixKeys(Decoder decoder, Optional<Projection> projection,
             }, () -> own.weight().accumulate(gradient));
         }
 
-        private static Tensor byRow(Tensor byHead) {
-            return byHead.transpose(0, 1).reshape(byHead.size(1), byHead.size(0) * byHead.size(2));
+        private Tensor byRow(Tensor heads, int layer) {
+            Tensor rows = Tensors.zeros(heads.dtype(), heads.device(), heads.size(1), width(prefix.decoder));
+            byHead(rows, layer).copyFrom(heads);
+            return rows;
         }
     }
 
@@ -144,8 +155,7 @@ record PrefixKeys(Decoder decoder, Optional<Projection> projection,
 
     /** The computed keys and values of all layers in one tensor, [n, layers·2·Hkv·K]. */
     @Override public Stream<Stored> stored() {
-        long columns = layers.size() * 2L * decoder.spec().attention().keyHeads()
-                * decoder.spec().attention().headSize();
+        long columns = layers.size() * 2L * width(decoder);
         return Stream.of(new Stored(STORED, new long[]{count(), columns}, values -> {
             Optional<Tensor> inner = projection.map(shared -> shared.inner(values));
             return Tensors.cat(IntStream.range(0, layers.size()).mapToObj(layer -> both(layer, inner, values)).toList(),

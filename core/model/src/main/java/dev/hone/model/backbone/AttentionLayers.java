@@ -1,7 +1,8 @@
 package dev.hone.model.backbone;
 
 import module java.base;
-import dev.hone.model.RopeSpec;
+import dev.hone.model.LayerSpec;
+import dev.hone.model.ModelSpec;
 import dev.hone.model.TokenBatch;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
@@ -18,16 +19,21 @@ import dev.hone.tensor.kernel.Rotation;
 /** Attention of the layers that have heads of one shape and share a cache. Layers are counted among these. */
 final class AttentionLayers implements AutoCloseable {
     private final AttentionShape shape;
+    /** The index of each layer in the model. */
+    private final List<Integer> members;
+    private final List<LayerSpec.SelfAttention> specs;
     private final RopeTables ropes;
     private final double dropout;
     private final DType dtype;
     private final Device device;
 
-    /** @param dropout of the attention weights while training */
-    AttentionLayers(AttentionShape shape, List<Optional<RopeSpec>> ropes, double dropout, DType dtype, Device device) {
-        this.shape = shape;
-        this.ropes = new RopeTables(ropes, dtype, device);
-        this.dropout = dropout;
+    AttentionLayers(AttentionShape heads, List<Integer> members, ModelSpec spec, DType dtype, Device device) {
+        this.shape = new AttentionShape(heads.heads(), heads.keyHeads(), heads.size(),
+                members.stream().map(spec.attention().windows()::get).toList(), heads.interleaved(), heads.scores());
+        this.members = members;
+        this.specs = members.stream().map(spec.layers()::get).map(layer -> (LayerSpec.SelfAttention) layer.mixer().orElseThrow()).toList();
+        this.ropes = new RopeTables(members.stream().map(spec.attention().ropes()::get).toList(), dtype, device);
+        this.dropout = spec.dropout().attention();
         this.dtype = dtype;
         this.device = device;
     }
@@ -41,13 +47,20 @@ final class AttentionLayers implements AutoCloseable {
         int learned = prefix.map(TokenPrefix::count).orElse(0);
         IntFunction<Attention> attention = attention(context.heads(shape), rows, learned, tape.drops() ? dropout : 0,
                 slots);
-        return context.attending(Attending.of(attention, prefix.map(keys -> keys.pass(tape)), true), shape);
+        return context.attending(Attending.of(attention, prefix.map(keys -> new Learned(keys.pass(tape), members)), true), shape);
     }
 
     /** Attention of more tokens of one sequence. It reads the cached keys and values like a learned prefix. */
     Attending extend(TokenBatch rows, KvCache cache, int slot, int past) {
         return Attending.of(attention(shape, rows, past, 0, Optional.of(new Attention.Slots(cache, slot, 1))),
                 Optional.of(new Cached(cache, slot, past)), true);
+    }
+
+    /** A prefix, which counts the layers of the whole model. */
+    private record Learned(TokenPrefix.Pass prefix, List<Integer> members) implements TokenPrefix.Pass {
+        @Override public KeysValues keys(int layer) { return prefix.keys(members.get(layer)); }
+
+        @Override public void addGradient(int layer, KeysValues owed) { prefix.addGradient(members.get(layer), owed); }
     }
 
     private record Cached(KvCache cache, int slot, int past) implements TokenPrefix.Pass {
@@ -60,10 +73,14 @@ final class AttentionLayers implements AutoCloseable {
 
     private IntFunction<Attention> attention(AttentionShape heads, TokenBatch rows, int learned, double drops,
             Optional<Attention.Slots> slots) {
-        return ropes.byLayer(ropes.angles(table -> table.of(rows)),
+        Function<int[], IntFunction<Attention>> planned = ahead -> ropes.byLayer(ropes.angles(table -> table.of(rows)),
                 angles -> Kernels.of(device).attention(new Attention.Plan(heads, dtype, rows.starts(),
                         rows.packed().parents(), rows.packed().shared(), learned, true, drops, angles, slots,
-                        rows.images().ahead())));
+                        ahead)));
+        IntFunction<Attention> usual = planned.apply(rows.images().ahead());
+        if (rows.images().ahead().length == 0 || specs.stream().noneMatch(LayerSpec.SelfAttention::causal)) { return usual; }
+        IntFunction<Attention> causal = planned.apply(new int[0]);
+        return layer -> (specs.get(layer).causal() ? causal : usual).apply(layer);
     }
 
     /** Creates attention from one new token of some rows of a cache's batch. */
@@ -72,7 +89,7 @@ final class AttentionLayers implements AutoCloseable {
         Attending of(int first, int rows);
     }
 
-    /** As {@link LayerStack#step(dev.hone.tensor.kernel.DecodeCache, Tensor, Tensor)}. */
+    /** As {@link LayerStack#step}. */
     Step step(KvCache cache, Tensor newest, Tensor rotary) {
         List<Optional<Rotation>> angles = ropes.angles(table -> table.newest(cache.newest(), rotary));
         return (first, rows) -> decode(cache, first, rows, angles, newest);

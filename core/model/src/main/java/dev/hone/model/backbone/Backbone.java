@@ -2,7 +2,6 @@ package dev.hone.model.backbone;
 
 import module java.base;
 import dev.hone.model.HubConfig;
-import dev.hone.model.ModelException;
 import dev.hone.model.ModelSpec;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.family.Families;
@@ -119,21 +118,23 @@ public abstract sealed class Backbone implements AutoCloseable permits Decoder, 
     /** The maximum number of ranks that can share the tokens of a row in one pass. */
     public int contextRanks() { return 1; }
 
+    /** The maximum number of ranks that can each compute a {@linkplain Decoder#part part} of every layer. */
+    public int tensorRanks() { return 1; }
+
+    /** A sentence on what limits {@link #tensorRanks} and {@link #contextRanks}. */
+    public String splitLimit() { return "The layers attend in both directions, which cannot be split."; }
+
     /** The maximum sequence length in tokens. */
     public int longest() { return spec.size().positions() - spec.embedding().firstPosition(); }
 
     /** The memory cost of one token. */
-    public TokenCost load() { return TokenCost.of(spec, residualDropout.orElse(spec.dropout().residual()) > 0); }
+    public TokenCost load() {
+        boolean drops = residualDropout.orElse(spec.dropout().residual()) > 0;
+        return TokenCost.of(stack().stream().map(layer -> layer.cost(drops)).toList());
+    }
 
-    /**
-     * Replaces the dropout on the output of each half of a layer. The saved configuration does not change.
-     *
-     * @throws ModelException for a recurrent model, which has no such dropout
-     */
+    /** Replaces the dropout on the output of each half of a layer. The saved configuration does not change. */
     public void residualDropout(double probability) {
-        if (spec.architecture() instanceof ModelSpec.Architecture.Recurrent) {
-            throw new ModelException("residual_dropout is set, but RWKV has no dropout: remove the setting");
-        }
         residualDropout = OptionalDouble.of(probability);
     }
 

@@ -6,7 +6,6 @@ import dev.hone.model.TokenBatch;
 import dev.hone.model.layer.ModuleTree;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Engine;
-import dev.hone.tensor.Gpu;
 import dev.hone.tensor.ParallelFor;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
@@ -119,11 +118,11 @@ record CacheReader(Decoder model) {
     private Tensor read(TokenBatch prompts, DecodeCache cache, int slot) {
         Tape tape = Tape.inference();
         Decoder.LayerInput entry = model.enter(tape, prompts, ForwardOptions.PLAIN.embedded());
-        Tensor x = layers(entry.x(), entry.images(), model.layerStack().packed(tape, entry.rows(),
-                Optional.of(new LayerStack.Filled(cache, slot, prompts.given()))));
-        for (int n = 0; n < prompts.given(); n++) { noteShifts(entry.images(), n, cache, slot + n); }
         int[] last = new int[prompts.given()];
         Arrays.setAll(last, n -> entry.rows().starts()[n + 1] - 1);
+        Tensor x = layers(entry.x(), entry.images(), model.layerStack().packed(tape, entry.rows(),
+                Optional.of(new LayerStack.Filled(cache, slot, prompts.given()))), last);
+        for (int n = 0; n < prompts.given(); n++) { noteShifts(entry.images(), n, cache, slot + n); }
         return normed(x.indexSelect(0, Tensors.indices(last).to(model.device())));
     }
 
@@ -139,7 +138,7 @@ record CacheReader(Decoder model) {
             ImageRows images = new ImageRows(tape, model, rows, cache.shift(slot));
             cache.extend(slot, tokens.length);
             noteShifts(images, 0, cache, slot);
-            return normed(layers(images.place(tape, model.embed(tape, rows.ids(), rows.positions())), images,
+            return normed(layers(model.embed(tape, images), images,
                     model.layerStack().extend(tape, images.rows(), cache, slot, past)));
         });
     }
@@ -148,12 +147,13 @@ record CacheReader(Decoder model) {
         images.eachShift(sequence, (length, shift) -> cache.shift(slot, length, shift));
     }
 
-    private Tensor layers(Tensor x, ImageRows images, LayerStack.Pass pass) {
-        return layers(x, images.adding(pass, new ContextParallel(Collective.ALONE, images.rows().tokens())));
+    /** @param read as in {@link ForwardOptions#reading} */
+    private Tensor layers(Tensor x, ImageRows images, LayerStack.Pass pass, int... read) {
+        return layers(x, images.adding(pass, new ContextParallel(Collective.ALONE, images.rows().tokens())), read);
     }
 
-    private Tensor layers(Tensor x, LayerStack.Pass pass) {
-        return model.through(Tape.inference(), x, pass, ForwardOptions.PLAIN);
+    private Tensor layers(Tensor x, LayerStack.Pass pass, int... read) {
+        return model.through(Tape.inference(), x, pass, ForwardOptions.PLAIN.reading(read));
     }
 
     private Tensor normed(Tensor x) { return model.norm.apply(Tape.inference(), x); }
@@ -183,12 +183,12 @@ record CacheReader(Decoder model) {
         for (int row = 0; shifted && row < batch; row++) {
             both[2 * batch + row] = both[batch + row] + cache.shift(row);
         }
-        if (cache instanceof KvCache own && replays(own)) {
-            model.layerStack().reserve(own.room()); // a replay reads positions up to the end of the room
-            Tensor result = own.graphs().run(new StepShape(model, model.modules().active(), output, both.length, batch),
+        if (replaying(cache).orElse(null) instanceof KvCache keys) {
+            model.layerStack().reserve(keys.room()); // a replay reads positions up to the end of the room
+            Tensor result = keys.graphs().run(new StepShape(model, model.modules().active(), output, both.length, batch),
                     both,
                     input -> step(input, cache, output));
-            own.graphs().failure().ifPresent(CacheReader::warn);
+            keys.graphs().failure().ifPresent(CacheReader::warn);
             return result;
         }
         return step(Tensors.indices(both).to(model.device()), cache, output); // the only copy to the device in a step
@@ -206,21 +206,10 @@ record CacheReader(Decoder model) {
     private record StepShape(Decoder model, Optional<ModuleTree.ActiveAdapter> adapter, Output output, int inputs,
             int batch) {}
 
-    /** Whether a step needs nothing from the host but its tokens and positions, so that a CUDA graph can replay it. */
-    private boolean replays(KvCache cache) {
-        return Kernels.of(model.device()).replays() && model.layerStack() instanceof TransformerStack
-                && model.ranks().size() == 1 && model.sharded().stream().allMatch(Tensor::isLoaded)
-                && model.spec().attention().ropes().stream().flatMap(Optional::stream)
-                        .noneMatch(rope -> rope.dependsOnLength(cache.room()))
-                && (model.spec().feedForward().experts().isEmpty() || routesOnDevice());
-    }
-
-    /** Whether experts are computed without the host, which needs grouped products that do not wait. */
-    private boolean routesOnDevice() {
-        return model.dtype() == DType.BFLOAT16 && Gpu.hasGroupedProducts(model.device())
-                && model.stack().stream().allMatch(layer -> !(layer instanceof TransformerLayer own
-                        && own.mlp() instanceof MixtureOfExperts mixture)
-                        || GroupedExperts.supports(mixture.experts()));
+    /** As {@link LayerStack#replaying}; also empty if the device has no graphs or the step waits for other ranks. */
+    private Optional<KvCache> replaying(DecodeCache cache) {
+        return Kernels.of(model.device()).replays() && model.ranks().size() == 1 && model.sharded().stream().allMatch(Tensor::isLoaded)
+                ? model.layerStack().replaying(cache) : Optional.empty();
     }
 
     /** @param input int64: the tokens, their positions, and their rotary positions if images shift them */

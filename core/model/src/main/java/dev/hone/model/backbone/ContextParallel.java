@@ -61,10 +61,11 @@ record ContextParallel(Collective ranks, int tokens) {
     /** @param own attention of this rank's heads over all tokens */
     Attending attending(Attending own, AttentionShape shape) {
         if (alone()) { return own; }
-        Exchange projected = new Exchange(shape.interleaved()
-                ? List.of(shape.group() + 2)
-                : List.of(shape.group(), 1, 1), shape);
-        Exchange attended = new Exchange(List.of(shape.group()), shape);
+        int queries = shape.group() * shape.size();
+        List<Integer> blocks = new ArrayList<>(shape.interleaved() ? List.of(queries + 2 * shape.size()) : List.of(queries, shape.size(), shape.size()));
+        if (shape.scores().sinks()) { blocks.add(shape.group()); }
+        Exchange projected = new Exchange(blocks, shape);
+        Exchange attended = new Exchange(List.of(queries), shape);
         return (tape, qkv, layer) -> {
             Tensor heads = tape.record(projected.toHeads(qkv), qkv,
                     gradient -> tape.addGradient(qkv, projected.toTokens(gradient)));
@@ -77,7 +78,7 @@ record ContextParallel(Collective ranks, int tokens) {
 
     /**
      * Converts between some tokens of all heads and all tokens of some heads. {@code blocks} describes the layout of a
-     * row: the number of heads per key head in each consecutive block.
+     * row: the number of columns per key head in each consecutive block.
      */
     private final class Exchange {
         private final List<Integer> blocks;
@@ -90,7 +91,7 @@ record ContextParallel(Collective ranks, int tokens) {
 
         /** The number of columns of a rank's heads. */
         private long width(int rank) {
-            return (long) keyHeads(shape, rank) * shape.size() * blocks.stream().mapToInt(heads -> heads).sum();
+            return (long) keyHeads(shape, rank) * blocks.stream().mapToInt(columns -> columns).sum();
         }
 
         private long[] counts(IntToLongFunction of) { return IntStream.range(0, ranks.size()).mapToLong(of).toArray(); }
@@ -99,8 +100,7 @@ record ContextParallel(Collective ranks, int tokens) {
         private List<Tensor> columns(Tensor rows, int rank) {
             List<Tensor> columns = new ArrayList<>();
             long from = 0;
-            for (int heads : blocks) {
-                long each = (long) heads * shape.size();
+            for (long each : blocks) {
                 columns.add(rows.narrow(1, from + firstKeyHead(shape, rank) * each, keyHeads(shape, rank) * each));
                 from += shape.keyHeads() * each;
             }

@@ -14,11 +14,10 @@ import dev.hone.model.layer.ModuleWeight;
 import dev.hone.model.layer.ParameterSource;
 import dev.hone.model.layer.Quantisation;
 import dev.hone.model.layer.TensorParallel;
-import dev.hone.model.layer.WeightStorage;
+import dev.hone.model.layer.WeightOwner;
 import dev.hone.tensor.CLibrary;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
-import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Ops;
 import dev.hone.tensor.autograd.Parameter;
@@ -29,16 +28,12 @@ import dev.hone.text.tokenizer.Vocabulary;
 import tools.jackson.databind.node.ObjectNode;
 
 /** A decoder-only language model: embedding, layers, final norm, head. */
-public final class Decoder extends Backbone implements Model {
+public sealed class Decoder extends Backbone implements Model permits CriticBranch, DecoderPart {
     private final Optional<TokenHead> head;
     private final LayerStack stack;
     private final ModuleTree modules;
+    private final WeightOwner weights;
     private Optional<TokenPrefix> virtual = Optional.empty();
-    private Set<Object> borrowed = Set.of();
-    /** The number of lower layers that another model computes for this {@link #branch}. */
-    private int below;
-    private Collective ranks = Collective.ALONE;
-    private boolean isPart;
 
     /** @param withHead whether to create a language-model head; without one, another head reads the hidden states */
     Decoder(HubConfig config, Families.Family family, ParameterSource source, DType dtype, Device device,
@@ -47,14 +42,16 @@ public final class Decoder extends Backbone implements Model {
         this.head = withHead ? Optional.of(head(source, family.names())) : Optional.empty();
         this.stack = LayerStack.make(spec, family.names(), source, dtype, device);
         this.modules = tree();
+        this.weights = new WeightOwner(modules, this::quantised);
     }
 
-    private Decoder(Decoder whole, ModelSpec part, List<TransformerLayer> layers) {
+    /** Shares everything but the layers with {@code whole}. */
+    Decoder(Decoder whole, ModelSpec part, LayerStack layers) {
         super(whole, part);
         this.head = whole.head;
-        this.stack = new TransformerStack(spec, layers, dtype, device);
+        this.stack = layers;
         this.modules = tree();
-        borrow(whole);
+        this.weights = new WeightOwner(modules, this::quantised);
     }
 
     private ModuleTree tree() {
@@ -140,14 +137,10 @@ public final class Decoder extends Backbone implements Model {
     }
 
     /** Records which weights belong to {@code other}, so that {@link #close} does not free them. */
-    public void borrow(Decoder other) {
-        borrowed = Stream.concat(modules.own().stream(), quantised().stream()).collect(Collectors.toSet());
-        borrowed.retainAll(Stream.concat(other.modules.own().stream(), other.quantised().stream())
-                .collect(Collectors.toSet()));
-    }
+    public void borrow(Decoder other) { weights.borrow(other.weights); }
 
     /** The parameters and quantised matrices that belong to another model (see {@link #sharing}). */
-    public Set<Object> borrowed() { return borrowed; }
+    public Set<Object> borrowed() { return weights.borrowed(); }
 
     public static Decoder random(HubConfig config, long seed, DType dtype, Device device) {
         return new Decoder(config, Families.decoder(config), ParameterSource.random(seed, dtype, device), dtype, device,
@@ -203,32 +196,31 @@ public final class Decoder extends Backbone implements Model {
      */
     public List<Tensor> hidden(Tape tape, TokenBatch rows, ForwardOptions options, List<Decoder> branches) {
         applyDropout(tape, options);
-        options.routerLoss().ifPresent(loss -> loss.pass(rows, tape.isRecording()));
         LayerInput entry = enter(tape, rows, options.embedded());
         ContextParallel context = new ContextParallel(tape.context(), entry.rows().tokens());
+        options.routerLoss().ifPresent(loss -> loss.pass(rows, tape.isRecording(), context));
+        // virtual rows and ranks number the rows differently, and the masks of dropout depend on their number
+        boolean allRows = entry.wide.isPresent() || context.ranks().size() > 1 || tape.drops() && hasDropout();
         Tensor entered = context.own(tape, entry.x());
         List<Tensor> all = new ArrayList<>(Collections.nCopies(branches.size(), entered));
-        Tensor x = through(tape, entered, pass(tape, entry, context), options, 0,
-                (at, layer) -> IntStream.range(0, all.size()).filter(i -> branches.get(i).below == layer)
-                        .forEach(i -> all.set(i, branches.get(i).above(tape, entry, context, at, options))));
-        options.before(tape, Stream.concat(norm.parameters(), untiedHead()));
-        all.addFirst(entry.given(tape, context.all(tape, norm.apply(tape, x))));
+        Tensor x = through(tape, entered, pass(tape, entry, context), allRows ? options.reading() : options, 0, (input, layer) -> {
+            for (int i = 0; i < branches.size(); i++) {
+                if (layer + branches.get(i).branchLayers() == stack().size()) {
+                    all.set(i, CriticBranch.run(branches.get(i), tape, entry, context, input, options.reading()));
+                }
+            }
+        });
+        all.addFirst(leave(tape, entry, context, x, options));
         return all;
     }
 
-    private LayerStack.Pass pass(Tape tape, LayerInput entry, ContextParallel context) {
+    LayerStack.Pass pass(Tape tape, LayerInput entry, ContextParallel context) {
         return entry.images.adding(stack.packed(tape, entry.rows(), Optional.empty()), context);
     }
 
-    /**
-     * Runs the layers of this branch on a copy of their input, because the other model may free or offload the
-     * original.
-     */
-    private Tensor above(Tape tape, LayerInput entry, ContextParallel context, Tensor at, ForwardOptions options) {
-        Tensor own = tape.record(at.copy(), at, gradient -> tape.addGradient(at, gradient.copy()));
-        Tensor x = through(tape, own, pass(tape, entry, context), options, below,
-                (y, layer) -> {});
-        options.before(tape, norm.parameters());
+    /** From the output of the last layer to the hidden states of the given rows. */
+    Tensor leave(Tape tape, LayerInput entry, ContextParallel context, Tensor x, ForwardOptions options) {
+        options.before(tape, Stream.concat(norm.parameters(), untiedHead()));
         return entry.given(tape, context.all(tape, norm.apply(tape, x)));
     }
 
@@ -239,36 +231,7 @@ public final class Decoder extends Backbone implements Model {
      * @param layers the number of layers to copy
      * @throws ModelException if the model has fewer layers or is an encoder-decoder
      */
-    public Decoder branch(int layers) {
-        boolean decodes = !(spec.architecture() instanceof ModelSpec.Architecture.EncoderDecoder);
-        if (!decodes || layers < 1 || layers > stack().size()) {
-            throw new ModelException("a branch of " + layers + " layers for a model "
-                    + (decodes
-                            ? "with " + stack().size() + ": expected 1 to " + stack().size()
-                            : "with an encoder: expected a decoder-only model"));
-        }
-        List<? extends Layer> top = stack().subList(stack().size() - layers, stack().size());
-        Set<Object> copied = Stream.concat(norm.parameters(), top.stream()
-                .flatMap(layer -> Stream.concat(layer.parameters(), layer.quantised()))).collect(Collectors.toSet());
-        Map<List<String>, WeightStorage> own = WeightStorage.byNames(modules.own().stream(), quantised().stream());
-        Decoder branch = new Decoder(config, Families.decoder(config), new ParameterSource() {
-            @Override public Parameter make(List<Part> parts, Start start) {
-                return new ModuleWeight(weight(parts, start, false)).own();
-            }
-
-            @Override public WeightStorage weight(List<Part> parts, Start start, boolean inOut) {
-                WeightStorage known = Objects.requireNonNull(own.get(parts.stream().map(Part::name).toList()));
-                Object held = known instanceof WeightStorage.Dense(Parameter parameter) ? parameter : known;
-                return copied.contains(held)
-                        ? new WeightStorage.Dense(ParameterSource.assemble(parts,
-                                Scope.owned(() -> known.whole(Parameter::value, dtype).copy())))
-                        : known;
-            }
-        }, dtype, device, false);
-        branch.below = stack().size() - layers;
-        branch.borrow(this);
-        return branch;
-    }
+    public Decoder branch(int layers) { return new CriticBranch(this, layers); }
 
     /**
      * This rank's part of the model for inference ({@link TensorParallel}): some heads of each layer and some inner
@@ -280,25 +243,19 @@ public final class Decoder extends Backbone implements Model {
      *
      * @throws ModelException if {@link #splits} returns false
      */
-    public Decoder part(Collective among) {
-        if (!splits(among.size())) {
-            throw new ModelException("a " + config.modelType() + " model cannot be split among " + among.size()
-                    + " ranks: expected a transformer with a key head for each");
-        }
-        ModelSpec own = spec.part(among.rank(), among.size());
-        TensorParallel split = new TensorParallel(among, dtype);
-        Decoder part = new Decoder(this, own, ((TransformerStack) stack).layers().stream()
-                .map(layer -> layer.part(split, own)).toList());
-        part.ranks = among;
-        part.isPart = true;
-        return part;
-    }
+    public Decoder part(Collective among) { return new DecoderPart(this, among); }
 
     /** Whether the model can be split into this number of {@linkplain #part parts}. */
-    public boolean splits(int parts) { return parts == 1 || virtual.isEmpty() && below == 0 && spec.splits(parts); }
+    public boolean splits(int parts) { return parts <= tensorRanks(); }
+
+    @Override public int tensorRanks() { return virtual.isPresent() ? 1 : spec.parts(); }
+
+    @Override public String splitLimit() {
+        return stack.splitLimit() + (virtualTokens() == 0 ? "" : " The virtual tokens of the adapter cannot be split.");
+    }
 
     /** The ranks that compute this model together, each with a {@link #part}. A whole model has only this rank. */
-    public Collective ranks() { return ranks; }
+    public Collective ranks() { return Collective.ALONE; }
 
     /**
      * The input of the first layer.
@@ -332,6 +289,11 @@ public final class Decoder extends Backbone implements Model {
         return withLayerInputs(tape, entering(tape, tokens(tape, ids), at), ids);
     }
 
+    Tensor embed(Tape tape, ImageRows images) {
+        Tensor ids = images.rows().ids();
+        return withLayerInputs(tape, images.place(tape, entering(tape, tokens(tape, ids), images.rows().positions())), ids);
+    }
+
     private Tensor withLayerInputs(Tape tape, Tensor embedded, Tensor ids) {
         return layerInputs.map(inputs -> inputs.append(tape, embedded, ids)).orElse(embedded);
     }
@@ -347,7 +309,7 @@ public final class Decoder extends Backbone implements Model {
     }
 
     /** The number of layers that a {@link #branch} has copied; for other models, the number of all layers. */
-    public int branchLayers() { return stack().size() - below; }
+    public int branchLayers() { return stack().size(); }
 
     /** Puts learned tokens before every sequence, or removes them if {@code tokens} is empty. */
     public void virtual(Optional<TokenPrefix> tokens) {
@@ -360,7 +322,7 @@ public final class Decoder extends Backbone implements Model {
 
     @Override public int longest() { return super.longest() - virtualTokens(); }
 
-    @Override public int contextRanks() { return stack.contextRanks(); }
+    @Override public int contextRanks() { return virtual.orElse(null) instanceof TokenPrefix.PerLayer ? 1 : spec.parts(); }
 
     /** The embedding rows of some tokens, [T, D]. */
     public Tensor embedded(Tensor ids) { return words.rows(Tape.inference(), ids); }
@@ -450,10 +412,13 @@ public final class Decoder extends Backbone implements Model {
     @Override public ObjectNode savedConfig() { return config.json(); }
 
     @Override public void close() {
-        modules.active().ifPresent(ModuleTree.ActiveAdapter::close);
-        modules.own().stream().filter(parameter -> !borrowed.contains(parameter)).forEach(Parameter::close);
-        quantised().stream().filter(weight -> !borrowed.contains(weight)).forEach(weight -> weight.close());
-        if (!isPart) { vision().close(); }
+        vision().close();
+        closeText();
+    }
+
+    /** Frees everything but the vision tower. */
+    final void closeText() {
+        weights.close();
         stack.close();
         CLibrary.returnFreed();
     }

@@ -22,7 +22,7 @@ import dev.hone.tensor.kernel.Kernels;
  * normalises before each half of a layer.
  */
 public final class Encoder extends Backbone {
-    private final List<TransformerLayer> layers;
+    private final List<ResidualLayer> layers;
     private final RopeTables ropes;
 
     Encoder(HubConfig config, Families.Family family, ParameterSource source, DType dtype, Device device) {
@@ -31,11 +31,11 @@ public final class Encoder extends Backbone {
         // the norm of the embeddings is also that of the first attention
         TensorNames first = spec.norm().first() ? names.withoutFirstNorm() : names;
         this.layers = IntStream.range(0, spec.size().layers())
-                .mapToObj(layer -> TransformerLayer.make(layer, spec, layer == 0 ? first : names, source)).toList();
+                .mapToObj(layer -> ResidualLayer.make(layer, spec, layer == 0 ? first : names, source)).toList();
         this.ropes = new RopeTables(spec.attention().ropes(), dtype, device);
     }
 
-    @Override List<TransformerLayer> stack() { return layers; }
+    @Override List<ResidualLayer> stack() { return layers; }
 
     /** Always false, because a token also attends to later tokens. */
     @Override public boolean sharesPrefixes(boolean dropout) { return false; }
@@ -82,7 +82,7 @@ public final class Encoder extends Backbone {
                         Optional.empty())));
         Attending attending = Attending.of(attention, Optional.empty(), dropout > 0);
         Tensor last = through(tape, x,
-                (on, rowsIn, layer, how) -> layers.get(layer).forward(on, rowsIn, attending, how), options, 0,
+                (on, rowsIn, layer, how) -> layers.get(layer).forward(on, rowsIn, qkv -> attending.attend(on, qkv, layer), how), options, 0,
                 entering);
         return spec.norm().first() ? norm.apply(tape, last) : last;
     }

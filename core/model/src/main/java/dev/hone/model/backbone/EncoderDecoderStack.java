@@ -45,8 +45,10 @@ final class EncoderDecoderStack implements LayerStack {
      *     holds them for all layers of that side
      * @param end the norm after the encoder's last layer
      */
-    private record Side(TransformerLayer layer, Optional<CrossAttention> crossAttention,
+    private record Side(ResidualLayer layer, Optional<CrossAttention> crossAttention,
             Optional<Parameter> positionBias, Optional<NormLayer> end) implements Layer {
+        @Override public TokenCost cost(boolean residualDropout) { return layer.cost(residualDropout); }
+
         @Override public Stream<Linear> linears() {
             return Stream.concat(layer.linears(), crossAttention.stream().flatMap(CrossAttention::linears));
         }
@@ -82,7 +84,7 @@ final class EncoderDecoderStack implements LayerStack {
         int own = encodes ? index : index - sides.encoderLayers();
         TensorNames side = encodes ? names.with(encoder.layer()) : names;
         String prefix = side.layer().prefix().formatted(own);
-        TransformerLayer layer = TransformerLayer.make(own, spec, side, source);
+        ResidualLayer layer = ResidualLayer.make(own, spec, side, source);
         Optional<CrossAttention> crossAttention = encodes
                 ? Optional.empty()
                 : Optional.of(CrossAttention.make(prefix, spec, encoder.reading(), source));
@@ -167,7 +169,7 @@ final class EncoderDecoderStack implements LayerStack {
             Side side = layers.get(index);
             Rows own = side.crossAttention.isPresent() ? written : read;
             Tensor changed = side.layer.forward(tape, Ops.rows(tape, x, own.index),
-                    (inner, qkv, layer) -> selfAttention(inner, qkv, layer, own),
+                    qkv -> selfAttention(tape, qkv, side.layer.index(), own),
                     middle -> crossAttention(tape, side, x, middle), options);
             if (side.end.isPresent()) {
                 changed = Ops.dropout(tape, side.end.get().apply(tape, changed), spec.dropout().embedding());
@@ -250,7 +252,7 @@ final class EncoderDecoderStack implements LayerStack {
         throw new IllegalStateException("an encoder's input cannot be extended: read the whole sequence again");
     }
 
-    @Override public Step step(DecodeCache cache, Tensor positions) {
+    @Override public Step step(DecodeCache cache, Tensor positions, Tensor rotary) {
         KvCache own = LayerStack.cast(KvCache.class, cache);
         int rows = cache.batch();
         int room = own.room();
@@ -281,7 +283,7 @@ final class EncoderDecoderStack implements LayerStack {
         @Override public Tensor layer(Tape tape, Tensor x, int index, ForwardOptions options) {
             Side side = layers.get(index);
             if (side.crossAttention.isEmpty()) { return x; }
-            return side.layer.forward(tape, x, (inner, qkv, layer) -> selfAttention(qkv, layer),
+            return side.layer.forward(tape, x, qkv -> selfAttention(qkv, side.layer.index()),
                     middle -> crossAttention(tape, side, middle), options);
         }
 
@@ -324,6 +326,8 @@ final class EncoderDecoderStack implements LayerStack {
 
     @Override
     public long cachedPerToken() { return 2L * cached().windows().size() * cached().keyHeads() * cached().size(); }
+
+    @Override public String splitLimit() { return "The layers have cross-attention, which cannot be split."; }
 
     @Override public boolean sharesPrefixes() { return false; }
 

@@ -19,10 +19,11 @@ import dev.hone.tensor.autograd.Tape;
  *     head, a score head) are complete when backward ends
  * @param dropout whether the dropout of the model and its adapter applies in training
  * @param routerLoss the auxiliary loss of a mixture of experts
+ * @param read the rows of the hidden states that the caller {@linkplain #reading reads}; empty = all
  */
 public record ForwardOptions(EmbeddingChange embedded, int checkpointedLayers, ActivationMemory memory,
         boolean recomputedInner, Consumer<List<Parameter>> complete, boolean dropout,
-        Optional<RouterLoss> routerLoss) {
+        Optional<RouterLoss> routerLoss, int[] read) {
     public static final ForwardOptions PLAIN = new ForwardOptions((tape, x, rows) -> x, 0);
 
     /** Changes the embedded tokens of a training pass, for example by noise. */
@@ -41,24 +42,39 @@ public record ForwardOptions(EmbeddingChange embedded, int checkpointedLayers, A
         this(embedded, checkpointedLayers, memory, recomputedInner, complete, true, Optional.empty());
     }
 
+    public ForwardOptions(EmbeddingChange embedded, int checkpointedLayers, ActivationMemory memory,
+            boolean recomputedInner, Consumer<List<Parameter>> complete, boolean dropout, Optional<RouterLoss> routerLoss) {
+        this(embedded, checkpointedLayers, memory, recomputedInner, complete, dropout, routerLoss, new int[0]);
+    }
+
+    /**
+     * Declares that the caller reads only some rows of the hidden states. For the other rows, the last layer may stop
+     * after its attention. The hidden states keep their shape; unread rows have arbitrary finite values.
+     *
+     * @param rows in any order, with or without repetitions; none = all rows
+     */
+    public ForwardOptions reading(int... rows) {
+        return new ForwardOptions(embedded, checkpointedLayers, memory, recomputedInner, complete, dropout, routerLoss, rows);
+    }
+
     public ForwardOptions with(RouterLoss loss) {
         return new ForwardOptions(embedded, checkpointedLayers, memory, recomputedInner, complete, dropout,
-                Optional.of(loss));
+                Optional.of(loss), read);
     }
 
     /** Adds a change of the embedded tokens after the existing one. */
     public ForwardOptions with(EmbeddingChange next) {
         return new ForwardOptions((tape, x, rows) -> next.change(tape, embedded.change(tape, x, rows), rows),
-                checkpointedLayers, memory, recomputedInner, complete, dropout, routerLoss);
+                checkpointedLayers, memory, recomputedInner, complete, dropout, routerLoss, read);
     }
 
     /** Recomputes all layers in backward. */
     ForwardOptions recomputed() {
-        return new ForwardOptions(embedded, Integer.MAX_VALUE, memory, recomputedInner, complete, dropout, routerLoss);
+        return new ForwardOptions(embedded, Integer.MAX_VALUE, memory, recomputedInner, complete, dropout, routerLoss, read);
     }
 
     public ForwardOptions disableDropout() {
-        return new ForwardOptions(embedded, checkpointedLayers, memory, recomputedInner, complete, false, routerLoss);
+        return new ForwardOptions(embedded, checkpointedLayers, memory, recomputedInner, complete, false, routerLoss, read);
     }
 
     /**

@@ -14,6 +14,8 @@ interface Layer {
 
     Stream<NormLayer> norms();
 
+    TokenCost cost(boolean residualDropout);
+
     /** Projections that only choose and weight experts. */
     default Stream<Linear> routers() { return Stream.empty(); }
 

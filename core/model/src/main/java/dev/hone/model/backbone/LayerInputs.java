@@ -9,6 +9,7 @@ import dev.hone.model.layer.NormLayer;
 import dev.hone.model.layer.ParameterSource;
 import dev.hone.model.layer.ParameterSource.Start;
 import dev.hone.model.layer.RowOps;
+import dev.hone.model.layer.TensorParallel;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Activation;
 import dev.hone.tensor.autograd.Ops;
@@ -22,10 +23,8 @@ import dev.hone.tensor.autograd.Tape;
  */
 record LayerInputs(int size, Embedding table, Linear projection, NormLayer norm) {
     static Optional<LayerInputs> make(ParameterSource source, ModelSpec spec, String root) {
-        if (!(spec.architecture() instanceof ModelSpec.Architecture.Mixed mixed) || mixed.inputs().isEmpty()) {
-            return Optional.empty();
-        }
-        ModelSpec.LayerInputs inputs = mixed.inputs().get();
+        if (spec.layerInputs().isEmpty()) { return Optional.empty(); }
+        ModelSpec.LayerInputs inputs = spec.layerInputs().get();
         long width = (long) spec.size().layers() * inputs.size();
         Start start = Start.normal(spec.initialDeviation());
         return Optional.of(new LayerInputs(inputs.size(),
@@ -55,6 +54,8 @@ record LayerInputs(int size, Embedding table, Linear projection, NormLayer norm)
                     Linear.make(source, Linear.Shape.of(prefix + "per_layer_projection", hidden, size, false), start),
                     NormLayer.make(source, prefix + "post_per_layer_input_norm", hidden, spec.norm()));
         }
+
+        Gate part(TensorParallel split) { return new Gate(split.whole(gate), activation, split.whole(out), norm); }
 
         /** @param input [T, P] */
         Tensor apply(Tape tape, Tensor x, Tensor input) {

@@ -5,25 +5,23 @@ import dev.hone.model.ModelSpec;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.family.TensorNames;
 import dev.hone.model.layer.ParameterSource;
+import dev.hone.model.layer.TensorParallel;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.kernel.DecodeCache;
+import dev.hone.tensor.kernel.KvCache;
 
-/** The layers of a decoder. Implementations differ in how a row reads earlier rows, for example by attention. */
+/** The layers of a model that writes: a {@link DecoderStack}, or an encoder with a decoder. */
 interface LayerStack extends AutoCloseable {
     static LayerStack make(ModelSpec spec, TensorNames names, ParameterSource source, DType dtype, Device device) {
-        return switch (spec.architecture()) {
-            case ModelSpec.Architecture.Transformer any ->
-                new TransformerStack(spec, TransformerLayer.all(spec, names, source), dtype, device);
-            case ModelSpec.Architecture.Mixed mixed -> new MixedStack(spec, mixed, names, source, dtype, device);
-            case ModelSpec.Architecture.Recurrent recurrent ->
-                new RecurrentStack(spec, recurrent, names, source, dtype, device);
-            case ModelSpec.Architecture.EncoderDecoder sides ->
-                new EncoderDecoderStack(spec, sides, names, source, dtype, device);
-        };
+        if (spec.architecture() instanceof ModelSpec.Architecture.EncoderDecoder sides) {
+            return new EncoderDecoderStack(spec, sides, names, source, dtype, device);
+        }
+        return new DecoderStack(spec, IntStream.range(0, spec.size().layers())
+                .mapToObj(layer -> ResidualLayer.make(layer, spec, names, source)).toList(), dtype, device);
     }
 
     /** Casts a cache to the type that these layers create. */
@@ -67,15 +65,12 @@ interface LayerStack extends AutoCloseable {
      * {@linkplain DecodeCache#advance advanced}.
      *
      * @param newest {@link DecodeCache#newest} on the device, int64
-     */
-    Step step(DecodeCache cache, Tensor newest);
-
-    /**
-     * As {@link #step(DecodeCache, Tensor)}, for layers of models that see.
-     *
      * @param rotary the rotary positions of the new tokens, which images can shift
      */
-    default Step step(DecodeCache cache, Tensor newest, Tensor rotary) { return step(cache, newest); }
+    Step step(DecodeCache cache, Tensor newest, Tensor rotary);
+
+    /** The part of a cache that holds its CUDA graphs; empty if a layer needs the host in a step. */
+    default Optional<KvCache> replaying(DecodeCache cache) { return Optional.empty(); }
 
     /** Whether a cached sequence can be extended by several known tokens at once. */
     default boolean lengthens() { return true; }
@@ -104,8 +99,11 @@ interface LayerStack extends AutoCloseable {
     /** As {@link Backbone#sharesPrefixes}, without dropout. */
     boolean sharesPrefixes();
 
-    /** See {@link Backbone#contextRanks}. */
-    default int contextRanks() { return 1; }
+    /** As {@link Backbone#splitLimit}. */
+    String splitLimit();
+
+    /** This rank's part of every layer. {@link ModelSpec#splits} must allow the split. */
+    default LayerStack part(TensorParallel split) { return this; }
 
     /**
      * Puts learned tokens before every sequence, or removes them if {@code tokens} is empty. Learned embedding rows are

@@ -7,13 +7,18 @@ import dev.hone.model.family.TensorNames;
 import dev.hone.model.layer.Linear;
 import dev.hone.model.layer.ModuleWeight;
 import dev.hone.model.layer.ParameterSource;
+import dev.hone.model.layer.TensorParallel;
+import dev.hone.model.mixer.Mixer;
 import dev.hone.tensor.DType;
+import dev.hone.tensor.Device;
+import dev.hone.tensor.Gpu;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.Ops;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
+import dev.hone.tensor.collective.Collective;
 
 /**
  * A mixture-of-experts feed-forward (arXiv 1701.06538). Each token uses the experts with the highest router
@@ -23,9 +28,10 @@ import dev.hone.tensor.autograd.Tape;
  * @param correction [E] added to the scores only for the choice of experts
  * @param shared an additional expert that every token uses
  * @param latent the projections to the rows of the routed experts and back; empty if they read the hidden states
+ * @param ranks that each have some inner columns of every expert
  */
 record MixtureOfExperts(int layer, ModelSpec.Experts spec, Linear router, Optional<ModuleWeight> correction,
-        List<Dense> experts, Optional<Shared> shared, List<Linear> latent) implements Mlp {
+        List<Dense> experts, Optional<Shared> shared, List<Linear> latent, Collective ranks) implements Mlp {
     /** @param gate D → 1; its sigmoid weights the expert. Empty if the expert is not weighted */
     record Shared(Dense expert, Optional<Linear> gate) {}
 
@@ -48,11 +54,23 @@ record MixtureOfExperts(int layer, ModelSpec.Experts spec, Linear router, Option
                 ? List.of(making.linear(List.of("mixer.fc1_latent_proj"), rows, hidden, false, making.start()),
                         making.linear(List.of("mixer.fc2_latent_proj"), hidden, rows, false, making.back()))
                 : List.of();
-        return new MixtureOfExperts(layer, spec, router, correction, experts, shared, latent);
+        return new MixtureOfExperts(layer, spec, router, correction, experts, shared, latent, Collective.ALONE);
+    }
+
+    @Override public MixtureOfExperts part(TensorParallel split) {
+        return new MixtureOfExperts(layer, spec, split.whole(router), correction,
+                experts.stream().map(expert -> expert.part(split, split::summand)).toList(),
+                shared.map(all -> new Shared(all.expert.part(split), all.gate.map(split::whole))),
+                latent.stream().map(split::whole).toList(), split.ranks());
+    }
+
+    /** The host reads the choice of experts, unless they are computed by grouped products that do not wait. */
+    @Override public boolean replays(DType dtype, Device device) {
+        return dtype == DType.BFLOAT16 && Gpu.hasGroupedProducts(device) && GroupedExperts.supports(experts);
     }
 
     @Override
-    public Tensor apply(Tape tape, Tensor x, Optional<RouterLoss> loss) { return apply(tape, x, loss, groups(x)); }
+    public Tensor apply(Tape tape, Tensor x, Mixer.Context context, Optional<RouterLoss> loss) { return apply(tape, x, loss, groups(x)); }
 
     /** Whether it is faster to compute all experts together than one after another. */
     boolean groups(Tensor x) { return !x.device().isCpu() && GroupedExperts.supports(experts); }
@@ -77,16 +95,24 @@ record MixtureOfExperts(int layer, ModelSpec.Experts spec, Linear router, Option
     Route route(Tape tape, Tensor x, Optional<RouterLoss> loss) {
         Tensor logits = router.apply(tape, x); // [T, E]
         Tensor chosen = Scope.tidy(() -> choice(logits).topK(spec.chosen()).indices());
-        loss.ifPresent(all -> all.see(layer, logits, chosen));
-        Tensor counted = loss.map(all -> all.passing(tape, logits)).orElse(logits);
+        Tensor counted = loss.map(all -> balanced(tape, logits, chosen, all)).orElse(logits);
         return new Route(chosen, Ops.composed(tape, List.of(counted), given -> shares(given.getFirst(), chosen)));
+    }
+
+    /** Adds the logits to the routers' loss, which reads the tokens of all ranks that share the rows. */
+    private Tensor balanced(Tape tape, Tensor logits, Tensor chosen, RouterLoss loss) {
+        ContextParallel context = loss.context();
+        Tensor all = context.all(tape, logits);
+        loss.see(layer, all, all == logits ? chosen : Scope.tidy(() -> choice(all).topK(spec.chosen()).indices()));
+        return context.own(tape, loss.passing(tape, all));
     }
 
     /** The weighted sum of the routed experts. */
     Tensor mix(Tape tape, Tensor x, Route route, boolean grouped) {
-        return grouped
-                ? new GroupedExperts(experts).apply(tape, x, route.weights, route.chosen)
+        Tensor sum = grouped ? new GroupedExperts(experts).apply(tape, x, route.weights, route.chosen)
                 : mixed(tape, x, route.weights, route.chosen.toLongs());
+        ranks.allReduce(sum);
+        return sum;
     }
 
     /** The scores that decide which experts a token uses, [T, E]. */
@@ -128,7 +154,7 @@ record MixtureOfExperts(int layer, ModelSpec.Experts spec, Linear router, Option
             int[] places = IntStream.range(0, chosen.length).filter(place -> chosen[place] == own).toArray();
             if (places.length > 0) {
                 Part part = part(tape, experts.get(expert), x, weights, places);
-                sum.indexAddInPlace(0, part.rows, part.output.mul(part.share));
+                try (Tensor weighted = part.output.mul(part.share)) { sum.indexAddInPlace(0, part.rows, weighted); }
                 parts.add(part);
             }
         }

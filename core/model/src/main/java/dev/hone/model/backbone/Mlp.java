@@ -10,20 +10,34 @@ import dev.hone.model.layer.NormLayer;
 import dev.hone.model.layer.ParameterSource;
 import dev.hone.model.layer.ParameterSource.Start;
 import dev.hone.model.layer.TensorParallel;
+import dev.hone.model.mixer.ChannelMix;
+import dev.hone.model.mixer.Mixer;
+import dev.hone.model.mixer.State;
+import dev.hone.tensor.DType;
+import dev.hone.tensor.Device;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Activation;
 import dev.hone.tensor.autograd.Ops;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
 
-/** The feed-forward half of a layer, which processes each row separately. */
-sealed interface Mlp permits Mlp.Dense, MixtureOfExperts, ParallelExperts {
+/** The feed-forward half of a layer. */
+sealed interface Mlp permits Mlp.Dense, Mlp.Shifting, MixtureOfExperts, ParallelExperts {
     /**
      * [T, D] → [T, D].
      *
      * @param loss the auxiliary loss of the routers, if there are any
      */
-    Tensor apply(Tape tape, Tensor x, Optional<RouterLoss> loss);
+    Tensor apply(Tape tape, Tensor x, Mixer.Context context, Optional<RouterLoss> loss);
+
+    /** What a cache keeps for each sequence. Without a state, each row is processed separately. */
+    default Stream<State> states() { return Stream.empty(); }
+
+    /** As {@link Mixer#replays}. */
+    default boolean replays(DType dtype, Device device) { return true; }
+
+    /** The part with this rank's inner columns. */
+    Mlp part(TensorParallel split);
 
     Stream<Linear> linears();
 
@@ -82,7 +96,7 @@ sealed interface Mlp permits Mlp.Dense, MixtureOfExperts, ParallelExperts {
      */
     record Dense(Linear in, Linear out, Activation activation, boolean gated,
             Optional<Form.Clamped> clamp) implements Mlp {
-        @Override public Tensor apply(Tape tape, Tensor x, Optional<RouterLoss> loss) { return apply(tape, x); }
+        @Override public Tensor apply(Tape tape, Tensor x, Mixer.Context context, Optional<RouterLoss> loss) { return apply(tape, x); }
 
         Tensor apply(Tape tape, Tensor x) {
             Tensor inner = in.apply(tape, x);
@@ -100,13 +114,30 @@ sealed interface Mlp permits Mlp.Dense, MixtureOfExperts, ParallelExperts {
             return up.add(1).mul(gate).mul(gate.mul(form.alpha()).sigmoid());
         }
 
-        /** Returns the part with this rank's inner columns. */
-        Dense part(TensorParallel split) {
+        @Override public Dense part(TensorParallel split) { return part(split, split::rows); }
+
+        /** @param rows splits the second projection */
+        Dense part(TensorParallel split, BiFunction<Linear, Integer, Linear> rows) {
             int width = Math.toIntExact(out.inputs());
             return new Dense(gated ? split.columns(in, width, width, width) : split.columns(in, width, width),
-                    split.rows(out, width), activation, gated, clamp);
+                    rows.apply(out, width), activation, gated, clamp);
         }
 
         @Override public Stream<Linear> linears() { return Stream.of(in, out); }
+    }
+
+    /** A network that also reads the row before each row. */
+    record Shifting(ChannelMix mix) implements Mlp {
+        @Override public Tensor apply(Tape tape, Tensor x, Mixer.Context context, Optional<RouterLoss> loss) {
+            return mix.apply(tape, x, context.history());
+        }
+
+        @Override public Stream<State> states() { return Stream.of(mix.row()); }
+
+        @Override public Mlp part(TensorParallel split) { return this; }
+
+        @Override public Stream<Linear> linears() { return mix.linears(); }
+
+        @Override public Stream<Parameter> learned() { return mix.parameters().stream(); }
     }
 }

@@ -7,6 +7,10 @@ import dev.hone.model.layer.Linear;
 import dev.hone.model.layer.NormLayer;
 import dev.hone.model.layer.ParameterSource;
 import dev.hone.model.layer.ParameterSource.Start;
+import dev.hone.model.layer.TensorParallel;
+import dev.hone.model.mixer.Mixer;
+import dev.hone.tensor.DType;
+import dev.hone.tensor.Device;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Ops;
 import dev.hone.tensor.autograd.Parameter;
@@ -34,7 +38,7 @@ record ParallelExperts(Dense dense, ResidualNorms denseNorms, MixtureOfExperts e
                 spec.norm().epsilon());
     }
 
-    @Override public Tensor apply(Tape tape, Tensor x, Optional<RouterLoss> loss) {
+    @Override public Tensor apply(Tape tape, Tensor x, Mixer.Context context, Optional<RouterLoss> loss) {
         MixtureOfExperts.Route route = experts.route(tape,
                 Ops.scale(tape, Ops.rmsNorm(tape, x, routerScale, epsilon), 1 / Math.sqrt(x.size(1))), loss);
         Tensor chosen = route.chosen();
@@ -45,6 +49,12 @@ record ParallelExperts(Dense dense, ResidualNorms denseNorms, MixtureOfExperts e
         return tape.add(denseNorms.ofOutput().orElseThrow().apply(tape, dense.apply(tape, denseNorms.input(tape, x))),
                 expertNorms.ofOutput().orElseThrow().apply(tape, routed));
     }
+
+    @Override public Mlp part(TensorParallel split) {
+        return new ParallelExperts(dense.part(split), denseNorms, experts.part(split), expertNorms, routerScale, expertScale, epsilon);
+    }
+
+    @Override public boolean replays(DType dtype, Device device) { return experts.replays(dtype, device); }
 
     @Override public Stream<Linear> linears() { return Stream.concat(dense.linears(), experts.linears()); }
 

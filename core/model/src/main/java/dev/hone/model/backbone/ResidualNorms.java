@@ -7,6 +7,7 @@ import dev.hone.model.layer.NormLayer;
 import dev.hone.model.layer.ParameterSource;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Ops;
+import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
 
 /** The residual connection of one half of a layer, with the norms that {@link TensorNames.Norms} names. */
@@ -36,4 +37,8 @@ record ResidualNorms(Optional<NormLayer> ofInput, Optional<NormLayer> ofOutput, 
     }
 
     Stream<NormLayer> all() { return Stream.of(ofInput, ofOutput, ofSum).flatMap(Optional::stream); }
+
+    Stream<Parameter> before() { return ofInput.stream().flatMap(NormLayer::parameters); }
+
+    Stream<Parameter> behind() { return Stream.concat(ofOutput.stream(), ofSum.stream()).flatMap(NormLayer::parameters); }
 }

@@ -313,7 +313,7 @@ final class MixedFamilies {
                     "a divisor of num_attention_heads " + spec.heads);
         }
         return new SelfAttention(keyHeads, headSize, false, keysAreValues ? Values.NORMALISED_KEYS : Values.NORMALISED,
-                source, Optional.empty());
+                source, Optional.empty(), full);
     }
 
     private static Optional<ModelSpec.LayerInputs> layerInputs(HubConfig config) {

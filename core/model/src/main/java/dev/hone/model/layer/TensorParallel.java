@@ -39,10 +39,35 @@ public record TensorParallel(Collective ranks, DType dtype) {
         return part;
     }
 
+    /** As {@link #rows}, for a caller that sums the results of the ranks itself. The first rank adds the bias. */
+    public Linear summand(Linear whole, int units) {
+        return new Linear(part(whole.held(), whole.inOut() ? 0 : 1, () -> whole.merged(dtype), units, whole.inputs()),
+                whole.heldBias().filter(bias -> ranks.isFirst()), whole.inOut());
+    }
+
+    /** A copy of a small projection that every rank computes. */
+    public Linear whole(Linear whole) { return new TensorParallel(Collective.ALONE, dtype).columns(whole, 1, whole.outputs()); }
+
+    /** The first of this rank's units. */
+    public int first(int units) { return units * ranks.rank() / ranks.size(); }
+
+    /** The number of this rank's units. */
+    public int count(int units) { return units * (ranks.rank() + 1) / ranks.size() - first(units); }
+
+    /** Applies an RMSNorm over the columns of all ranks to this rank's columns. */
+    public Tensor normalise(NormLayer norm, Tensor x, int units) {
+        Tensor weight = norm.weight().now().value();
+        Tensor wide = x.to(x.dtype().wide());
+        Tensor squares = wide.square().sum(1, true);
+        ranks.allReduce(squares);
+        return wide.mul(squares.div((double) weight.count()).add(norm.epsilon()).rsqrt())
+                .mul(weight.narrow(0, weight.count() / units * first(units), x.size(1)).add(norm.constant())).to(x.dtype());
+    }
+
     /** Copies this rank's part of a weight. If the weight is sharded and has no adapter, only this part is fetched. */
     private ModuleWeight part(ModuleWeight whole, int axis, Supplier<Tensor> numbers, int units, long... blocks) {
-        int first = units * ranks.rank() / ranks.size();
-        int count = units * (ranks.rank() + 1) / ranks.size() - first;
+        int first = first(units);
+        int count = count(units);
         Parameter own = new Parameter(whole.names().getFirst(), Scope.owned(() -> {
             Tensor all = numbers.get();
             List<Tensor> parts = new ArrayList<>();

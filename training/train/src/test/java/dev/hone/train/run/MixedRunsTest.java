@@ -113,9 +113,9 @@ class MixedRunsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"tensor_parallel_size, 2, Mixed stacks", "context_parallel_size, 2, Mixed stacks",
+    @CsvSource({"tensor_parallel_size, 2, has a recurrent state", "context_parallel_size, 2, has a recurrent state",
             "train_mode, prefix_tuning, expected prompt_tuning or lora"})
-    void whatAMixedStackLacksIsRefusedBeforeTheFirstStep(String key, String value, String reason) {
+    void whatARecurrentStateRulesOutIsRefusedBeforeTheFirstStep(String key, String value, String reason) {
         OnlineRuns runs = OnlineRuns.in(folder);
         List<String> words = runs.words("run", runs.prompts(), "--" + key, value);
         words.set(words.indexOf("--model") + 1, withTokenizer(Golden.path("mixed_models", "lfm2")).toString());

@@ -1,10 +1,11 @@
-package dev.hone.model.recurrent;
+package dev.hone.model.mixer;
 
 import module java.base;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
+import dev.hone.tensor.kernel.Kernels;
 
 /**
  * Rows and their difference from the previous rows. A layer reads a mix of each row and the previous one (arXiv
@@ -14,11 +15,12 @@ import dev.hone.tensor.autograd.Tape;
  * @param change [T, D], the previous row minus the row itself
  */
 record Shifted(Tensor x, Tensor change) {
-    static Shifted of(Tape tape, Tensor x, Past past, int layer, int half) {
-        Tensor change = Scope.tidy(() -> past.before(x, layer, half).sub(x));
-        past.remember(x, layer, half);
-        return new Shifted(x,
-                tape.record(change, x, gradient -> tape.addGradient(x, past.after(gradient).sub(gradient))));
+    static Shifted of(Tape tape, Tensor x, History history, State row) {
+        Kernels.Result previous = history.previous(x, row);
+        try (Tensor before = previous.value()) {
+            return new Shifted(x, tape.record(before.sub(x), x,
+                    gradient -> tape.addGradient(x, previous.gradient().apply(gradient).getFirst().sub(gradient))));
+        }
     }
 
     /**

@@ -1,4 +1,4 @@
-package dev.hone.model.recurrent;
+package dev.hone.model.mixer;
 
 import module java.base;
 import dev.hone.model.LayerSpec;
@@ -22,14 +22,14 @@ import dev.hone.tensor.recurrent.GatedRecurrence;
  * @param skip D, [H], multiplies the input of each head that passes the state by
  * @param norm the weights of the norm on each group
  */
-record MambaMixer(LayerSpec.Mamba spec, double epsilon, Linear in, Convolution convolution, Decay decay, Parameter skip,
-        Parameter norm, Linear out) implements StateMixer {
+record MambaMixer(LayerSpec.Mamba spec, State matrices, double epsilon, Linear in, Convolution convolution, Decay decay, Parameter skip,
+        Parameter norm, Linear out) implements Mixer {
     static MambaMixer make(ParameterSource source, String prefix, ModelSpec model, LayerSpec.Mamba spec) {
         long hidden = model.size().hidden();
         long inner = (long) spec.heads() * spec.headSize();
         long channels = inner + 2L * spec.groups() * spec.stateSize();
         Start start = Start.normal(model.initialDeviation());
-        return new MambaMixer(spec, model.norm().epsilon(),
+        return new MambaMixer(spec, new State(State.Kind.CHUNKED, recurrence(spec).state()), model.norm().epsilon(),
                 Linear.make(source,
                         Linear.Shape.of(prefix + "in_proj", inner + channels + spec.heads(), hidden, spec.bias()),
                         start),
@@ -39,20 +39,21 @@ record MambaMixer(LayerSpec.Mamba spec, double epsilon, Linear in, Convolution c
                 Linear.make(source, Linear.Shape.of(prefix + "out_proj", hidden, inner, spec.bias()), start));
     }
 
-    @Override public Tensor apply(Tape tape, Tensor x, History history, int layer) {
+    @Override public Tensor mix(Tape tape, Tensor x, Context context) {
+        History history = context.history();
         List<Tensor> parts = RowOps.split(tape, in.apply(tape, x), inner(), channels(), spec.heads());
-        Tensor mixed = Activation.SILU.apply(tape, convolution.apply(tape, parts.get(1), history, layer));
+        Tensor mixed = Activation.SILU.apply(tape, convolution.apply(tape, parts.get(1), history));
         Tensor read = Ops.recomputed(tape, List.of(mixed, parts.get(2)),
-                List.of(decay.logRate(), decay.stepBias(), skip), given -> read(given, history, layer));
+                List.of(decay.logRate(), decay.stepBias(), skip), given -> read(given, history));
         Tensor gated = RowOps.multiply(tape, read, Activation.SILU.apply(tape, parts.get(0)));
-        return out.apply(tape, Ops.recomputed(tape, List.of(gated), List.of(norm),
-                given -> normed(given.getFirst(), given.getLast())));
+        return Ops.recomputed(tape, List.of(gated), List.of(norm),
+                given -> normed(given.getFirst(), given.getLast()));
     }
 
     private long inner() { return (long) spec.heads() * spec.headSize(); }
 
     /** @param given the convolved rows, the time steps, the parameters of the decay, and D */
-    private Tensor read(List<Tensor> given, History history, int layer) {
+    private Tensor read(List<Tensor> given, History history) {
         DType dtype = given.getFirst().dtype();
         Tensor mixed = given.getFirst().to(dtype.wide());
         long rows = mixed.size(0);
@@ -63,7 +64,7 @@ record MambaMixer(LayerSpec.Mamba spec, double epsilon, Linear in, Convolution c
                 mixed.narrow(1, inner() + keys, keys).view(rows, spec.groups(), spec.stateSize()),
                 mixed.narrow(1, inner(), keys).view(rows, spec.groups(), spec.stateSize()), values,
                 Decay.logDecays(steps, given.get(2)), steps);
-        return history.recur(recurrence().orElseThrow(), inputs, layer).add(values.mul(given.get(4).unsqueeze(1)))
+        return history.recur(recurrence(spec), inputs, matrices).add(values.mul(given.get(4).unsqueeze(1)))
                 .reshape(rows, inner()).to(dtype);
     }
 
@@ -71,11 +72,13 @@ record MambaMixer(LayerSpec.Mamba spec, double epsilon, Linear in, Convolution c
         return RowOps.rms(x.view(x.size(0), spec.groups(), -1), epsilon).view(x.shape()).mul(weight).to(x.dtype());
     }
 
-    @Override public long channels() { return convolution.channels(); }
+    private long channels() { return convolution.channels(); }
 
-    @Override public Optional<GatedRecurrence> recurrence() {
-        return Optional.of(new GatedRecurrence(spec.groups(), spec.heads(), spec.stateSize(), spec.headSize(), false));
-    }
+    private static GatedRecurrence recurrence(LayerSpec.Mamba spec) { return new GatedRecurrence(spec.groups(), spec.heads(), spec.stateSize(), spec.headSize(), false); }
+
+    @Override public Stream<State> states() { return Stream.of(convolution.window(), matrices); }
+
+    @Override public Cost cost() { return Cost.ofRecurrence(spec.groups(), spec.heads(), spec.stateSize(), spec.headSize(), spec.taps()); }
 
     @Override public Stream<Linear> linears() { return Stream.of(in, out); }
 

@@ -1,4 +1,4 @@
-package dev.hone.model.recurrent;
+package dev.hone.model.mixer;
 
 import module java.base;
 import dev.hone.model.layer.ParameterSource;
@@ -14,16 +14,18 @@ import dev.hone.tensor.recurrent.CausalConvolution;
  *
  * @param weight [C, 1, W]
  */
-record Convolution(long channels, Parameter weight, Optional<Parameter> bias) {
+record Convolution(State window, Parameter weight, Optional<Parameter> bias) {
     static Convolution make(ParameterSource source, String name, long channels, int taps, boolean bias) {
-        return new Convolution(channels,
+        return new Convolution(new State(State.Kind.WINDOW, taps - 1L, channels),
                 source.make(name + ".weight", Start.uniform(1 / Math.sqrt(taps)), channels, 1, taps),
                 bias ? Optional.of(source.make(name + ".bias", Start.constant(0), channels)) : Optional.empty());
     }
 
+    long channels() { return window.shape[1]; }
+
     /** [T, C] → [T, C]. */
-    Tensor apply(Tape tape, Tensor x, History history, int layer) {
-        Kernels.Result result = history.convolve(x, weight.value(), layer);
+    Tensor apply(Tape tape, Tensor x, History history) {
+        Kernels.Result result = history.convolve(x, weight.value(), window);
         bias.ifPresent(shift -> result.value().addInPlace(shift.value()));
         if (!tape.requiresGrad(x) && parameters().noneMatch(Parameter::trainable)) { return result.value(); }
         return tape.record(result.value(), gradient -> {

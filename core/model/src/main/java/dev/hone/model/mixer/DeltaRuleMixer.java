@@ -1,4 +1,4 @@
-package dev.hone.model.recurrent;
+package dev.hone.model.mixer;
 
 import module java.base;
 import dev.hone.model.LayerSpec;
@@ -21,8 +21,8 @@ import dev.hone.tensor.recurrent.GatedRecurrence;
  * @param in projects to queries, keys, values and the output gate
  * @param rates projects to the rate of writing and the time step of each head
  */
-record DeltaRuleMixer(LayerSpec.DeltaRule spec, Linear in, Linear rates, Convolution convolution, Decay decay,
-        NormLayer norm, Linear out) implements StateMixer {
+record DeltaRuleMixer(LayerSpec.DeltaRule spec, State matrices, Linear in, Linear rates, Convolution convolution, Decay decay,
+        NormLayer norm, Linear out) implements Mixer {
     private static final double EPSILON = 1e-6;
 
     static DeltaRuleMixer make(ParameterSource source, String prefix, ModelSpec model, LayerSpec.DeltaRule spec) {
@@ -39,7 +39,7 @@ record DeltaRuleMixer(LayerSpec.DeltaRule spec, Linear in, Linear rates, Convolu
                 ? Linear.Shape.of(prefix + "in_proj_ba", 2 * heads, hidden, false)
                 : new Linear.Shape(List.of(prefix + "in_proj_b", prefix + "in_proj_a"), List.of(heads, heads), hidden,
                         false, false);
-        return new DeltaRuleMixer(spec, Linear.make(source, in, start), Linear.make(source, rates, start),
+        return new DeltaRuleMixer(spec, new State(State.Kind.CHUNKED, recurrence(spec).state()), Linear.make(source, in, start), Linear.make(source, rates, start),
                 Convolution.make(source, prefix + "conv1d", channels, spec.taps(), false),
                 Decay.make(source, prefix, spec.heads()),
                 NormLayer.make(source, prefix + "norm", spec.valueSize(),
@@ -47,18 +47,19 @@ record DeltaRuleMixer(LayerSpec.DeltaRule spec, Linear in, Linear rates, Convolu
                 Linear.make(source, Linear.Shape.of(prefix + "out_proj", hidden, values, false), start));
     }
 
-    @Override public Tensor apply(Tape tape, Tensor x, History history, int layer) {
+    @Override public Tensor mix(Tape tape, Tensor x, Context context) {
+        History history = context.history();
         long keys = (long) spec.keyHeads() * spec.keySize();
         long values = (long) spec.heads() * spec.valueSize();
         Tensor projected = inOrder(tape, in.apply(tape, x), keys, keys, values, values);
         List<Tensor> parts = RowOps.split(tape, projected, channels(), values);
-        Tensor mixed = Activation.SILU.apply(tape, convolution.apply(tape, parts.getFirst(), history, layer));
+        Tensor mixed = Activation.SILU.apply(tape, convolution.apply(tape, parts.getFirst(), history));
         Tensor read = Ops.recomputed(tape,
                 List.of(mixed, inOrder(tape, rates.apply(tape, x), spec.heads(), spec.heads())), decay.parameters(),
-                given -> history.recur(recurrence().orElseThrow(), inputs(given), layer).reshape(-1, values)
+                given -> history.recur(recurrence(spec), inputs(given), matrices).reshape(-1, values)
                         .to(given.getFirst().dtype()));
         Tensor normed = RowOps.normalise(tape, norm, read, spec.valueSize());
-        return out.apply(tape, RowOps.multiply(tape, normed, Activation.SILU.apply(tape, parts.getLast())));
+        return RowOps.multiply(tape, normed, Activation.SILU.apply(tape, parts.getLast()));
     }
 
     /** Turns columns that are grouped by key head into consecutive blocks of the given widths. */
@@ -88,11 +89,13 @@ record DeltaRuleMixer(LayerSpec.DeltaRule spec, Linear in, Linear rates, Convolu
                 given.get(1).narrow(1, 0, heads).to(mixed.dtype()).sigmoid());
     }
 
-    @Override public long channels() { return convolution.channels(); }
+    private long channels() { return convolution.channels(); }
 
-    @Override public Optional<GatedRecurrence> recurrence() {
-        return Optional.of(new GatedRecurrence(spec.keyHeads(), spec.heads(), spec.keySize(), spec.valueSize(), true));
-    }
+    private static GatedRecurrence recurrence(LayerSpec.DeltaRule spec) { return new GatedRecurrence(spec.keyHeads(), spec.heads(), spec.keySize(), spec.valueSize(), true); }
+
+    @Override public Stream<State> states() { return Stream.of(convolution.window(), matrices); }
+
+    @Override public Cost cost() { return Cost.ofRecurrence(spec.keyHeads(), spec.heads(), spec.keySize(), spec.valueSize(), spec.taps()); }
 
     @Override public Stream<Linear> linears() { return Stream.of(in, rates, out); }
 

@@ -1,4 +1,4 @@
-package dev.hone.model.recurrent;
+package dev.hone.model.mixer;
 
 import module java.base;
 import dev.hone.model.layer.ParameterSource.Start;
@@ -16,16 +16,16 @@ final class AverageMix extends TimeMix {
     private final List<Parameter> shares;
 
     AverageMix(Making making) {
-        super(making, 0);
-        int width = own.width();
-        this.decay = own.make("time_decay", own.decay(-5, 3), width);
-        this.bonus = own.make("time_first", Start.each(i -> Math.log(0.3) + 0.5 * ((i + 1) % 3 - 1)), width);
-        this.shares = List.of(own.share("time_mix_receptance", 0.5, false), own.share("time_mix_key", 1, false),
-                own.share("time_mix_value", 1, false));
+        super(making, 0, new AverageRecurrence(), 12);
+        int width = vectors.width();
+        this.decay = vectors.make("time_decay", vectors.decay(-5, 3), width);
+        this.bonus = vectors.make("time_first", Start.each(i -> Math.log(0.3) + 0.5 * ((i + 1) % 3 - 1)), width);
+        this.shares = List.of(vectors.share("time_mix_receptance", 0.5, false), vectors.share("time_mix_key", 1, false),
+                vectors.share("time_mix_value", 1, false));
     }
 
-    @Override public Mixed apply(Tape tape, Tensor x, Past past, Optional<Tensor> first) {
-        Shifted shifted = Shifted.of(tape, x, past, index, 0);
+    @Override public Tensor mix(Tape tape, Tensor x, Context context) {
+        Shifted shifted = shifted(tape, x, context);
         List<Tensor> projected = IntStream.range(0, 3)
                 .mapToObj(n -> project(tape, n, shifted.mixed(tape, shares.get(n), false))).toList();
         Tensor rows = Ops.recomputed(tape, projected.subList(1, 3), List.of(bonus, decay), given -> {
@@ -33,9 +33,8 @@ final class AverageMix extends TimeMix {
             return Tensors.stack(List.of(given.get(2).expand(shape), given.get(3).expand(shape), given.get(0),
                     given.get(1)), 0);
         });
-        Tensor average = past.recur(tape, new AverageRecurrence(), rows, index);
-        Tensor gated = Ops.recomputed(tape, List.of(projected.getFirst(), average), List.of(),
+        Tensor average = recur(tape, rows, context);
+        return Ops.recomputed(tape, List.of(projected.getFirst(), average), List.of(),
                 given -> given.get(0).sigmoid().mul(given.get(1)));
-        return new Mixed(output(tape, gated), Optional.empty());
     }
 }

@@ -1,4 +1,4 @@
-package dev.hone.model.recurrent;
+package dev.hone.model.mixer;
 
 import module java.base;
 import dev.hone.model.ModelSpec.Architecture.Recurrent;
@@ -15,7 +15,6 @@ import dev.hone.tensor.recurrent.MatrixRecurrence;
 final class MatrixMix extends TimeMix {
     private static final List<String> MIXED = List.of("receptance", "key", "value", "gate");
 
-    private final MatrixRecurrence recurrence;
     private final Parameter decay;
     private final Parameter bonus;
     private final List<Parameter> norm;
@@ -36,13 +35,13 @@ final class MatrixMix extends TimeMix {
         /** The index of each projection in {@code outer}. */
         private static final int[] PLACES = {3, 1, 2, 4};
 
-        static ByToken make(OwnParameters own, int mixing, int decaying) {
-            long width = own.width();
-            return new ByToken(own.share("time_maa_x", 1, true),
-                    own.make("time_maa_w1", Start.constant(0), width, 5L * mixing),
-                    own.make("time_maa_w2", Start.uniform(0.01), 5, mixing, width), own.share("time_maa_w", 1, true),
-                    List.of(own.make("time_decay_w1", Start.constant(0), width, decaying),
-                            own.make("time_decay_w2", Start.uniform(0.01), decaying, width)));
+        static ByToken make(MixParameters vectors, int mixing, int decaying) {
+            long width = vectors.width();
+            return new ByToken(vectors.share("time_maa_x", 1, true),
+                    vectors.make("time_maa_w1", Start.constant(0), width, 5L * mixing),
+                    vectors.make("time_maa_w2", Start.uniform(0.01), 5, mixing, width), vectors.share("time_maa_w", 1, true),
+                    List.of(vectors.make("time_decay_w1", Start.constant(0), width, decaying),
+                            vectors.make("time_decay_w2", Start.uniform(0.01), decaying, width)));
         }
 
         /**
@@ -58,30 +57,29 @@ final class MatrixMix extends TimeMix {
     }
 
     MatrixMix(Making making, Recurrent recurrent) {
-        super(making, recurrent.headEpsilon());
-        int width = own.width();
+        super(making, recurrent.headEpsilon(), new MatrixRecurrence(making.spec().attention().headSize(), false), recurrent.memory() == Memory.GATED_MATRICES ? 15 : 14);
+        int width = vectors.width();
         long size = width / heads;
         boolean gated = recurrent.memory() == Memory.GATED_MATRICES;
-        this.recurrence = new MatrixRecurrence(width / heads, false);
-        this.decay = own.make("time_decay", own.decay(-6, -1),
+        this.decay = vectors.make("time_decay", vectors.decay(-6, -1),
                 gated ? new long[]{1, 1, width} : new long[]{heads, size});
-        this.bonus = own.make("time_faaaa",
-                Start.each(i -> own.place() * (1 - i / (width - 1.0)) + 0.1 * ((i + 1) % 3 - 1)), heads, size);
-        this.norm = List.of(own.make("ln_x.weight", Start.constant(1), width),
-                own.make("ln_x.bias", Start.constant(0), width));
+        this.bonus = vectors.make("time_faaaa",
+                Start.each(i -> vectors.place() * (1 - i / (width - 1.0)) + 0.1 * ((i + 1) % 3 - 1)), heads, size);
+        this.norm = List.of(vectors.make("ln_x.weight", Start.constant(1), width),
+                vectors.make("ln_x.bias", Start.constant(0), width));
         this.shares = MIXED.stream().map(name -> {
             double power = name.equals("key") || name.equals("value") ? 1 : 0.5;
             return gated
-                    ? own.share("time_maa_" + name.charAt(0), power, true)
-                    : own.share("time_mix_" + name, power, false);
+                    ? vectors.share("time_maa_" + name.charAt(0), power, true)
+                    : vectors.share("time_mix_" + name, power, false);
         }).toList();
         this.byToken = gated
-                ? Optional.of(ByToken.make(own, recurrent.ranks().get(1), recurrent.ranks().get(0)))
+                ? Optional.of(ByToken.make(vectors, recurrent.ranks().get(1), recurrent.ranks().get(0)))
                 : Optional.empty();
     }
 
-    @Override public Mixed apply(Tape tape, Tensor x, Past past, Optional<Tensor> first) {
-        Shifted shifted = Shifted.of(tape, x, past, index, 0);
+    @Override public Tensor mix(Tape tape, Tensor x, Context context) {
+        Shifted shifted = shifted(tape, x, context);
         Optional<Tensor> inner = byToken.map(by -> Ops.recomputed(tape, List.of(x, shifted.change()),
                 List.of(by.shared, by.inner), given -> Shifted.between(given.get(0), given.get(1), given.get(2), true)
                         .matmul(given.get(3)).tanh()));
@@ -95,12 +93,11 @@ final class MatrixMix extends TimeMix {
                 inner.isPresent() ? List.of() : List.of(decay),
                 given -> Tensors.stack(List.of(given.get(0), given.get(3).view(-1, x.size(1)).expand(x.shape()),
                         given.get(1), given.get(2)), 0));
-        Tensor read = past.recur(tape, recurrence, rows, index);
-        Tensor gated = Ops.recomputed(tape, List.of(read, rows, projected.get(3)),
+        Tensor read = recur(tape, rows, context);
+        return Ops.recomputed(tape, List.of(read, rows, projected.get(3)),
                 List.of(bonus, norm.getFirst(), norm.getLast()),
-                given -> normed(byHead(given.get(0)).add(ownPart(given.get(1), given.get(3))), given.get(4),
+                given -> normed(byHead(given.get(0)).add(bonusPart(given.get(1), given.get(3))), given.get(4),
                         given.get(5)).to(x.dtype()).mul(given.get(2).silu()));
-        return new Mixed(output(tape, gated), Optional.empty());
     }
 
     private Tensor mixed(Tape tape, Shifted shifted, Tensor inner, int which) {

@@ -1,4 +1,4 @@
-package dev.hone.model.recurrent;
+package dev.hone.model.mixer;
 
 import module java.base;
 import dev.hone.model.LayerSpec;
@@ -10,10 +10,9 @@ import dev.hone.model.layer.RowOps;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
-import dev.hone.tensor.recurrent.GatedRecurrence;
 
 /** The gated short convolution of LFM2: C ⊙ conv(B ⊙ u), where one projection computes B, C and u. */
-record ConvolutionMixer(Linear in, Convolution convolution, Linear out) implements StateMixer {
+record ConvolutionMixer(Linear in, Convolution convolution, Linear out) implements Mixer {
     static ConvolutionMixer make(ParameterSource source, String prefix, ModelSpec model,
             LayerSpec.GatedConvolution spec) {
         long hidden = model.size().hidden();
@@ -24,15 +23,18 @@ record ConvolutionMixer(Linear in, Convolution convolution, Linear out) implemen
                 Linear.make(source, Linear.Shape.of(prefix + "out_proj", hidden, hidden, spec.bias()), start));
     }
 
-    @Override public Tensor apply(Tape tape, Tensor x, History history, int layer) {
+    @Override public Tensor mix(Tape tape, Tensor x, Context context) {
+        History history = context.history();
         List<Tensor> parts = RowOps.split(tape, in.apply(tape, x), channels(), channels(), channels());
-        Tensor mixed = convolution.apply(tape, RowOps.multiply(tape, parts.get(0), parts.get(2)), history, layer);
-        return out.apply(tape, RowOps.multiply(tape, parts.get(1), mixed));
+        Tensor mixed = convolution.apply(tape, RowOps.multiply(tape, parts.get(0), parts.get(2)), history);
+        return RowOps.multiply(tape, parts.get(1), mixed);
     }
 
-    @Override public long channels() { return convolution.channels(); }
+    private long channels() { return convolution.channels(); }
 
-    @Override public Optional<GatedRecurrence> recurrence() { return Optional.empty(); }
+    @Override public Stream<State> states() { return Stream.of(convolution.window()); }
+
+    @Override public Cost cost() { return new Cost(9 * channels(), 6 * channels(), 4 * convolution.window().count()); }
 
     @Override public Stream<Linear> linears() { return Stream.of(in, out); }
 

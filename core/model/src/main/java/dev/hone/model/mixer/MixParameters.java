@@ -1,4 +1,4 @@
-package dev.hone.model.recurrent;
+package dev.hone.model.mixer;
 
 import module java.base;
 import dev.hone.model.layer.ParameterSource;
@@ -12,8 +12,8 @@ import dev.hone.tensor.autograd.Parameter;
  * @param place the relative position of the layer, from 0 for the first to 1 for the last
  * @param width D
  */
-record OwnParameters(ParameterSource source, String prefix, double place, int width, List<Parameter> all) {
-    OwnParameters(ParameterSource source, String prefix, double place, int width) {
+record MixParameters(ParameterSource source, String prefix, double place, int width, List<Parameter> all) {
+    MixParameters(ParameterSource source, String prefix, double place, int width) {
         this(source, prefix, place, width, new ArrayList<>());
     }
 
@@ -35,8 +35,8 @@ record OwnParameters(ParameterSource source, String prefix, double place, int wi
 
     Start shares(double power, boolean other) {
         return Start.each(i -> {
-            double own = Math.pow((double) i / width, power * (1 - place * 0.95));
-            return other ? 1 - own : own;
+            double share = Math.pow((double) i / width, power * (1 - place * 0.95));
+            return other ? 1 - share : share;
         });
     }
 
