@@ -17,16 +17,22 @@ public final class DefaultConfigs {
     private static final Map<String, String> QWEN_VL = Map.of("qwen2_vl", "qwen2", "qwen2_5_vl", "qwen2", "qwen3_vl",
             "qwen3");
 
+    /** Keys that transformers computes from other sizes in these families, so their defaults fit only the default sizes. */
+    private static final Map<String, Set<String>> COMPUTED = Map.of("head_dim",
+            Set.of("llama", "mistral", "cohere2", "deepseek_v3"),
+            "num_key_value_heads", Set.of("llama", "granite", "olmo2", "olmoe", "phi", "phi3", "cohere2", "falcon",
+                    "cohere", "olmo3", "granitemoehybrid"));
+
     private DefaultConfigs() {}
 
-    /** The default configuration of a family. */
+    /** The default configuration of a family, without a vocabulary. */
     public static ObjectNode of(String family) {
         JsonNode all = all();
         if (!(all.get(family) instanceof ObjectNode config)) {
             throw new ModelException("found the family " + family + ", expected one of "
                     + String.join(", ", all.propertyNames()));
         }
-        return config;
+        return config.without("vocab_size");
     }
 
     private static JsonNode all() {
@@ -60,6 +66,9 @@ public final class DefaultConfigs {
         ObjectNode config = all().get(text.path("model_type").asString("")) instanceof ObjectNode defaults
                 ? defaults
                 : text.objectNode();
+        COMPUTED.forEach((key, families) -> {
+            if (families.contains(text.path("model_type").asString(""))) { config.remove(key); }
+        });
         SHARED.stream().filter(whole::hasNonNull).forEach(key -> config.set(key, whole.get(key)));
         if (!text.has("rope_parameters") && config.get("rope_parameters") instanceof ObjectNode rope) {
             olderRope(rope.get("full_attention") instanceof ObjectNode full ? full : rope, text);

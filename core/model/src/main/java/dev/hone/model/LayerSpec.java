@@ -31,14 +31,16 @@ public record LayerSpec(Optional<Mixer> mixer, int width) {
      */
     public record SelfAttention(int keyHeads, int headSize, boolean gated, Values values, int source,
             Optional<QueryScale> queryScale, boolean causal) implements Mixer {
-        public SelfAttention(int keyHeads, int headSize, boolean gated, Values values, int source, Optional<QueryScale> queryScale) {
+        public SelfAttention(int keyHeads, int headSize, boolean gated, Values values, int source,
+                Optional<QueryScale> queryScale) {
             this(keyHeads, headSize, gated, values, source, queryScale, false);
         }
 
         @Override public int parts() { return keyHeads; }
 
         SelfAttention part(int which, int parts) {
-            return new SelfAttention(keyHeads * (which + 1) / parts - keyHeads * which / parts, headSize, gated, values, source, queryScale, causal);
+            return new SelfAttention(keyHeads * (which + 1) / parts - keyHeads * which / parts, headSize, gated, values,
+                    source, queryScale, causal);
         }
     }
 

@@ -24,7 +24,8 @@ public record ModelSpec(Architecture architecture, Size size, Attention attentio
     @Internal
     public int parts() {
         if (architecture instanceof Architecture.EncoderDecoder) { return 1; }
-        return layers().stream().flatMap(layer -> layer.mixer().stream()).mapToInt(LayerSpec.Mixer::parts).min().orElse(1);
+        return layers().stream().flatMap(layer -> layer.mixer().stream()).mapToInt(LayerSpec.Mixer::parts).min()
+                .orElse(1);
     }
 
     /** The specification of one tensor-parallel part. */
@@ -33,7 +34,8 @@ public record ModelSpec(Architecture architecture, Size size, Attention attentio
         if (architecture instanceof Architecture.Mixed mixed) {
             List<LayerSpec> layers = new ArrayList<>(mixed.layers);
             layers.replaceAll(layer -> layer.mixer().orElse(null) instanceof LayerSpec.SelfAttention heads
-                    ? new LayerSpec(Optional.of(heads.part(which, parts)), layer.width()) : layer);
+                    ? new LayerSpec(Optional.of(heads.part(which, parts)), layer.width())
+                    : layer);
             split = new Architecture.Mixed(layers, mixed.scaled, mixed.inputs);
         }
         return new ModelSpec(split, size, attention.part(which, parts), feedForward, norm, embedding,
@@ -45,15 +47,19 @@ public record ModelSpec(Architecture architecture, Size size, Attention attentio
         if (architecture instanceof Architecture.Mixed mixed) { return mixed.layers; }
         List<LayerSpec> layers = new ArrayList<>();
         for (int layer = 0; layer < size.layers; layer++) {
-            LayerSpec.Mixer mixer = architecture instanceof Architecture.Recurrent recurrent ? recurrent
-                    : new LayerSpec.SelfAttention(attention.keyHeads, attention.headSize, false, LayerSpec.Values.PROJECTED, layer, Optional.empty());
+            LayerSpec.Mixer mixer = architecture instanceof Architecture.Recurrent recurrent
+                    ? recurrent
+                    : new LayerSpec.SelfAttention(attention.keyHeads, attention.headSize, false,
+                            LayerSpec.Values.PROJECTED, layer, Optional.empty());
             layers.add(new LayerSpec(Optional.of(mixer), hasExperts(layer) ? 0 : feedForward.width));
         }
         return List.copyOf(layers);
     }
 
     @Internal
-    public boolean hasExperts(int layer) { return feedForward.experts.filter(all -> all.layers.get(layer)).isPresent(); }
+    public boolean hasExperts(int layer) {
+        return feedForward.experts.filter(all -> all.layers.get(layer)).isPresent();
+    }
 
     /** The second embedding of each token, if the layers read one. */
     @Internal
@@ -108,7 +114,8 @@ public record ModelSpec(Architecture architecture, Size size, Attention attentio
          * @param ranks of the low-rank matrices that compute values from each token. RWKV 7: decay, in-context learning
          *     rate, value residual, gate. RWKV 6: decay, token-shift mixing
          */
-        record Recurrent(Memory memory, double headEpsilon, List<Integer> ranks) implements Architecture, LayerSpec.Mixer {
+        record Recurrent(Memory memory, double headEpsilon,
+                List<Integer> ranks) implements Architecture, LayerSpec.Mixer {
             public Recurrent { ranks = List.copyOf(ranks); }
         }
     }

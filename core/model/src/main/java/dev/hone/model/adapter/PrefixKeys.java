@@ -117,14 +117,16 @@ record PrefixKeys(Decoder decoder, Optional<Projection> projection,
         @Override public KeysValues keys(int layer) {
             Tensor both = prefix.both(layer, inner, Parameter::value).to(prefix.decoder.dtype());
             long width = both.size(1) / 2;
-            return new KeysValues(byHead(both.narrow(1, 0, width), layer).contiguous(), byHead(both.narrow(1, width, width), layer).contiguous());
+            return new KeysValues(byHead(both.narrow(1, 0, width), layer).contiguous(),
+                    byHead(both.narrow(1, width, width), layer).contiguous());
         }
 
         /** A view of a layer's heads in rows of the widest shape, [Hkv, n, K]. */
         private Tensor byHead(Tensor rows, int layer) {
             ModelSpec spec = prefix.decoder.spec();
             LayerSpec.SelfAttention heads = (LayerSpec.SelfAttention) spec.layers().get(layer).mixer().orElseThrow();
-            return rows.view(rows.size(0), spec.widestHeads().keyHeads(), -1).narrow(1, 0, heads.keyHeads()).narrow(2, 0, heads.headSize()).transpose(0, 1);
+            return rows.view(rows.size(0), spec.widestHeads().keyHeads(), -1).narrow(1, 0, heads.keyHeads())
+                    .narrow(2, 0, heads.headSize()).transpose(0, 1);
         }
 
         @Override public void addGradient(int layer, KeysValues owed) {

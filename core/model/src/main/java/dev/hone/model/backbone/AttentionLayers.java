@@ -31,7 +31,8 @@ final class AttentionLayers implements AutoCloseable {
         this.shape = new AttentionShape(heads.heads(), heads.keyHeads(), heads.size(),
                 members.stream().map(spec.attention().windows()::get).toList(), heads.interleaved(), heads.scores());
         this.members = members;
-        this.specs = members.stream().map(spec.layers()::get).map(layer -> (LayerSpec.SelfAttention) layer.mixer().orElseThrow()).toList();
+        this.specs = members.stream().map(spec.layers()::get)
+                .map(layer -> (LayerSpec.SelfAttention) layer.mixer().orElseThrow()).toList();
         this.ropes = new RopeTables(members.stream().map(spec.attention().ropes()::get).toList(), dtype, device);
         this.dropout = spec.dropout().attention();
         this.dtype = dtype;
@@ -47,7 +48,8 @@ final class AttentionLayers implements AutoCloseable {
         int learned = prefix.map(TokenPrefix::count).orElse(0);
         IntFunction<Attention> attention = attention(context.heads(shape), rows, learned, tape.drops() ? dropout : 0,
                 slots);
-        return context.attending(Attending.of(attention, prefix.map(keys -> new Learned(keys.pass(tape), members)), true), shape);
+        return context.attending(
+                Attending.of(attention, prefix.map(keys -> new Learned(keys.pass(tape), members)), true), shape);
     }
 
     /** Attention of more tokens of one sequence. It reads the cached keys and values like a learned prefix. */
@@ -60,7 +62,8 @@ final class AttentionLayers implements AutoCloseable {
     private record Learned(TokenPrefix.Pass prefix, List<Integer> members) implements TokenPrefix.Pass {
         @Override public KeysValues keys(int layer) { return prefix.keys(members.get(layer)); }
 
-        @Override public void addGradient(int layer, KeysValues owed) { prefix.addGradient(members.get(layer), owed); }
+        @Override
+        public void addGradient(int layer, KeysValues owed) { prefix.addGradient(members.get(layer), owed); }
     }
 
     private record Cached(KvCache cache, int slot, int past) implements TokenPrefix.Pass {
@@ -78,7 +81,9 @@ final class AttentionLayers implements AutoCloseable {
                         rows.packed().parents(), rows.packed().shared(), learned, true, drops, angles, slots,
                         ahead)));
         IntFunction<Attention> usual = planned.apply(rows.images().ahead());
-        if (rows.images().ahead().length == 0 || specs.stream().noneMatch(LayerSpec.SelfAttention::causal)) { return usual; }
+        if (rows.images().ahead().length == 0 || specs.stream().noneMatch(LayerSpec.SelfAttention::causal)) {
+            return usual;
+        }
         IntFunction<Attention> causal = planned.apply(new int[0]);
         return layer -> (specs.get(layer).causal() ? causal : usual).apply(layer);
     }

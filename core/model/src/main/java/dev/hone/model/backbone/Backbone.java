@@ -134,9 +134,7 @@ public abstract sealed class Backbone implements AutoCloseable permits Decoder, 
     }
 
     /** Replaces the dropout on the output of each half of a layer. The saved configuration does not change. */
-    public void residualDropout(double probability) {
-        residualDropout = OptionalDouble.of(probability);
-    }
+    public void residualDropout(double probability) { residualDropout = OptionalDouble.of(probability); }
 
     /** Sets the dropout of a pass. */
     final void applyDropout(Tape tape, ForwardOptions options) {

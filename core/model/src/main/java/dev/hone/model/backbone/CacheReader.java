@@ -185,7 +185,8 @@ record CacheReader(Decoder model) {
         }
         if (replaying(cache).orElse(null) instanceof KvCache keys) {
             model.layerStack().reserve(keys.room()); // a replay reads positions up to the end of the room
-            Tensor result = keys.graphs().run(new StepShape(model, model.modules().active(), output, both.length, batch),
+            Tensor result = keys.graphs().run(
+                    new StepShape(model, model.modules().active(), output, both.length, batch),
                     both,
                     input -> step(input, cache, output));
             keys.graphs().failure().ifPresent(CacheReader::warn);
@@ -208,8 +209,10 @@ record CacheReader(Decoder model) {
 
     /** As {@link LayerStack#replaying}; also empty if the device has no graphs or the step waits for other ranks. */
     private Optional<KvCache> replaying(DecodeCache cache) {
-        return Kernels.of(model.device()).replays() && model.ranks().size() == 1 && model.sharded().stream().allMatch(Tensor::isLoaded)
-                ? model.layerStack().replaying(cache) : Optional.empty();
+        return Kernels.of(model.device()).replays() && model.ranks().size() == 1
+                && model.sharded().stream().allMatch(Tensor::isLoaded)
+                        ? model.layerStack().replaying(cache)
+                        : Optional.empty();
     }
 
     /** @param input int64: the tokens, their positions, and their rotary positions if images shift them */

@@ -62,7 +62,9 @@ record ContextParallel(Collective ranks, int tokens) {
     Attending attending(Attending own, AttentionShape shape) {
         if (alone()) { return own; }
         int queries = shape.group() * shape.size();
-        List<Integer> blocks = new ArrayList<>(shape.interleaved() ? List.of(queries + 2 * shape.size()) : List.of(queries, shape.size(), shape.size()));
+        List<Integer> blocks = new ArrayList<>(shape.interleaved()
+                ? List.of(queries + 2 * shape.size())
+                : List.of(queries, shape.size(), shape.size()));
         if (shape.scores().sinks()) { blocks.add(shape.group()); }
         Exchange projected = new Exchange(blocks, shape);
         Exchange attended = new Exchange(List.of(queries), shape);

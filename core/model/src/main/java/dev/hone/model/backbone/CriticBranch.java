@@ -18,7 +18,8 @@ final class CriticBranch extends Decoder {
     private final int layers;
 
     CriticBranch(Decoder policy, int layers) {
-        super(policy.config, Families.decoder(policy.config), copying(policy, layers), policy.dtype, policy.device, false);
+        super(policy.config, Families.decoder(policy.config), copying(policy, layers), policy.dtype, policy.device,
+                false);
         this.layers = layers;
         borrow(policy);
     }
@@ -29,11 +30,14 @@ final class CriticBranch extends Decoder {
         boolean decodes = !(policy.spec.architecture() instanceof ModelSpec.Architecture.EncoderDecoder);
         if (!decodes || layers < 1 || layers > all) {
             throw new ModelException("a branch of " + layers + " layers for a model "
-                    + (decodes ? "with " + all + ": expected 1 to " + all : "with an encoder: expected a decoder-only model"));
+                    + (decodes
+                            ? "with " + all + ": expected 1 to " + all
+                            : "with an encoder: expected a decoder-only model"));
         }
         Set<Object> copied = Stream.concat(policy.norm.parameters(), policy.stack().stream().skip(all - layers)
                 .flatMap(layer -> Stream.concat(layer.parameters(), layer.quantised()))).collect(Collectors.toSet());
-        Map<List<String>, WeightStorage> weights = WeightStorage.byNames(policy.modules().own().stream(), policy.quantised().stream());
+        Map<List<String>, WeightStorage> weights = WeightStorage.byNames(policy.modules().own().stream(),
+                policy.quantised().stream());
         return new ParameterSource() {
             @Override public Parameter make(List<Part> parts, Start start) {
                 return new ModuleWeight(weight(parts, start, false)).own();
@@ -57,7 +61,8 @@ final class CriticBranch extends Decoder {
     @Override public String splitLimit() { return "A branch has only the top layers of its model."; }
 
     /** Runs a branch on a copy of its input, because the policy may free or offload the original. */
-    static Tensor run(Decoder branch, Tape tape, LayerInput entry, ContextParallel context, Tensor input, ForwardOptions options) {
+    static Tensor run(Decoder branch, Tape tape, LayerInput entry, ContextParallel context, Tensor input,
+            ForwardOptions options) {
         Tensor copy = tape.record(input.copy(), input, gradient -> tape.addGradient(input, gradient.copy()));
         Tensor x = branch.through(tape, copy, branch.pass(tape, entry, context), options,
                 branch.stack().size() - branch.branchLayers(), (y, layer) -> {});

@@ -203,13 +203,15 @@ public sealed class Decoder extends Backbone implements Model permits CriticBran
         boolean allRows = entry.wide.isPresent() || context.ranks().size() > 1 || tape.drops() && hasDropout();
         Tensor entered = context.own(tape, entry.x());
         List<Tensor> all = new ArrayList<>(Collections.nCopies(branches.size(), entered));
-        Tensor x = through(tape, entered, pass(tape, entry, context), allRows ? options.reading() : options, 0, (input, layer) -> {
-            for (int i = 0; i < branches.size(); i++) {
-                if (layer + branches.get(i).branchLayers() == stack().size()) {
-                    all.set(i, CriticBranch.run(branches.get(i), tape, entry, context, input, options.reading()));
-                }
-            }
-        });
+        Tensor x = through(tape, entered, pass(tape, entry, context), allRows ? options.reading() : options, 0,
+                (input, layer) -> {
+                    for (int i = 0; i < branches.size(); i++) {
+                        if (layer + branches.get(i).branchLayers() == stack().size()) {
+                            all.set(i,
+                                    CriticBranch.run(branches.get(i), tape, entry, context, input, options.reading()));
+                        }
+                    }
+                });
         all.addFirst(leave(tape, entry, context, x, options));
         return all;
     }
@@ -291,7 +293,8 @@ public sealed class Decoder extends Backbone implements Model permits CriticBran
 
     Tensor embed(Tape tape, ImageRows images) {
         Tensor ids = images.rows().ids();
-        return withLayerInputs(tape, images.place(tape, entering(tape, tokens(tape, ids), images.rows().positions())), ids);
+        return withLayerInputs(tape, images.place(tape, entering(tape, tokens(tape, ids), images.rows().positions())),
+                ids);
     }
 
     private Tensor withLayerInputs(Tape tape, Tensor embedded, Tensor ids) {
@@ -322,7 +325,8 @@ public sealed class Decoder extends Backbone implements Model permits CriticBran
 
     @Override public int longest() { return super.longest() - virtualTokens(); }
 
-    @Override public int contextRanks() { return virtual.orElse(null) instanceof TokenPrefix.PerLayer ? 1 : spec.parts(); }
+    @Override
+    public int contextRanks() { return virtual.orElse(null) instanceof TokenPrefix.PerLayer ? 1 : spec.parts(); }
 
     /** The embedding rows of some tokens, [T, D]. */
     public Tensor embedded(Tensor ids) { return words.rows(Tape.inference(), ids); }

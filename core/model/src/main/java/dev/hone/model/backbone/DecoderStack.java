@@ -116,10 +116,14 @@ final class DecoderStack implements LayerStack {
             }
             Tensor rows = layer.forward(tape, hidden, this, options);
             if (needed.isPresent()) {
-                try (Tensor zeros = Tensors.zerosLike(hidden)) { return Ops.replaceRows(tape, zeros, needed.get(), rows); }
+                try (Tensor zeros = Tensors.zerosLike(hidden)) {
+                    return Ops.replaceRows(tape, zeros, needed.get(), rows);
+                }
             }
             leaving.addFirst(rows);
-            for (Mixer.Source source : carried.get(index + 1)) { leaving.addAll(Objects.requireNonNull(shared.get(source.layer()))); }
+            for (Mixer.Source source : carried.get(index + 1)) {
+                leaving.addAll(Objects.requireNonNull(shared.get(source.layer())));
+            }
             return leaving.size() == 1 ? rows : RowOps.join(tape, leaving);
         }
 
@@ -130,7 +134,9 @@ final class DecoderStack implements LayerStack {
             long later = size * (layers.size() - 1 - index);
             List<Long> widths = new ArrayList<>(List.of((long) spec.size().hidden(), size, later));
             carried.get(index).forEach(source -> widths.addAll(source.widths()));
-            Iterator<Tensor> parts = RowOps.split(tape, x, widths.stream().mapToLong(width -> width).filter(width -> width > 0).toArray()).iterator();
+            Iterator<Tensor> parts = RowOps
+                    .split(tape, x, widths.stream().mapToLong(width -> width).filter(width -> width > 0).toArray())
+                    .iterator();
             Tensor hidden = parts.next();
             if (size > 0) { input = Optional.of(parts.next()); }
             if (later > 0) { leaving.add(parts.next()); }
@@ -140,19 +146,23 @@ final class DecoderStack implements LayerStack {
             return hidden;
         }
 
-        @Override public Tensor attend(Tensor qkv) { return inputs.attending.get(groupOf[index]).attend(tape, qkv, cachedAt[index]); }
+        @Override public Tensor attend(Tensor qkv) {
+            return inputs.attending.get(groupOf[index]).attend(tape, qkv, cachedAt[index]);
+        }
 
         @Override public History history() { return inputs.history.orElseThrow(); }
 
         @Override public Tensor positions() { return inputs.positions; }
 
-        @Override public List<Tensor> shared() { return source(index).map(from -> shared.get(from.layer())).orElse(List.of()); }
+        @Override
+        public List<Tensor> shared() { return source(index).map(from -> shared.get(from.layer())).orElse(List.of()); }
 
         @Override public void share(List<Tensor> rows) { shared.put(index, rows); }
 
         @Override public Tensor input() { return input.orElseThrow(); }
 
-        @Override public Tensor needed(Tensor rows) { return needed.isEmpty() ? rows : Ops.rows(tape, rows, needed.get()); }
+        @Override
+        public Tensor needed(Tensor rows) { return needed.isEmpty() ? rows : Ops.rows(tape, rows, needed.get()); }
     }
 
     /** The distinct rows to compute; empty if they are so many that copying them would cost as much as it saves. */
@@ -160,12 +170,17 @@ final class DecoderStack implements LayerStack {
         BitSet rows = new BitSet();
         for (int row : read) {
             if (row < 0 || row >= tokens) {
-                throw new IllegalArgumentException("reading row " + row + " of the hidden states: expected 0 to " + (tokens - 1));
+                throw new IllegalArgumentException(
+                        "reading row " + row + " of the hidden states: expected 0 to " + (tokens - 1));
             }
             rows.set(row);
         }
-        while (dtype == DType.BFLOAT16 && rows.cardinality() > ROUNDING && rows.cardinality() % ROUNDING != 0) { rows.set(rows.nextClearBit(0)); }
-        return rows.cardinality() > 0.9 * tokens ? Optional.empty() : Optional.of(TokenBatch.index(rows.stream().toArray(), device));
+        while (dtype == DType.BFLOAT16 && rows.cardinality() > ROUNDING && rows.cardinality() % ROUNDING != 0) {
+            rows.set(rows.nextClearBit(0));
+        }
+        return rows.cardinality() > 0.9 * tokens
+                ? Optional.empty()
+                : Optional.of(TokenBatch.index(rows.stream().toArray(), device));
     }
 
     private static <C extends DecodeCache> C cachePart(Class<C> kind, DecodeCache cache, int index) {
@@ -182,7 +197,8 @@ final class DecoderStack implements LayerStack {
         IntFunction<Optional<Attention.Slots>> keys = group -> filled
                 .map(all -> new Attention.Slots(keys(all.cache(), group), all.first(), all.count()));
         return pass(group -> groups.get(group).packed(tape, rows, keys.apply(group), prefix),
-                () -> new PackedHistory(rows.packed(), states, initialStates, filled.map(all -> slots(all.cache(), all.first(), all.count())), device),
+                () -> new PackedHistory(rows.packed(), states, initialStates,
+                        filled.map(all -> slots(all.cache(), all.first(), all.count())), device),
                 new ContextParallel(tape.context(), rows.tokens()).own(tape, rows.positions()));
     }
 
@@ -200,28 +216,35 @@ final class DecoderStack implements LayerStack {
 
     /** All parts of a cache grow together, so the graphs of the first one serve the whole step. */
     @Override public Optional<KvCache> replaying(DecodeCache cache) {
-        if (groups.isEmpty() || !layers.stream().allMatch(layer -> layer.replays(dtype, device))) { return Optional.empty(); }
+        if (groups.isEmpty() || !layers.stream().allMatch(layer -> layer.replays(dtype, device))) {
+            return Optional.empty();
+        }
         KvCache first = keys(cache, 0);
-        boolean anglesOnHost = spec.attention().ropes().stream().flatMap(Optional::stream).anyMatch(rope -> rope.dependsOnLength(first.room()));
+        boolean anglesOnHost = spec.attention().ropes().stream().flatMap(Optional::stream)
+                .anyMatch(rope -> rope.dependsOnLength(first.room()));
         return anglesOnHost ? Optional.empty() : Optional.of(first);
     }
 
     @Override public DecodeCache cache(int slots, int capacity, int before) {
         List<DecodeCache.Composite.Part> parts = new ArrayList<>();
         for (AttentionLayers group : groups) {
-            parts.add(new DecodeCache.Composite.Part(group.cache(slots, capacity, before), 2 * group.shape().windows().size()));
+            parts.add(new DecodeCache.Composite.Part(group.cache(slots, capacity, before),
+                    2 * group.shape().windows().size()));
         }
         if (!states.isEmpty()) {
-            parts.add(new DecodeCache.Composite.Part(new StateCache(states, slots, capacity, before, dtype, device), states.size()));
+            parts.add(new DecodeCache.Composite.Part(new StateCache(states, slots, capacity, before, dtype, device),
+                    states.size()));
         }
         return parts.size() == 1 ? parts.getFirst().cache() : new DecodeCache.Composite(slots, capacity, before, parts);
     }
 
     @Override public long cacheBytes(int tokens) {
-        return groups.stream().mapToLong(group -> group.cacheBytes(tokens)).sum() + states.stream().mapToLong(state -> state.bytes(dtype)).sum();
+        return groups.stream().mapToLong(group -> group.cacheBytes(tokens)).sum()
+                + states.stream().mapToLong(state -> state.bytes(dtype)).sum();
     }
 
-    @Override public long cachedPerToken() { return groups.stream().mapToLong(AttentionLayers::cachedPerToken).sum(); }
+    @Override
+    public long cachedPerToken() { return groups.stream().mapToLong(AttentionLayers::cachedPerToken).sum(); }
 
     @Override public void reserve(int tokens) { groups.forEach(group -> group.reserve(tokens)); }
 
@@ -251,7 +274,8 @@ final class DecoderStack implements LayerStack {
                 boolean tunesStates = spec.architecture() instanceof ModelSpec.Architecture.Recurrent recurrent
                         && recurrent.memory() != ModelSpec.Memory.AVERAGES;
                 throw new ModelException("prefix tuning learns attention keys and values, but layer " + layer.index()
-                        + " has a recurrent state instead: expected " + (tunesStates ? "state_tuning, " : "") + "prompt_tuning or lora");
+                        + " has a recurrent state instead: expected " + (tunesStates ? "state_tuning, " : "")
+                        + "prompt_tuning or lora");
             }
         }
         prefix = learned instanceof TokenPrefix.PerLayer keys ? Optional.of(keys) : Optional.empty();

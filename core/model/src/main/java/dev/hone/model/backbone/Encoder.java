@@ -82,7 +82,9 @@ public final class Encoder extends Backbone {
                         Optional.empty())));
         Attending attending = Attending.of(attention, Optional.empty(), dropout > 0);
         Tensor last = through(tape, x,
-                (on, rowsIn, layer, how) -> layers.get(layer).forward(on, rowsIn, qkv -> attending.attend(on, qkv, layer), how), options, 0,
+                (on, rowsIn, layer, how) -> layers.get(layer).forward(on, rowsIn,
+                        qkv -> attending.attend(on, qkv, layer), how),
+                options, 0,
                 entering);
         return spec.norm().first() ? norm.apply(tape, last) : last;
     }

@@ -43,7 +43,8 @@ public record ForwardOptions(EmbeddingChange embedded, int checkpointedLayers, A
     }
 
     public ForwardOptions(EmbeddingChange embedded, int checkpointedLayers, ActivationMemory memory,
-            boolean recomputedInner, Consumer<List<Parameter>> complete, boolean dropout, Optional<RouterLoss> routerLoss) {
+            boolean recomputedInner, Consumer<List<Parameter>> complete, boolean dropout,
+            Optional<RouterLoss> routerLoss) {
         this(embedded, checkpointedLayers, memory, recomputedInner, complete, dropout, routerLoss, new int[0]);
     }
 
@@ -54,7 +55,8 @@ public record ForwardOptions(EmbeddingChange embedded, int checkpointedLayers, A
      * @param rows in any order, with or without repetitions; none = all rows
      */
     public ForwardOptions reading(int... rows) {
-        return new ForwardOptions(embedded, checkpointedLayers, memory, recomputedInner, complete, dropout, routerLoss, rows);
+        return new ForwardOptions(embedded, checkpointedLayers, memory, recomputedInner, complete, dropout, routerLoss,
+                rows);
     }
 
     public ForwardOptions with(RouterLoss loss) {
@@ -70,11 +72,13 @@ public record ForwardOptions(EmbeddingChange embedded, int checkpointedLayers, A
 
     /** Recomputes all layers in backward. */
     ForwardOptions recomputed() {
-        return new ForwardOptions(embedded, Integer.MAX_VALUE, memory, recomputedInner, complete, dropout, routerLoss, read);
+        return new ForwardOptions(embedded, Integer.MAX_VALUE, memory, recomputedInner, complete, dropout, routerLoss,
+                read);
     }
 
     public ForwardOptions disableDropout() {
-        return new ForwardOptions(embedded, checkpointedLayers, memory, recomputedInner, complete, false, routerLoss, read);
+        return new ForwardOptions(embedded, checkpointedLayers, memory, recomputedInner, complete, false, routerLoss,
+                read);
     }
 
     /**

@@ -69,8 +69,9 @@ record MixtureOfExperts(int layer, ModelSpec.Experts spec, Linear router, Option
         return dtype == DType.BFLOAT16 && Gpu.hasGroupedProducts(device) && GroupedExperts.supports(experts);
     }
 
-    @Override
-    public Tensor apply(Tape tape, Tensor x, Mixer.Context context, Optional<RouterLoss> loss) { return apply(tape, x, loss, groups(x)); }
+    @Override public Tensor apply(Tape tape, Tensor x, Mixer.Context context, Optional<RouterLoss> loss) {
+        return apply(tape, x, loss, groups(x));
+    }
 
     /** Whether it is faster to compute all experts together than one after another. */
     boolean groups(Tensor x) { return !x.device().isCpu() && GroupedExperts.supports(experts); }
@@ -109,7 +110,8 @@ record MixtureOfExperts(int layer, ModelSpec.Experts spec, Linear router, Option
 
     /** The weighted sum of the routed experts. */
     Tensor mix(Tape tape, Tensor x, Route route, boolean grouped) {
-        Tensor sum = grouped ? new GroupedExperts(experts).apply(tape, x, route.weights, route.chosen)
+        Tensor sum = grouped
+                ? new GroupedExperts(experts).apply(tape, x, route.weights, route.chosen)
                 : mixed(tape, x, route.weights, route.chosen.toLongs());
         ranks.allReduce(sum);
         return sum;
@@ -154,7 +156,9 @@ record MixtureOfExperts(int layer, ModelSpec.Experts spec, Linear router, Option
             int[] places = IntStream.range(0, chosen.length).filter(place -> chosen[place] == own).toArray();
             if (places.length > 0) {
                 Part part = part(tape, experts.get(expert), x, weights, places);
-                try (Tensor weighted = part.output.mul(part.share)) { sum.indexAddInPlace(0, part.rows, weighted); }
+                try (Tensor weighted = part.output.mul(part.share)) {
+                    sum.indexAddInPlace(0, part.rows, weighted);
+                }
                 parts.add(part);
             }
         }

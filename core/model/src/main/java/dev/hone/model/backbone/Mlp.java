@@ -96,7 +96,9 @@ sealed interface Mlp permits Mlp.Dense, Mlp.Shifting, MixtureOfExperts, Parallel
      */
     record Dense(Linear in, Linear out, Activation activation, boolean gated,
             Optional<Form.Clamped> clamp) implements Mlp {
-        @Override public Tensor apply(Tape tape, Tensor x, Mixer.Context context, Optional<RouterLoss> loss) { return apply(tape, x); }
+        @Override public Tensor apply(Tape tape, Tensor x, Mixer.Context context, Optional<RouterLoss> loss) {
+            return apply(tape, x);
+        }
 
         Tensor apply(Tape tape, Tensor x) {
             Tensor inner = in.apply(tape, x);

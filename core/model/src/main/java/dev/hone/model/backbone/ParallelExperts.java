@@ -51,7 +51,8 @@ record ParallelExperts(Dense dense, ResidualNorms denseNorms, MixtureOfExperts e
     }
 
     @Override public Mlp part(TensorParallel split) {
-        return new ParallelExperts(dense.part(split), denseNorms, experts.part(split), expertNorms, routerScale, expertScale, epsilon);
+        return new ParallelExperts(dense.part(split), denseNorms, experts.part(split), expertNorms, routerScale,
+                expertScale, epsilon);
     }
 
     @Override public boolean replays(DType dtype, Device device) { return experts.replays(dtype, device); }

@@ -45,13 +45,16 @@ record ResidualLayer(int index, ModelSpec spec, ResidualNorms mixerNorms, Option
         String prefix = making.prefix();
         boolean feeds = layer.width() > 0 || spec.hasExperts(index);
         return new ResidualLayer(index, spec,
-                layer.mixer().isEmpty() ? ResidualNorms.NONE : ResidualNorms.make(source, prefix, names.layer().attention(), spec),
+                layer.mixer().isEmpty()
+                        ? ResidualNorms.NONE
+                        : ResidualNorms.make(source, prefix, names.layer().attention(), spec),
                 layer.mixer().map(making::mixer),
                 feeds ? ResidualNorms.make(source, prefix, names.layer().feedForward(), spec) : ResidualNorms.NONE,
                 feeds ? Optional.of(mlp(making, layer)) : Optional.empty(),
                 spec.layerInputs().map(inputs -> LayerInputs.Gate.make(source, prefix, spec, inputs.size())),
                 spec.architecture() instanceof ModelSpec.Architecture.Mixed mixed && mixed.scaled()
-                        ? Optional.of(source.make(prefix + "layer_scalar", Start.constant(1), 1)) : Optional.empty());
+                        ? Optional.of(source.make(prefix + "layer_scalar", Start.constant(1), 1))
+                        : Optional.empty());
     }
 
     private static Mlp mlp(Mixer.Making making, LayerSpec layer) {
@@ -86,8 +89,11 @@ record ResidualLayer(int index, ModelSpec spec, ResidualNorms mixerNorms, Option
         if (mlp.isPresent()) {
             Tensor middle = rows;
             // a parallel feed-forward without an input norm reads the normalised input of the mixer
-            Tensor input = !parallel ? middle : feedForwardNorms.ofInput().isPresent() ? residual : context.needed(read);
-            Tape.Piece inner = (on, given) -> mlp.get().apply(on, feedForwardNorms.input(on, given), context, options.routerLoss());
+            Tensor input = !parallel
+                    ? middle
+                    : feedForwardNorms.ofInput().isPresent() ? residual : context.needed(read);
+            Tape.Piece inner = (on, given) -> mlp.get().apply(on, feedForwardNorms.input(on, given), context,
+                    options.routerLoss());
             Tensor change = options.recomputedInner() ? tape.checkpoint(input, inner) : inner.run(tape, input);
             rows = feedForwardNorms.add(tape, middle, change, spec);
             if (parallel) { tape.free(middle); }
@@ -98,10 +104,13 @@ record ResidualLayer(int index, ModelSpec spec, ResidualNorms mixerNorms, Option
 
     /** Whether the feed-forward needs every row: for its state, or for the balance of its experts. */
     boolean needsAllRows(ForwardOptions options) {
-        return mlp.stream().flatMap(Mlp::states).findAny().isPresent() || spec.hasExperts(index) && options.routerLoss().isPresent();
+        return mlp.stream().flatMap(Mlp::states).findAny().isPresent()
+                || spec.hasExperts(index) && options.routerLoss().isPresent();
     }
 
-    Stream<State> states() { return Stream.concat(mixer.stream().flatMap(Mixer::states), mlp.stream().flatMap(Mlp::states)); }
+    Stream<State> states() {
+        return Stream.concat(mixer.stream().flatMap(Mixer::states), mlp.stream().flatMap(Mlp::states));
+    }
 
     boolean replays(DType dtype, Device device) {
         return mixer.map(Mixer::replays).orElse(true) && mlp.map(half -> half.replays(dtype, device)).orElse(true);
@@ -138,7 +147,8 @@ record ResidualLayer(int index, ModelSpec spec, ResidualNorms mixerNorms, Option
 
     @Override public Stream<NormLayer> norms() {
         return Stream.of(mixerNorms.all(), mixer.stream().flatMap(Mixer::norms), feedForwardNorms.all(),
-                mlp.stream().flatMap(Mlp::norms), inputGate.stream().map(LayerInputs.Gate::norm)).flatMap(stream -> stream);
+                mlp.stream().flatMap(Mlp::norms), inputGate.stream().map(LayerInputs.Gate::norm))
+                .flatMap(stream -> stream);
     }
 
     /** The parameters that get a gradient, other than projections and norms. */
@@ -148,13 +158,16 @@ record ResidualLayer(int index, ModelSpec spec, ResidualNorms mixerNorms, Option
 
     /** Stored optimizer states depend on the order, which differs between the architectures. */
     @Override public Stream<Parameter> parameters() {
-        if (spec.architecture() instanceof ModelSpec.Architecture.Mixed || spec.architecture() instanceof ModelSpec.Architecture.Recurrent) {
+        if (spec.architecture() instanceof ModelSpec.Architecture.Mixed
+                || spec.architecture() instanceof ModelSpec.Architecture.Recurrent) {
             return Stream.of(norms().flatMap(NormLayer::parameters), learned(), linears().flatMap(Linear::parameters),
                     mlp.stream().flatMap(Mlp::others), scalar.stream()).flatMap(stream -> stream);
         }
         Mixer attention = mixer.orElseThrow();
-        return Stream.of(mixerNorms.before(), attention.linears().filter(each -> each != attention.out()).flatMap(Linear::parameters),
-                attention.norms().flatMap(NormLayer::parameters), learned(), attention.out().parameters(), mixerNorms.behind(),
+        return Stream.of(mixerNorms.before(),
+                attention.linears().filter(each -> each != attention.out()).flatMap(Linear::parameters),
+                attention.norms().flatMap(NormLayer::parameters), learned(), attention.out().parameters(),
+                mixerNorms.behind(),
                 feedForwardNorms.before(), mlp.orElseThrow().linears().flatMap(Linear::parameters),
                 mlp.orElseThrow().others(), feedForwardNorms.behind()).flatMap(stream -> stream);
     }

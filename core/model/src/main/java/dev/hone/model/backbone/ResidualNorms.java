@@ -40,5 +40,7 @@ record ResidualNorms(Optional<NormLayer> ofInput, Optional<NormLayer> ofOutput, 
 
     Stream<Parameter> before() { return ofInput.stream().flatMap(NormLayer::parameters); }
 
-    Stream<Parameter> behind() { return Stream.concat(ofOutput.stream(), ofSum.stream()).flatMap(NormLayer::parameters); }
+    Stream<Parameter> behind() {
+        return Stream.concat(ofOutput.stream(), ofSum.stream()).flatMap(NormLayer::parameters);
+    }
 }

@@ -16,10 +16,13 @@ public record TokenCost(int layers, int hidden, int heads, long activations, lon
         long state) {
     /** The cost of a stack, from that of each layer. Saved values are the mean of all layers. */
     static TokenCost of(List<TokenCost> layers) {
-        Function<ToLongFunction<TokenCost>, LongSummaryStatistics> all = part -> layers.stream().mapToLong(part).summaryStatistics();
+        Function<ToLongFunction<TokenCost>, LongSummaryStatistics> all = part -> layers.stream().mapToLong(part)
+                .summaryStatistics();
         return new TokenCost(layers.size(), layers.getFirst().hidden, (int) all.apply(TokenCost::heads).getMax(),
-                all.apply(TokenCost::activations).getSum() / layers.size(), all.apply(TokenCost::inner).getSum() / layers.size(),
-                all.apply(TokenCost::widest).getMax(), all.apply(TokenCost::working).getMax(), all.apply(TokenCost::state).getSum());
+                all.apply(TokenCost::activations).getSum() / layers.size(),
+                all.apply(TokenCost::inner).getSum() / layers.size(),
+                all.apply(TokenCost::widest).getMax(), all.apply(TokenCost::working).getMax(),
+                all.apply(TokenCost::state).getSum());
     }
 
     /** The number of attention weights in a layer. */

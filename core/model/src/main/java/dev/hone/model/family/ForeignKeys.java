@@ -28,21 +28,22 @@ final class ForeignKeys {
      * Keys of published models that their own code ignores, that repeat other keys, or that belong to a part which the
      * backbone does not have.
      */
-    private static final Set<String> LEFTOVERS = words("""
-            _sliding_window_pattern activation_function apply_query_key_layer_scaling attention_types attn_mode
-            block_norm_eps dense_act_fn dual_chunk_attention_config experts_per_token ff_factor
-            first_k_dense_replace full_attn_mod global_rope_theta hidden_act hidden_activation
-            hybrid_override_pattern is_gated_act layer_norm_eps layer_norm_epsilon layer_switch layer_types
-            local_rope_theta mamba_d_head max_position_embeddings max_window_layers mlp_only_layers mlp_type
-            moe_shared_expert_overlap multi_query mup_denominator n_layer n_positions n_routed_experts
-            n_shared_experts norm_eps norm_epsilon norm_topk_prob norm_type num_experts num_experts_per_tok
-            num_hidden_layers num_layers num_ln_in_parallel_attn num_logits_to_keep offset_alibi
-            order_of_interleaved_layers original_max_position_embeddings original_rope output_router_logits
-            parallel_attn partial_rotary_factor position_embedding_type reorder_and_upcast_attn
-            repad_logits_with_grad rescale_prenorm_residual rms_norm_eps role_embeddings rope_parameters rope_pct
-            rope_scaling rope_theta rotary_emb_base rotary_pct sinusoidal_pos_embds sliding_window
-            sliding_window_pattern sparse_prediction temperature tie_embedding top_k_experts use_embedding_sharing
-            use_gated_activation use_parallel_block use_parallel_embedding use_sliding_window""");
+    private static final Set<String> LEFTOVERS = words(
+            """
+                    _sliding_window_pattern activation_function apply_query_key_layer_scaling attention_types attn_mode
+                    block__name_mlp block_norm_eps dense_act_fn do_normalize dual_chunk_attention_config experts_per_token ff_factor
+                    first_k_dense_replace full_attn_mod global_rope_theta hidden_act hidden_activation
+                    hybrid_override_pattern is_gated_act layer_norm_eps layer_norm_epsilon layer_switch layer_types
+                    local_rope_theta mamba_d_head max_position_embeddings max_window_layers mlp_only_layers mlp_type
+                    moe_shared_expert_overlap multi_query mup_denominator n_layer n_positions n_routed_experts
+                    n_shared_experts norm_eps norm_epsilon norm_topk_prob norm_type normalize_reward num_experts num_experts_per_tok
+                    num_hidden_layers num_layers num_ln_in_parallel_attn num_logits_to_keep offset_alibi
+                    order_of_interleaved_layers original_max_position_embeddings original_rope output_router_logits
+                    parallel_attn partial_rotary_factor position_embedding_type reorder_and_upcast_attn
+                    repad_logits_with_grad rescale_prenorm_residual rms_norm_eps role_embeddings rope_parameters rope_pct
+                    rope_scaling rope_theta rotary_emb_base rotary_pct sinusoidal_pos_embds sliding_window
+                    sliding_window_pattern sparse_prediction temperature tie_embedding top_k_experts use_embedding_sharing
+                    use_gated_activation use_parallel_block use_parallel_embedding use_sliding_window value_head_prefix""");
     /** Keys that change nothing if they are false, 0 or empty, although their words say otherwise. */
     private static final Set<String> OFF = words("attention_chunk_size moe_latent_size window_size");
     /** Keys that change nothing only if they are true or 1. */

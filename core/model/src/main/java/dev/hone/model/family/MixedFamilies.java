@@ -128,12 +128,12 @@ final class MixedFamilies {
         spec.epsilon = 1e-5;
         spec.tiedHead = config.flag("tie_embedding", true) && config.flag("tie_word_embeddings", true);
         spec.width = config.count("block_ff_dim", spec.width);
+        int multiple = config.count("block_multiple_of", 256);
+        double multiplier = config.positive("block_ffn_dim_multiplier", 1);
         if (config.flag("block_auto_adjust_ff_dim", true)) {
             spec.width = 2 * spec.width / 3;
             if (!config.json().path("block_ffn_dim_multiplier").isNull()) {
-                int multiple = config.count("block_multiple_of", 256);
-                int scaled = (int) (config.positive("block_ffn_dim_multiplier", 1) * spec.width);
-                spec.width = Math.ceilDiv(scaled, multiple) * multiple;
+                spec.width = Math.ceilDiv((int) (multiplier * spec.width), multiple) * multiple;
             }
         }
         List<Integer> full = config.numbers("full_attn_idxs");

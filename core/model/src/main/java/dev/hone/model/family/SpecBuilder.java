@@ -135,7 +135,7 @@ final class SpecBuilder {
         int count = config.count(config.named("num_experts", "num_local_experts"));
         int chosen = config.count("num_experts_per_tok", 2);
         experts = Optional.of(new ModelSpec.Experts(count, chosen, config.count(inner),
-                config.flag("norm_topk_prob", normalised), config.count("shared_expert_intermediate_size", 0),
+                config.flag("norm_topk_prob", normalised), config.wholeNumber("shared_expert_intermediate_size", 0),
                 each(layer -> !dense.contains(layer) && (layer + 1) % every == 0),
                 config.number("router_aux_loss_coef", 0.001), Optional.empty()));
     }
@@ -249,6 +249,7 @@ final class SpecBuilder {
                 new Embedding(learnedPositions, tiedHead, headBias, firstPosition, tokenTypes, taskTypes),
                 new Multipliers(embeddingFactor, residualFactor, logitFactor, logitCap), dropout,
                 config.positive(config.named("initializer_range", "init_std"), 0.02));
+        if (headNorm != HeadNorm.NONE) { config.requireFlag("use_qk_norm", true); }
         ForeignKeys.refuse(config);
         return spec;
     }

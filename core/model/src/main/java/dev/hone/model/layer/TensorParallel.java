@@ -46,7 +46,9 @@ public record TensorParallel(Collective ranks, DType dtype) {
     }
 
     /** A copy of a small projection that every rank computes. */
-    public Linear whole(Linear whole) { return new TensorParallel(Collective.ALONE, dtype).columns(whole, 1, whole.outputs()); }
+    public Linear whole(Linear whole) {
+        return new TensorParallel(Collective.ALONE, dtype).columns(whole, 1, whole.outputs());
+    }
 
     /** The first of this rank's units. */
     public int first(int units) { return units * ranks.rank() / ranks.size(); }
@@ -61,7 +63,8 @@ public record TensorParallel(Collective ranks, DType dtype) {
         Tensor squares = wide.square().sum(1, true);
         ranks.allReduce(squares);
         return wide.mul(squares.div((double) weight.count()).add(norm.epsilon()).rsqrt())
-                .mul(weight.narrow(0, weight.count() / units * first(units), x.size(1)).add(norm.constant())).to(x.dtype());
+                .mul(weight.narrow(0, weight.count() / units * first(units), x.size(1)).add(norm.constant()))
+                .to(x.dtype());
     }
 
     /** Copies this rank's part of a weight. If the weight is sharded and has no adapter, only this part is fetched. */

@@ -15,7 +15,8 @@ public final class WeightOwner implements AutoCloseable {
     }
 
     private Set<Object> all() {
-        return Stream.concat(modules.own().stream(), quantised.get().stream()).collect(Collectors.toCollection(HashSet::new));
+        return Stream.concat(modules.own().stream(), quantised.get().stream())
+                .collect(Collectors.toCollection(HashSet::new));
     }
 
     /** Leaves the weights that both models use to the other one. */

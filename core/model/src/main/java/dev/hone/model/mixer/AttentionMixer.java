@@ -27,17 +27,21 @@ import dev.hone.tensor.kernel.AttentionShape;
  * @param split set in a rank's part
  */
 record AttentionMixer(ModelSpec model, int index, LayerSpec.SelfAttention spec, AttentionShape shape, Linear projection,
-        List<NormLayer> headNorms, Optional<Parameter> sinks, Linear out, Optional<TensorParallel> split) implements Mixer {
+        List<NormLayer> headNorms, Optional<Parameter> sinks, Linear out,
+        Optional<TensorParallel> split) implements Mixer {
     static Mixer make(Making making, LayerSpec.SelfAttention spec) {
         ModelSpec model = making.spec();
         ModelSpec.Attention all = model.attention();
         ParameterSource source = making.source();
         List<String> names = making.names().layer().projections().stream().map(making.prefix()::concat).toList();
         List<String> normNames = making.names().layer().headNorms().stream().map(making.prefix()::concat).toList();
-        AttentionShape shape = new AttentionShape(all.heads(), spec.keyHeads(), spec.headSize(), List.of(), all.interleaved(), all.scores());
+        AttentionShape shape = new AttentionShape(all.heads(), spec.keyHeads(), spec.headSize(), List.of(),
+                all.interleaved(), all.scores());
         if (all.latent().isPresent()) { return LatentAttention.make(making, shape, names, normNames); }
         long[] blocks = blocks(spec, shape, making.index());
-        List<Long> outputs = names.size() == 1 ? List.of(LongStream.of(blocks).sum()) : LongStream.of(blocks).boxed().toList();
+        List<Long> outputs = names.size() == 1
+                ? List.of(LongStream.of(blocks).sum())
+                : LongStream.of(blocks).boxed().toList();
         Linear projection = Linear.make(source, new Linear.Shape(names.subList(0, outputs.size()), outputs,
                 model.size().hidden(), all.bias(), making.names().inOut()), making.start());
         List<NormLayer> norms = new ArrayList<>();
@@ -46,14 +50,16 @@ record AttentionMixer(ModelSpec model, int index, LayerSpec.SelfAttention spec, 
             norms.add(NormLayer.make(source, normNames.get(i), width, model.norm()));
         }
         Optional<Parameter> sinks = all.scores().sinks()
-                ? Optional.of(source.make(making.prefix() + "self_attn.sinks", Start.constant(0), all.heads())) : Optional.empty();
+                ? Optional.of(source.make(making.prefix() + "self_attn.sinks", Start.constant(0), all.heads()))
+                : Optional.empty();
         return new AttentionMixer(model, making.index(), spec, shape, projection, norms, sinks,
                 output(making, (long) all.heads() * spec.headSize()), Optional.empty());
     }
 
     static Linear output(Making making, long inputs) {
         return Linear.make(making.source(), new Linear.Shape(List.of(making.prefix() + making.names().layer().output()),
-                List.of((long) making.spec().size().hidden()), inputs, making.spec().attention().outputBias(), making.names().inOut()), making.back());
+                List.of((long) making.spec().size().hidden()), inputs, making.spec().attention().outputBias(),
+                making.names().inOut()), making.back());
     }
 
     /** The widths of the projection's results. */
@@ -61,7 +67,9 @@ record AttentionMixer(ModelSpec model, int index, LayerSpec.SelfAttention spec, 
         long queries = (spec.gated() ? 2L : 1L) * shape.heads() * shape.size();
         long keys = (long) shape.keyHeads() * shape.size();
         if (spec.source() != index) { return new long[]{queries}; }
-        return spec.values() == LayerSpec.Values.NORMALISED_KEYS ? new long[]{queries, keys} : new long[]{queries, keys, keys};
+        return spec.values() == LayerSpec.Values.NORMALISED_KEYS
+                ? new long[]{queries, keys}
+                : new long[]{queries, keys, keys};
     }
 
     /** Whether attention reads the result of the projection as it is. */
@@ -79,19 +87,23 @@ record AttentionMixer(ModelSpec model, int index, LayerSpec.SelfAttention spec, 
         Tensor queries = parts.getFirst();
         Optional<Tensor> gates = Optional.empty();
         if (spec.gated()) { // each head has its query, then its gate
-            List<Tensor> both = RowOps.split(tape, RowOps.rows(tape, queries, 2L * shape.size()), shape.size(), shape.size());
+            List<Tensor> both = RowOps.split(tape, RowOps.rows(tape, queries, 2L * shape.size()), shape.size(),
+                    shape.size());
             queries = RowOps.rows(tape, both.getFirst(), width);
             gates = Optional.of(RowOps.rows(tape, both.getLast(), width));
         }
         List<Tensor> keysValues = spec.source() == index
-                ? List.of(normed(tape, 1, parts.get(1)), values(tape, parts.getLast())) : context.shared();
+                ? List.of(normed(tape, 1, parts.get(1)), values(tape, parts.getLast()))
+                : context.shared();
         context.share(keysValues);
         List<Tensor> all = new ArrayList<>(List.of(scaled(tape, normed(tape, 0, queries), context)));
         all.addAll(keysValues);
         if (sinks.isPresent()) { all.add(sinkColumns(tape, sinks.get(), x.size(0))); }
         Tensor found = attend(tape, RowOps.join(tape, all), context);
-        return gates.isEmpty() ? found
-                : Ops.recomputed(tape, List.of(found, gates.get()), List.of(), given -> given.getFirst().mul(given.getLast().sigmoid()));
+        return gates.isEmpty()
+                ? found
+                : Ops.recomputed(tape, List.of(found, gates.get()), List.of(),
+                        given -> given.getFirst().mul(given.getLast().sigmoid()));
     }
 
     private static Tensor attend(Tape tape, Tensor qkv, Context context) {
@@ -110,7 +122,9 @@ record AttentionMixer(ModelSpec model, int index, LayerSpec.SelfAttention spec, 
         return switch (model.attention().headNorm()) {
             case NONE -> x;
             case EACH -> RowOps.normalise(tape, headNorms.get(which), x, shape.size());
-            case ALL -> split.isPresent() ? split.get().normalise(headNorms.get(which), x, spec.keyHeads()) : headNorms.get(which).apply(tape, x);
+            case ALL -> split.isPresent()
+                    ? split.get().normalise(headNorms.get(which), x, spec.keyHeads())
+                    : headNorms.get(which).apply(tape, x);
         };
     }
 

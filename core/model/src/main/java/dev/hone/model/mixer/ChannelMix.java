@@ -33,7 +33,8 @@ public record ChannelMix(State row, List<Parameter> parameters, Linear key, Line
             }
             case DELTA_MATRICES -> vectors.make("x_k", vectors.shares(4, true), width);
         }
-        return new ChannelMix(new State(State.Kind.ROW, width), vectors.all(), making.linear(in.getFirst(), inner, width),
+        return new ChannelMix(new State(State.Kind.ROW, width), vectors.all(),
+                making.linear(in.getFirst(), inner, width),
                 making.linear(making.names().layer().inner().out(), width, inner),
                 in.stream().skip(1).findFirst().map(name -> making.linear(name, width, width)), other);
     }

@@ -34,7 +34,8 @@ record ConvolutionMixer(Linear in, Convolution convolution, Linear out) implemen
 
     @Override public Stream<State> states() { return Stream.of(convolution.window()); }
 
-    @Override public Cost cost() { return new Cost(9 * channels(), 6 * channels(), 4 * convolution.window().count()); }
+    @Override
+    public Cost cost() { return new Cost(9 * channels(), 6 * channels(), 4 * convolution.window().count()); }
 
     @Override public Stream<Linear> linears() { return Stream.of(in, out); }
 

@@ -27,7 +27,8 @@ final class DeltaMix extends TimeMix {
         super(making, recurrent.headEpsilon(), new MatrixRecurrence(making.spec().attention().headSize(), true), 22);
         int width = vectors.width();
         int size = width / heads;
-        this.shares = List.of(vectors.share("x_r", 0.2, true), vectors.share("x_k", 0.7, true), vectors.share("x_v", 0.7, true),
+        this.shares = List.of(vectors.share("x_r", 0.2, true), vectors.share("x_k", 0.7, true),
+                vectors.share("x_v", 0.7, true),
                 vectors.share("x_w", 0.9, true), vectors.share("x_a", 0.9, true), vectors.share("x_g", 0.2, true));
         IntToDoubleFunction inHead = i -> {
             double place = size == 1 ? 0 : 2.0 * (i % size) / (size - 1) - 1;

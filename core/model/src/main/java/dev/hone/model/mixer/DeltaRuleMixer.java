@@ -21,7 +21,8 @@ import dev.hone.tensor.recurrent.GatedRecurrence;
  * @param in projects to queries, keys, values and the output gate
  * @param rates projects to the rate of writing and the time step of each head
  */
-record DeltaRuleMixer(LayerSpec.DeltaRule spec, State matrices, Linear in, Linear rates, Convolution convolution, Decay decay,
+record DeltaRuleMixer(LayerSpec.DeltaRule spec, State matrices, Linear in, Linear rates, Convolution convolution,
+        Decay decay,
         NormLayer norm, Linear out) implements Mixer {
     private static final double EPSILON = 1e-6;
 
@@ -39,7 +40,8 @@ record DeltaRuleMixer(LayerSpec.DeltaRule spec, State matrices, Linear in, Linea
                 ? Linear.Shape.of(prefix + "in_proj_ba", 2 * heads, hidden, false)
                 : new Linear.Shape(List.of(prefix + "in_proj_b", prefix + "in_proj_a"), List.of(heads, heads), hidden,
                         false, false);
-        return new DeltaRuleMixer(spec, new State(State.Kind.CHUNKED, recurrence(spec).state()), Linear.make(source, in, start), Linear.make(source, rates, start),
+        return new DeltaRuleMixer(spec, new State(State.Kind.CHUNKED, recurrence(spec).state()),
+                Linear.make(source, in, start), Linear.make(source, rates, start),
                 Convolution.make(source, prefix + "conv1d", channels, spec.taps(), false),
                 Decay.make(source, prefix, spec.heads()),
                 NormLayer.make(source, prefix + "norm", spec.valueSize(),
@@ -91,11 +93,15 @@ record DeltaRuleMixer(LayerSpec.DeltaRule spec, State matrices, Linear in, Linea
 
     private long channels() { return convolution.channels(); }
 
-    private static GatedRecurrence recurrence(LayerSpec.DeltaRule spec) { return new GatedRecurrence(spec.keyHeads(), spec.heads(), spec.keySize(), spec.valueSize(), true); }
+    private static GatedRecurrence recurrence(LayerSpec.DeltaRule spec) {
+        return new GatedRecurrence(spec.keyHeads(), spec.heads(), spec.keySize(), spec.valueSize(), true);
+    }
 
     @Override public Stream<State> states() { return Stream.of(convolution.window(), matrices); }
 
-    @Override public Cost cost() { return Cost.ofRecurrence(spec.keyHeads(), spec.heads(), spec.keySize(), spec.valueSize(), spec.taps()); }
+    @Override public Cost cost() {
+        return Cost.ofRecurrence(spec.keyHeads(), spec.heads(), spec.keySize(), spec.valueSize(), spec.taps());
+    }
 
     @Override public Stream<Linear> linears() { return Stream.of(in, rates, out); }
 

@@ -34,7 +34,9 @@ public sealed interface History permits PackedHistory, History.Extension, Histor
         Tensor view(State state) { return cache.view(states.indexOf(state), first, count); }
 
         /** @param values of the slots, followed by those of padding */
-        void fill(State state, Tensor values) { cache.fill(states.indexOf(state), first, values.narrow(0, 0, count)); }
+        void fill(State state, Tensor values) {
+            cache.fill(states.indexOf(state), first, values.narrow(0, 0, count));
+        }
     }
 
     /** Several more tokens of the sequence in one slot. */
@@ -60,7 +62,8 @@ public sealed interface History permits PackedHistory, History.Extension, Histor
 
         @Override public Tensor recur(Tape tape, Recurrence recurrence, Tensor rows, State memory) {
             Tensor states = slot.view(memory).copy();
-            Tensor result = recurrence.apply(rows, new int[]{0, tokens}, Optional.of(states), Optional.of(states)).value();
+            Tensor result = recurrence.apply(rows, new int[]{0, tokens}, Optional.of(states), Optional.of(states))
+                    .value();
             slot.fill(memory, states);
             return result;
         }

@@ -22,7 +22,8 @@ import dev.hone.tensor.recurrent.GatedRecurrence;
  * @param skip D, [H], multiplies the input of each head that passes the state by
  * @param norm the weights of the norm on each group
  */
-record MambaMixer(LayerSpec.Mamba spec, State matrices, double epsilon, Linear in, Convolution convolution, Decay decay, Parameter skip,
+record MambaMixer(LayerSpec.Mamba spec, State matrices, double epsilon, Linear in, Convolution convolution, Decay decay,
+        Parameter skip,
         Parameter norm, Linear out) implements Mixer {
     static MambaMixer make(ParameterSource source, String prefix, ModelSpec model, LayerSpec.Mamba spec) {
         long hidden = model.size().hidden();
@@ -74,11 +75,15 @@ record MambaMixer(LayerSpec.Mamba spec, State matrices, double epsilon, Linear i
 
     private long channels() { return convolution.channels(); }
 
-    private static GatedRecurrence recurrence(LayerSpec.Mamba spec) { return new GatedRecurrence(spec.groups(), spec.heads(), spec.stateSize(), spec.headSize(), false); }
+    private static GatedRecurrence recurrence(LayerSpec.Mamba spec) {
+        return new GatedRecurrence(spec.groups(), spec.heads(), spec.stateSize(), spec.headSize(), false);
+    }
 
     @Override public Stream<State> states() { return Stream.of(convolution.window(), matrices); }
 
-    @Override public Cost cost() { return Cost.ofRecurrence(spec.groups(), spec.heads(), spec.stateSize(), spec.headSize(), spec.taps()); }
+    @Override public Cost cost() {
+        return Cost.ofRecurrence(spec.groups(), spec.heads(), spec.stateSize(), spec.headSize(), spec.taps());
+    }
 
     @Override public Stream<Linear> linears() { return Stream.of(in, out); }
 

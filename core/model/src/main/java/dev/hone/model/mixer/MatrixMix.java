@@ -39,7 +39,8 @@ final class MatrixMix extends TimeMix {
             long width = vectors.width();
             return new ByToken(vectors.share("time_maa_x", 1, true),
                     vectors.make("time_maa_w1", Start.constant(0), width, 5L * mixing),
-                    vectors.make("time_maa_w2", Start.uniform(0.01), 5, mixing, width), vectors.share("time_maa_w", 1, true),
+                    vectors.make("time_maa_w2", Start.uniform(0.01), 5, mixing, width),
+                    vectors.share("time_maa_w", 1, true),
                     List.of(vectors.make("time_decay_w1", Start.constant(0), width, decaying),
                             vectors.make("time_decay_w2", Start.uniform(0.01), decaying, width)));
         }
@@ -57,7 +58,8 @@ final class MatrixMix extends TimeMix {
     }
 
     MatrixMix(Making making, Recurrent recurrent) {
-        super(making, recurrent.headEpsilon(), new MatrixRecurrence(making.spec().attention().headSize(), false), recurrent.memory() == Memory.GATED_MATRICES ? 15 : 14);
+        super(making, recurrent.headEpsilon(), new MatrixRecurrence(making.spec().attention().headSize(), false),
+                recurrent.memory() == Memory.GATED_MATRICES ? 15 : 14);
         int width = vectors.width();
         long size = width / heads;
         boolean gated = recurrent.memory() == Memory.GATED_MATRICES;

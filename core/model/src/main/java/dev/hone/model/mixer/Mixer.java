@@ -26,7 +26,8 @@ public interface Mixer {
 
         /** The initial values of projections into the residual stream. They are smaller in models like GPT-2. */
         public Start back() {
-            return spec.norm().rms() || !spec.norm().first() ? start()
+            return spec.norm().rms() || !spec.norm().first()
+                    ? start()
                     : Start.normal(spec.initialDeviation() / Math.sqrt(2.0 * spec.size().layers()));
         }
 
@@ -43,7 +44,8 @@ public interface Mixer {
 
         /** Creates a projection that preserves the length of its input, for layers in which no module restores it. */
         Linear linear(String name, long outputs, long inputs) {
-            return Linear.make(source, Linear.Shape.of(prefix() + name, outputs, inputs, false), Start.normal(1 / Math.sqrt(inputs)));
+            return Linear.make(source, Linear.Shape.of(prefix() + name, outputs, inputs, false),
+                    Start.normal(1 / Math.sqrt(inputs)));
         }
 
         /** @param module the name of one of the projections in this half of the layer */

@@ -32,15 +32,18 @@ public final class PackedHistory implements History {
      *
      * @param learned the initial value of each state that an adapter can learn; empty without such an adapter
      */
-    public PackedHistory(Packed rows, List<State> states, List<Parameter> learned, Optional<Slots> slots, Device device) {
+    public PackedHistory(Packed rows, List<State> states, List<Parameter> learned, Optional<Slots> slots,
+            Device device) {
         this.starts = rows.starts();
         this.slots = slots;
         int[] before = rows.predecessors();
         for (State state : states) {
             switch (state.kind) {
-                case WINDOW -> convolutions.computeIfAbsent(state.shape[0], window -> CausalConvolution.of(before, window.intValue() + 1, device));
+                case WINDOW -> convolutions.computeIfAbsent(state.shape[0],
+                        window -> CausalConvolution.of(before, window.intValue() + 1, device));
                 case CHUNKED -> chunks = chunks.or(() -> Optional.of(Chunks.of(before, rows.starts(), device)));
-                case ROW -> previous = previous.or(() -> Optional.of(Tensors.indices(IntStream.of(before).map(row -> row + 1).toArray(), device)));
+                case ROW -> previous = previous.or(
+                        () -> Optional.of(Tensors.indices(IntStream.of(before).map(row -> row + 1).toArray(), device)));
                 case SEQUENTIAL -> {
                     if (rows.isBranched() && branches.isEmpty()) { branches = Optional.of(Branches.of(rows, device)); }
                     if (!learned.isEmpty()) { initial.put(state, learned.get(initial.size())); }
@@ -60,7 +63,8 @@ public final class PackedHistory implements History {
     @Override public Kernels.Result previous(Tensor x, State row) {
         slots.ifPresent(to -> to.fill(row, x.indexSelect(0, Tensors.indices(lastRows(), x.device()))));
         Tensor index = previous.orElseThrow();
-        Tensor rows = Scope.tidy(() -> Tensors.cat(List.of(Tensors.zeros(x.dtype(), x.device(), 1, x.size(1)), x), 0).indexSelect(0, index));
+        Tensor rows = Scope.tidy(() -> Tensors.cat(List.of(Tensors.zeros(x.dtype(), x.device(), 1, x.size(1)), x), 0)
+                .indexSelect(0, index));
         return new Kernels.Result(rows, gradient -> {
             DType wide = gradient.dtype().wide(); // a row can precede many branches
             Tensor sum = Tensors.zeros(wide, gradient.device(), gradient.size(0) + 1, gradient.size(1));
@@ -70,29 +74,30 @@ public final class PackedHistory implements History {
     }
 
     @Override public Tensor recur(GatedRecurrence recurrence, GatedRecurrence.Inputs inputs, State matrices) {
-        return recurrence.apply(inputs, chunks.orElseThrow(), Optional.empty(), slots.map(to -> after -> to.fill(matrices, after)));
+        return recurrence.apply(inputs, chunks.orElseThrow(), Optional.empty(),
+                slots.map(to -> after -> to.fill(matrices, after)));
     }
 
     /** Branches run through the recurrence as full sequences, which costs little compared with the projections. */
-        @Override public Tensor recur(Tape tape, Recurrence recurrence, Tensor rows, State memory) {
-            Optional<Tensor> after = slots.map(any -> recurrence.fresh(rows, starts.length - 1));
-            Optional<Parameter> learned = Optional.ofNullable(initial.get(memory));
-            Optional<Tensor> before = learned.map(state -> {
-                Tensor each = recurrence.fresh(rows, starts.length - 1);
-                each.copyFrom(state.value());
-                return each;
-            });
-            Kernels.Result result = branches.map(all -> all.apply(recurrence, rows, before))
-                    .orElseGet(() -> recurrence.apply(rows, starts, before, after));
-            slots.ifPresent(to -> to.fill(memory, after.orElseThrow()));
-            Optional<Parameter> trained = learned.filter(Parameter::trainable);
-            if (trained.isEmpty() && !tape.requiresGrad(rows)) { return result.value(); }
-            return tape.record(result.value(), gradient -> {
-                List<Tensor> by = result.gradient().apply(gradient);
-                tape.addGradient(rows, by.getFirst());
-                trained.ifPresent(state -> state.accumulate(by.get(1).sum(0, false)));
-            });
-        }
+    @Override public Tensor recur(Tape tape, Recurrence recurrence, Tensor rows, State memory) {
+        Optional<Tensor> after = slots.map(any -> recurrence.fresh(rows, starts.length - 1));
+        Optional<Parameter> learned = Optional.ofNullable(initial.get(memory));
+        Optional<Tensor> before = learned.map(state -> {
+            Tensor each = recurrence.fresh(rows, starts.length - 1);
+            each.copyFrom(state.value());
+            return each;
+        });
+        Kernels.Result result = branches.map(all -> all.apply(recurrence, rows, before))
+                .orElseGet(() -> recurrence.apply(rows, starts, before, after));
+        slots.ifPresent(to -> to.fill(memory, after.orElseThrow()));
+        Optional<Parameter> trained = learned.filter(Parameter::trainable);
+        if (trained.isEmpty() && !tape.requiresGrad(rows)) { return result.value(); }
+        return tape.record(result.value(), gradient -> {
+            List<Tensor> by = result.gradient().apply(gradient);
+            tape.addGradient(rows, by.getFirst());
+            trained.ifPresent(state -> state.accumulate(by.get(1).sum(0, false)));
+        });
+    }
 
     /**
      * Branched sequences, written out as full sequences.

@@ -32,7 +32,8 @@ abstract class TimeMix implements Mixer {
         this.row = new State(State.Kind.ROW, width);
         this.memory = new State(State.Kind.SEQUENTIAL, recurrence.state(width));
         this.vectors = making.vectors(making.names().layer().output());
-        this.projections = making.names().layer().projections().stream().map(name -> making.linear(name, width, width)).toList();
+        this.projections = making.names().layer().projections().stream().map(name -> making.linear(name, width, width))
+                .toList();
         this.output = making.linear(making.names().layer().output(), width, width);
     }
 
@@ -46,12 +47,15 @@ abstract class TimeMix implements Mixer {
 
     Shifted shifted(Tape tape, Tensor x, Context context) { return Shifted.of(tape, x, context.history(), row); }
 
-    Tensor recur(Tape tape, Tensor rows, Context context) { return context.history().recur(tape, recurrence, rows, memory); }
+    Tensor recur(Tape tape, Tensor rows, Context context) {
+        return context.history().recur(tape, recurrence, rows, memory);
+    }
 
     @Override public Stream<State> states() { return Stream.of(memory, row); }
 
     /** The state includes the last row of the layer's {@link ChannelMix}. */
-    @Override public Cost cost() { return new Cost(savedRows * row.count(), 10 * row.count(), memory.count() + 2 * row.count()); }
+    @Override
+    public Cost cost() { return new Cost(savedRows * row.count(), 10 * row.count(), memory.count() + 2 * row.count()); }
 
     @Override public Stream<Linear> linears() { return Stream.concat(projections.stream(), Stream.of(output)); }
 

@@ -35,7 +35,9 @@ class DecoderPartTest {
     private static final List<int[]> PROMPTS = List.of(new int[]{5, 9, 2, 7, 7}, new int[]{3, 8}, new int[]{1, 6, 4});
     private static final int[] NEXT = {11, 4, 9};
 
-    static Stream<Path> models() { return Stream.concat(Golden.folders("models").stream(), Golden.folders("mixed_models").stream()); }
+    static Stream<Path> models() {
+        return Stream.concat(Golden.folders("models").stream(), Golden.folders("mixed_models").stream());
+    }
 
     @ParameterizedTest
     @MethodSource("models")
@@ -70,13 +72,15 @@ class DecoderPartTest {
     @ParameterizedTest
     @ValueSource(strings = {"ministral3", "gpt_oss", "gemma4", "gemma4_moe", "olmo3", "glm4_moe", "glm4_moe_lite"})
     void layersWithOnlyAttentionAreSplitByHeadsAndByTokens(String name) throws Exception {
-        ObjectNode json = HubConfig.read(Golden.path("mixed_models", name)).json().put("num_attention_heads", 6).put("num_key_value_heads", 3);
+        ObjectNode json = HubConfig.read(Golden.path("mixed_models", name)).json().put("hidden_size", 48)
+                .put("num_attention_heads", 6).put("num_key_value_heads", 3);
         json.path("per_layer_config").forEach(layer -> ((ObjectNode) layer).put("num_key_value_heads", 2));
         Supplier<Decoder> open = () -> {
             Decoder model = Decoder.random(HubConfig.of(json, name), 1, DType.FLOAT64, Device.CPU);
             try (Scope scope = Scope.open()) {
                 model.parameters().forEach(each -> each.value().addInPlace(
-                        RandomKey.of(2, each.name().hashCode()).normal(0.2, DType.FLOAT64, Device.CPU, each.value().shape())));
+                        RandomKey.of(2, each.name().hashCode()).normal(0.2, DType.FLOAT64, Device.CPU,
+                                each.value().shape())));
             }
             return model;
         };
@@ -84,7 +88,8 @@ class DecoderPartTest {
         double[] expected = gradients(Collective.ALONE, open);
         for (double[] found : RankThreads.run(2, all -> gradients(all, open))) {
             // the loss of the routers is computed in float32
-            assertThat(IntStream.range(0, found.length).mapToDouble(i -> Math.abs(found[i] - expected[i])).max().orElseThrow()).isLessThan(1e-6);
+            assertThat(IntStream.range(0, found.length).mapToDouble(i -> Math.abs(found[i] - expected[i])).max()
+                    .orElseThrow()).isLessThan(1e-6);
         }
     }
 
@@ -97,7 +102,8 @@ class DecoderPartTest {
             Tape tape = Tape.gradients().across(ranks);
             Tensor hidden = model.hidden(tape, rows, new ForwardOptions((on, x, all) -> x, 1).with(balance));
             tape.backward(hidden, hidden.tanh().div((double) rows.tokens() * ranks.size()));
-            return ranks.sum(DoubleStream.concat(DoubleStream.of(DecoderStackTest.gradients(model).toDoubles()), DoubleStream.of(balance.value())).toArray());
+            return ranks.sum(DoubleStream.concat(DoubleStream.of(DecoderStackTest.gradients(model).toDoubles()),
+                    DoubleStream.of(balance.value())).toArray());
         }
     }
 

@@ -42,7 +42,8 @@ class DecoderStackTest {
     private static Decoder load(String name) { return Decoder.load(Golden.path(name), DType.FLOAT32, Device.CPU); }
 
     @ParameterizedTest
-    @CsvSource({"models/llama, true", "models/phi, true", "models/gpt_neox, true", "models/deepseek_v3, true", "models/rwkv7, false",
+    @CsvSource({"models/llama, true", "models/phi, true", "models/gpt_neox, true", "models/deepseek_v3, true",
+            "models/rwkv7, false",
             "mixed_models/gemma4, true", "mixed_models/nemotron_h, true", "mixed_models/qwen3_5, true"})
     void theLastLayerComputesOnlyTheRowsThatAreRead(String name, boolean skips) {
         try (Decoder model = load(name); Scope scope = Scope.open()) {
@@ -59,12 +60,14 @@ class DecoderStackTest {
                 results.add(Tensors.cat(List.of(values.reshape(-1), gradients(model)), 0));
                 model.parameters().forEach(Parameter::clearGradient);
             }
-            results.stream().skip(1).forEach(found -> DecoderGoldenTest.near(found, results.getFirst(), "rows and gradients"));
+            results.stream().skip(1)
+                    .forEach(found -> DecoderGoldenTest.near(found, results.getFirst(), "rows and gradients"));
         }
     }
 
     @ParameterizedTest
-    @CsvSource({"models/llama, true", "mixed_models/ministral3, true", "mixed_models/gemma4, true", "mixed_models/lfm2, false", "models/rwkv, false"})
+    @CsvSource({"models/llama, true", "mixed_models/ministral3, true", "mixed_models/gemma4, true",
+            "mixed_models/lfm2, false", "models/rwkv, false"})
     void aStepIsReplayedIfNoLayerHasAState(String name, boolean replays) {
         try (Decoder model = load(name); DecodeCache cache = model.cache(1, 8)) {
             assertThat(model.layerStack().replaying(cache).isPresent()).isEqualTo(replays);
@@ -74,7 +77,8 @@ class DecoderStackTest {
     @ParameterizedTest
     @ValueSource(strings = {"ministral3", "gpt_oss", "gemma4", "gemma4_moe"})
     void layersWithOnlyAttentionLearnAPrefix(String name) {
-        try (Decoder model = Decoder.load(Golden.path("mixed_models", name), DType.FLOAT64, Device.CPU); Scope scope = Scope.open()) {
+        try (Decoder model = Decoder.load(Golden.path("mixed_models", name), DType.FLOAT64, Device.CPU);
+                Scope scope = Scope.open()) {
             Adapter.fresh(model, new PrefixSpec(3, OptionalInt.empty()), "base", 3);
             Tape tape = Tape.gradients();
             Tensor hidden = model.hidden(tape, rows(model));
@@ -99,6 +103,7 @@ class DecoderStackTest {
         ObjectNode json = HubConfig.read(Golden.path("models", "mixtral")).json();
         TokenCost one = ParameterCount.of(HubConfig.of(json.put("num_experts_per_tok", 1), "one")).load();
         TokenCost two = ParameterCount.of(HubConfig.of(json.put("num_experts_per_tok", 2), "two")).load();
-        assertThat(two.activations() - one.activations()).isEqualTo(3L * json.get("intermediate_size").asInt() + 2L * one.hidden());
+        assertThat(two.activations() - one.activations())
+                .isEqualTo(3L * json.get("intermediate_size").asInt() + 2L * one.hidden());
     }
 }

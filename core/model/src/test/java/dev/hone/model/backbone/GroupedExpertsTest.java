@@ -25,7 +25,8 @@ class GroupedExpertsTest {
     @ValueSource(strings = {"mixtral", "qwen2_moe", "deepseek_v3"})
     void groupedProductsGiveWhatSingleExpertsGive(String family) {
         try (Decoder model = Decoder.load(Golden.path("models/" + family), DType.FLOAT32, Device.CPU)) {
-            MixtureOfExperts mixture = model.stack().stream().flatMap(layer -> ((ResidualLayer) layer).mlp().stream()).filter(MixtureOfExperts.class::isInstance)
+            MixtureOfExperts mixture = model.stack().stream().flatMap(layer -> ((ResidualLayer) layer).mlp().stream())
+                    .filter(MixtureOfExperts.class::isInstance)
                     .map(MixtureOfExperts.class::cast).findFirst().orElseThrow();
             Pass single = pass(model, mixture, false);
             Pass grouped = pass(model, mixture, true);

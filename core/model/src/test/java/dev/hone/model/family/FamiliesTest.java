@@ -74,11 +74,33 @@ class FamiliesTest {
             deepseek_v3  | {"aux_loss_alpha": 0.001, "seq_aux": true, "moe_layer_freq": 1, "ep_size": 1}
             cohere2      | {"layer_switch": 4, "position_embedding_type": "rope_gptj", "use_parallel_block": true}
             bloom        | {"offset_alibi": 100, "masked_softmax_fusion": true, "skip_bias_add_qkv": false}
+            qwen3_moe    | {"shared_expert_intermediate_size": 0, "use_qk_norm": true}
+            qwen3_next   | {"use_qk_norm": true}
             chatglm      | {"apply_query_key_layer_scaling": true, "attention_softmax_in_fp32": true}
             """)
     void keysWithoutAnEffectAreAccepted(String family, String more) {
         ObjectNode config = DefaultConfigs.of(family).put("vocab_size", 50);
         assertThat(spec(config.deepCopy().setAll(json(more)))).isEqualTo(spec(config));
+    }
+
+    @Test
+    void aTextSideGetsTheDefaultsAndTheComputedSizesOfTransformers() {
+        assertThat(spec(json("""
+                {"model_type": "gemma3", "text_config": {"hidden_size": 64, "model_type": "gemma3_text"}}""")).size()
+                .vocabulary()).isEqualTo(262_208);
+        ModelSpec llava = spec(
+                json("""
+                        {"model_type": "llava", "text_config": {"model_type": "llama", "hidden_size": 192, "num_attention_heads": 3}}"""));
+        assertThat(llava.attention().headSize()).isEqualTo(64);
+        assertThat(llava.attention().keyHeads()).isEqualTo(3);
+    }
+
+    @Test
+    void theKeysOfAnAdjustmentThatIsOffChangeNothing() {
+        assertThat(spec(DefaultConfigs.of("lfm2").setAll(json("""
+                {"vocab_size": 50, "block_ff_dim": 90, "block_auto_adjust_ff_dim": false, "block_multiple_of": 256,
+                 "block_ffn_dim_multiplier": 1.5, "block__name_mlp": "parallel_mlp_merged"}"""))).feedForward().width())
+                .isEqualTo(90);
     }
 
     @Test
