@@ -284,7 +284,7 @@ public sealed class Decoder extends Backbone implements Model permits CriticBran
         TokenBatch moved = rows.after(virtualTokens());
         Tensor x = embedded.change(tape, entering(tape, tokens(tape, moved.ids()), moved.positions()), moved);
         ImageRows images = new ImageRows(tape, this, moved, 0);
-        return new LayerInput(images, withLayerInputs(tape, images.place(tape, x), moved.ids()), Optional.empty());
+        return new LayerInput(images, withLayerInputs(tape, images.place(tape, x), images.ids(this)), Optional.empty());
     }
 
     Tensor embed(Tape tape, Tensor ids, Tensor at) {
@@ -294,7 +294,7 @@ public sealed class Decoder extends Backbone implements Model permits CriticBran
     Tensor embed(Tape tape, ImageRows images) {
         Tensor ids = images.rows().ids();
         return withLayerInputs(tape, images.place(tape, entering(tape, tokens(tape, ids), images.rows().positions())),
-                ids);
+                images.ids(this));
     }
 
     private Tensor withLayerInputs(Tape tape, Tensor embedded, Tensor ids) {

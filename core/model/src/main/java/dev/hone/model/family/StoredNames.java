@@ -44,7 +44,10 @@ public record StoredNames(String root, List<String> foreign, List<String> ignore
 
     private Stream<String> spellings(String name) {
         return Stream.of(name, bare(name), TEXT + name, "model." + TEXT + bare(name), BACKBONE + bare(name),
-                TEXT_MODEL + bare(name)).flatMap(
+                TEXT_MODEL + bare(name), name.replace("embed_vision.multimodal_embedder.", "embed_vision."),
+                name.replace("embed_vision.patch_", "vision_embedder.patch_").replace("embed_vision.pos_",
+                        "vision_embedder.pos_"))
+                .flatMap(
                         spelled -> spelled.contains(TOWER)
                                 ? Stream.of(spelled, spelled.replace(TOWER, TOWER + "vision_model."))
                                 : Stream.of(spelled));
