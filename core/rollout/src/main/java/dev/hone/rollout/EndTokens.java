@@ -5,6 +5,7 @@ import dev.hone.text.DataException;
 import dev.hone.text.Message;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.tokenizer.Tokenizer;
+import dev.hone.text.tokenizer.Vocabulary;
 
 /**
  * Finds the tokens that end a reply: the end tokens in the model's files, and the token that the chat template writes
@@ -29,11 +30,17 @@ public final class EndTokens {
                     ChatTemplate.Options.WHOLE).text();
             int at = text.lastIndexOf(REPLY);
             int[] after = at < 0 ? new int[0] : tokenizer.encode(text.substring(at + REPLY.length()).stripLeading());
-            return after.length > 0 && tokenizer.vocabulary().isSpecial(after[0])
+            return after.length > 0 && beginsWithEnd(after, tokenizer.vocabulary())
                     ? OptionalInt.of(after[0])
                     : OptionalInt.empty();
         } catch (DataException refused) {
             return OptionalInt.empty(); // some templates need more than two turns: use the tokens of the files
         }
+    }
+
+    /** An ordinary token such as an added {@code <end>} counts too, if no special token follows it. */
+    private static boolean beginsWithEnd(int[] ids, Vocabulary vocabulary) {
+        return vocabulary.isSpecial(ids[0]) || IntStream.of(ids).noneMatch(vocabulary::isSpecial)
+                && vocabulary.token(ids[0]).orElse("").matches("<(?!0x).*\\w.*>");
     }
 }
