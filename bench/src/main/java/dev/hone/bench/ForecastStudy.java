@@ -4,7 +4,11 @@ import module java.base;
 import dev.hone.cli.main.Main;
 import dev.hone.config.ConfigReader;
 import dev.hone.model.HubConfig;
-import dev.hone.model.hub.ParameterCount;
+import dev.hone.model.backbone.Decoder;
+import dev.hone.model.hub.ModelFolder;
+import dev.hone.objective.registry.Objectives;
+import dev.hone.tensor.DType;
+import dev.hone.tensor.Device;
 import dev.hone.tensor.Machine;
 import dev.hone.text.tokenizer.HubTokenizer;
 import dev.hone.text.tokenizer.Tokenizer;
@@ -25,19 +29,40 @@ public final class ForecastStudy {
     private static final int ROWS = 8;
     private static final String STEPS = "3";
     private static final int ANSWER = 448;
+    private static final String COMMON = """
+            "vocab_size": 4096, "hidden_size": 384, "num_hidden_layers": 8, "num_attention_heads": 6, "head_dim": 64,
+            "num_key_value_heads": 2, "max_position_embeddings": 2048, "bos_token_id": 0, "eos_token_id": 0, "pad_token_id": 0""";
+    /** Models with random weights and one token for each byte. Their cases need no PREPARED folder. */
+    private static final Map<String, String> RANDOM = Map.of("dense", """
+            "model_type": "llama", "intermediate_size": 1536""", "experts", """
+            "model_type": "mixtral", "intermediate_size": 512, "num_local_experts": 8, "num_experts_per_tok": 2""",
+            "mixed",
+            """
+                    "model_type": "qwen3_5_text", "intermediate_size": 1024, "linear_num_key_heads": 3, "linear_num_value_heads": 6,
+                    "linear_key_head_dim": 64, "linear_value_head_dim": 64""");
 
     /**
      * A case.
      *
-     * @param model folder under PREPARED
+     * @param model folder under PREPARED, or one of the random models
      * @param shape settings for both the plan and the run, by the plan's keys
      * @param run settings only for the run
      */
     private record Case(String name, String model, String objective, String shape, String run) {
-        boolean online() { return List.of("grpo", "rloo", "ppo").contains(objective); }
+        boolean online() { return Objectives.find(objective).orElseThrow().kind().isOnline(); }
+
+        boolean isRandom() { return RANDOM.containsKey(model); }
+
+        Path folder(Path prepared, Path work) { return (isRandom() ? work : prepared).resolve(model); }
     }
 
     private static final List<Case> CASES = List.of(
+            new Case("raft", "dense", "raft", "rows=32 max_length=256 max_completion_length=16",
+                    "reward=length(200,unit=characters)"),
+            new Case("online-dpo", "dense", "online-dpo", "rows=8 max_length=256 max_completion_length=16",
+                    "reward=length(200,unit=characters)"),
+            new Case("sft-experts", "experts", "sft", "rows=4 max_length=256 max_completion_length=1", ""),
+            new Case("sft-mixed", "mixed", "sft", "rows=4 max_length=256 max_completion_length=1", ""),
             new Case("sft-10m", "qwen10m", "sft", "rows=8 max_length=512 max_completion_length=1", ""),
             new Case("sft-10m-saving", "qwen10m", "sft",
                     "rows=8 max_length=512 max_completion_length=1 checkpoints=true", ""),
@@ -79,11 +104,15 @@ public final class ForecastStudy {
         Path work = Path.of(args[1]);
         List<String> wanted = Arrays.asList(args).subList(2, args.length);
         Files.createDirectories(work);
-        write(prepared, work);
         System.out.println("| case | forecast MB | measured MB | forecast / measured | most is needed |");
         System.out.println("|---|---|---|---|---|");
         for (Case each : CASES) {
             if (wanted.isEmpty() || wanted.contains(each.name())) {
+                if (each.isRandom()) {
+                    writeRandom(each.model(), work);
+                } else {
+                    write(prepared, work);
+                }
                 System.out.println(compared(each, prepared, work));
             }
         }
@@ -99,6 +128,8 @@ public final class ForecastStudy {
                 "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow",
                 "--add-modules=jdk.incubator.vector", "-cp", System.getProperty("java.class.path"),
                 ForecastStudy.class.getName(), CHILD));
+        Optional.ofNullable(System.getProperty("hone.threads"))
+                .ifPresent(threads -> command.add(1, "-Dhone.threads=" + threads));
         command.addAll(run(study, prepared, work));
         Path log = work.resolve(study.name() + ".log");
         Process child = new ProcessBuilder(command).redirectError(log.toFile()).start();
@@ -110,23 +141,23 @@ public final class ForecastStudy {
     }
 
     private static Forecast forecast(Case study, Path prepared, Path work) {
-        List<String> words = new ArrayList<>(List.of("--model", prepared.resolve(study.model()).toString(),
+        List<String> words = new ArrayList<>(List.of("--model", study.folder(prepared, work).toString(),
                 "--objective", study.objective()));
         if (!study.shape().contains("checkpoints=")) { words.addAll(List.of("--checkpoints", "false")); }
         shape(study).forEach(pair -> words.addAll(List.of("--" + pair[0],
                 pair[0].equals("reward_model") ? work.resolve(pair[1]).toString() : pair[1])));
         ForecastSettings settings = ConfigReader.of(List.of(ForecastSettings.class)).parse(words)
                 .get(ForecastSettings.class);
-        return new Forecast(settings, ForecastSpeed.of(settings), ParameterCount.of(HubConfig.read(settings.model())),
-                settings.rewardModel().map(HubConfig::read).map(ParameterCount::of));
+        return Forecast.of(settings, ForecastSpeed.of(settings));
     }
 
     private static List<String> run(Case study, Path prepared, Path work) {
         String data = study.online()
-                ? prepared.resolve("online").resolve("fixed.jsonl").toString()
+                ? (study.isRandom() ? work.resolve("prompts.jsonl") : prepared.resolve("online", "fixed.jsonl"))
+                        .toString()
                 : work.resolve(study.objective().equals("sft") ? "texts.jsonl" : "pairs.jsonl").toString();
         List<String> words = new ArrayList<>(List.of(study.objective(), "--model",
-                prepared.resolve(study.model()).toString(), "--data", data, "--out",
+                study.folder(prepared, work).toString(), "--data", data, "--out",
                 work.resolve(study.name()).toString(), "--overwrite", "true", "--max_steps", STEPS, "--samples", "0",
                 "--lr_scheduler_type", "constant", "--learning_rate", "1e-6", "--tensorboard", "false",
                 "--chat_template", "none", "--logging_steps", "1"));
@@ -177,6 +208,27 @@ public final class ForecastStudy {
         }
         write(work.resolve("texts.jsonl"), whole);
         write(work.resolve("pairs.jsonl"), pairs);
+    }
+
+    /** Writes a random model, long texts, and prompts of 240 tokens. */
+    private static void writeRandom(String model, Path work) throws IOException {
+        Random random = new Random(1);
+        IntFunction<String> letters = count -> new String(random.ints(count, 'a', 'z' + 1).toArray(), 0, count);
+        write(work.resolve("texts.jsonl"),
+                Stream.generate(() -> Map.of("text", letters.apply(1024))).limit(ROWS).toList());
+        write(work.resolve("prompts.jsonl"),
+                Stream.generate(() -> Map.of("prompt", letters.apply(240))).limit(ROWS).toList());
+        Path folder = work.resolve(model);
+        if (Files.exists(folder)) { return; }
+        int code = Main.run(List.of("new", "--out", folder.toString(), "--tokenizer_data",
+                work.resolve("texts.jsonl").toString(),
+                "--vocab_size", "259", "--hidden_size", "32", "--num_hidden_layers", "1", "--num_attention_heads", "2"),
+                System.in, System.err, System.err);
+        if (code != 0) { throw new IOException("hone new has not written a tokenizer to " + folder); }
+        HubConfig config = HubConfig.parse("{" + COMMON + ", " + RANDOM.get(model) + "}");
+        try (Decoder weights = Decoder.random(config, 1, DType.FLOAT32, Device.CPU)) {
+            ModelFolder.save(weights, folder, ModelFolder.Format.of(DType.BFLOAT16));
+        }
     }
 
     /** Truncates a text so that the answer, including the end token, has the length {@code ANSWER}. */

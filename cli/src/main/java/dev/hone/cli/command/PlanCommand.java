@@ -4,8 +4,6 @@ import module java.base;
 import dev.hone.cli.Command;
 import dev.hone.cli.Terminal;
 import dev.hone.config.Checks;
-import dev.hone.model.AdapterFolder;
-import dev.hone.model.HubConfig;
 import dev.hone.model.hub.ParameterCount;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.tensor.Machine;
@@ -44,21 +42,17 @@ public final class PlanCommand extends Command {
                 .map(Objectives.Entry::name).toList();
         new Checks().require(known.contains(settings.objective()), "objective", settings.objective(),
                 "one of " + known.stream().collect(Collectors.joining(", "))).done();
-        ParameterCount policy = ParameterCount.of(config(settings.model()));
         ForecastSpeed speed = ForecastSpeed.of(settings);
-        Optional<ParameterCount> reward = settings.rewardModel()
-                .filter(folder -> !settings.trainMode().adapts() || !AdapterFolder.standsOn(folder, settings.model()))
-                .map(PlanCommand::config).map(ParameterCount::of);
-        Optional<ParameterCount> critic = settings.valueModel().map(PlanCommand::config).map(ParameterCount::of);
+        Forecast forecast = Forecast.of(settings, speed);
+        ParameterCount policy = forecast.base();
         settings.note().ifPresent(terminal::note);
         terminal.result(String.format(Locale.ROOT, "%,d parameters, %,d of them in the weight matrices of %d layers",
                 policy.parameters(), policy.projected(), policy.load().layers()));
         if (settings.maxDevices().isPresent()) {
             scaling(ForecastScaling.of(settings, speed, room(settings),
-                    each -> new Forecast(each, speed, policy, reward, critic)), terminal);
+                    forecast::on), terminal);
             return 0;
         }
-        Forecast forecast = new Forecast(settings, speed, policy, reward, critic);
         Forecast.Moment peak = forecast.peak();
         peak.parts().forEach(part -> terminal.result(line(part.bytes(), part.name())));
         terminal.result(line(peak.total(), "in all" + (settings.devices() > 1 ? ", on each device" : "") + ", "
@@ -66,14 +60,14 @@ public final class PlanCommand extends Command {
         terminal.result(fit(settings, peak.total()));
         forecast.seconds().forEach((phase, seconds) -> terminal.result(
                 String.format(Locale.ROOT, "%9.2f s   %s of a step of %d rows", seconds, phase, settings.rows())));
-        ForecastScaling.apart(settings, room(settings), each -> new Forecast(each, speed, policy, reward, critic))
+        ForecastScaling.apart(settings, room(settings), forecast::on)
                 .ifPresent(size -> terminal.result(String.format(Locale.ROOT,
                         "%9.2f s   instead of %.2f with --model_placement %s --sharding %s", size.step(),
                         forecast.seconds().values().stream().mapToDouble(Double::doubleValue).sum(),
                         String.join(",", ModelRole.text(size.placed())),
                         size.sharding().name().toLowerCase(Locale.ROOT))));
         SamplerDivision division = new SamplerDivision(settings, speed, policy, room(settings),
-                each -> new Forecast(each, speed, policy, reward, critic));
+                forecast::on);
         if (division.applies()) { samplers(division, terminal); }
         terminal.result("times from " + speed.text());
         return 0;
@@ -128,7 +122,4 @@ public final class PlanCommand extends Command {
         return String.format(Locale.ROOT, "%9.2f GB  %s", bytes / 1e9, label);
     }
 
-    private static HubConfig config(Path given) {
-        return Files.isDirectory(given) ? HubConfig.read(given) : HubConfig.readFile(given);
-    }
 }

@@ -2,14 +2,11 @@ package dev.hone.cli.pipeline;
 
 import module java.base;
 import dev.hone.config.ConfigReader;
-import dev.hone.model.AdapterFolder;
-import dev.hone.model.HubConfig;
 import dev.hone.model.hub.Models;
-import dev.hone.model.hub.ParameterCount;
 import dev.hone.train.memory.Forecast;
 import dev.hone.train.memory.ForecastSpeed;
-import dev.hone.train.settings.ForecastSettings.DeviceKind;
 import dev.hone.train.settings.ForecastSettings;
+import dev.hone.train.settings.ForecastSettings.DeviceKind;
 import dev.hone.train.settings.RolloutSettings;
 import dev.hone.train.settings.TrainingSettings;
 
@@ -30,15 +27,10 @@ record StageMemory(String stage, int devices, double bytes) {
         List<StageMemory> all = new ArrayList<>();
         for (PipelineStage stage : plan.stages().stream().filter(PipelineStage::makesModel).toList()) {
             ForecastSettings settings = Models.names(notes).resolve(settings(plan, stage, device));
-            Forecast forecast = new Forecast(settings, ANY, count(settings.model()),
-                    settings.rewardModel().map(StageMemory::count));
+            Forecast forecast = Forecast.of(settings, ANY);
             all.add(new StageMemory(stage.name(), settings.devices(), forecast.peak().total()));
         }
         return all;
-    }
-
-    private static ParameterCount count(Path model) {
-        return ParameterCount.of(HubConfig.read(AdapterFolder.weights(model)));
     }
 
     private static ForecastSettings settings(PipelinePlan plan, PipelineStage stage, DeviceKind device) {

@@ -11,6 +11,7 @@ import dev.hone.environment.Environment;
 import dev.hone.environment.EpisodePlayer;
 import dev.hone.environment.Observation;
 import dev.hone.model.HubConfig;
+import dev.hone.model.HubFolder;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.hub.ModelFolder;
 import dev.hone.reward.NamedReward;
@@ -22,6 +23,9 @@ import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.tensor.collective.RankThreads;
+import dev.hone.tensor.safetensors.SafetensorsEntry;
+import dev.hone.tensor.safetensors.SafetensorsFile;
+import dev.hone.tensor.safetensors.SafetensorsWriter;
 import dev.hone.testkit.Golden;
 import dev.hone.train.data.UnavailableException;
 import dev.hone.train.report.RunHistory;
@@ -191,10 +195,12 @@ class SamplerRunTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"vllm,full", "vllm,lora", "sglang,full", "sglang,lora"})
+    @CsvSource({"vllm,full --top_k 50", "vllm,lora --temperature 0.8", "sglang,full --temperature 0.8 --top_k 50",
+            "sglang,lora --temperature 0.8 --use_rslora true --lora_target_modules re:.*(q|down)_proj"})
     void theRoutesOfOtherServersCarryTokensAndWeights(String kind, String mode) throws IOException {
         TestSampler sampler = start(kind);
-        run("run", GRPO + " --temperature 0.8 --top_k 50 --stop_strings ee --train_mode " + mode + on(sampler) + "/v1");
+        sampler.processed = mode.contains("temperature");
+        run("run", GRPO + " --stop_strings ee --train_mode " + mode + on(sampler) + "/v1");
         assertThat(curve("run", "sampling/sampling_logp_difference/max")).containsExactly(new double[3], within(1e-4));
         assertThat(rollouts("run").stream().limit(4).map(row -> row.get("completion"))).doesNotHaveDuplicates();
         assertThat(sampler.models()).containsExactly("base");
@@ -322,15 +328,7 @@ class SamplerRunTest {
     @CsvSource({"--temperature 0.7,--logprobs-mode processed_logprobs", "--top_p 0.9,--logprobs-mode raw_logprobs"})
     void logProbsOfAnotherDistributionAreFound(String settings, String remedy) throws IOException {
         TestSampler sampler = start("vllm");
-        sampler.fault = (path, request, server) -> {
-            if (request.path("top_k").intValue(0) != 1) { return server.call(); }
-            request.put("temperature", 1); // raw log-probs
-            Answer answer = server.call();
-            if (settings.contains("top_p")) { // processed log-probs of the only token that is left
-                answer.body().at("/choices/0/logprobs/token_logprobs").asArray().set(0, 0);
-            }
-            return answer;
-        };
+        sampler.processed = settings.contains("top_p");
         assertRefused(sampler, " " + settings, 0, remedy);
     }
 
@@ -379,5 +377,61 @@ class SamplerRunTest {
             "grpo --samplers http://127.0.0.1:1,http://127.0.0.1:1/v1 | each address once"})
     void unsuitableSettingsAreRefused(String line, String message) {
         assertThatThrownBy(() -> run("run", line)).isInstanceOf(ConfigException.class).hasMessageContaining(message);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"vllm,--init_lora_weights pissa --lora_r 12,--max-lora-rank of at least 24",
+            "vllm,--use_dora true,set sampler_format to model",
+            "vllm,--lora_r 32 --lora_target_modules lm_head,--enable-lora-embedding-modules",
+            "sglang,--lora_alpha_pattern q_proj=4,does not apply alpha_pattern",
+            "sglang,--top_k 1 --temperature 0.7,no top_k of 1"})
+    void whatAServerCannotDoIsRefusedAtOnce(String kind, String settings, String remedy) throws IOException {
+        assertRefused(start(kind), " --train_mode lora --sampler_timeout 20 " + settings, 0, remedy);
+    }
+
+    @Test
+    void theTrainerAppliesStopStringsThatVllmDoesNotTake() throws IOException {
+        run("run", GRPO + " --max_steps 1 --stop_strings zz1,zz2,zz3,zz4,e" + on(start("vllm")));
+        assertThat(rollouts("run")).anyMatch(row -> row.get("stop").stringValue().contains("string"));
+    }
+
+    /** A fixture with the tokenizer of these runs. Its tables repeat their rows for the additional tokens. */
+    private Path withTokenizer(Path weights) {
+        Path copy = folder.resolve("copy");
+        long known = HubConfig.read(weights).count("vocab_size");
+        long rows = HubConfig.read(MODEL).count("vocab_size");
+        HubFolder.copyCompanions(MODEL, copy);
+        HubFolder.write(copy.resolve("config.json"), HubConfig.read(weights).json().put("vocab_size", rows));
+        try (SafetensorsFile file = SafetensorsFile.ofModel(weights)) {
+            List<SafetensorsEntry> entries = new ArrayList<>();
+            for (String name : file.names()) {
+                long[] shape = file.info(name).shape();
+                byte[] stored = file.data(name).toArray(ValueLayout.JAVA_BYTE);
+                boolean table = name.contains("embed_tokens") || name.contains("lm_head");
+                byte[] bytes = new byte[(int) (table ? stored.length / known * rows : stored.length)];
+                for (int i = 0; i < bytes.length; i++) { bytes[i] = stored[i % stored.length]; }
+                if (table) { shape[0] = rows; }
+                entries.add(SafetensorsEntry.of(name, file.info(name).dtype(), shape, MemorySegment.ofArray(bytes)));
+            }
+            SafetensorsWriter.write(copy.resolve("model.safetensors"), entries);
+        }
+        return copy;
+    }
+
+    @Test
+    void aQuantisedFolderSendsAnAdapterOrNeedsADenseServer() throws IOException {
+        Path model = withTokenizer(Golden.path("quantised", "awq"));
+        TestSampler sampler = start("vllm", model, DType.FLOAT32, 0);
+        run("adapter", GRPO + " --max_steps 2 --train_mode qlora --model " + model + on(sampler));
+        assertThat(curve("adapter", "samplers/logp_difference")).containsExactly(new double[2], within(1e-4));
+        assertRefused(sampler, " --model " + model, 0, "a dense copy of the model");
+    }
+
+    @Test
+    void stackedExpertsAreDeclaredToVllm() throws IOException {
+        Path model = withTokenizer(Golden.path("mixed_models", "gpt_oss"));
+        TestSampler sampler = start("vllm", model, DType.FLOAT32, 0);
+        run("run", GRPO + " --max_steps 1 --train_mode lora --model " + model + on(sampler));
+        assertThat(sampler.calls).anyMatch(call -> call.request().has("is_3d_lora_weight"));
     }
 }

@@ -4,6 +4,7 @@ import module java.base;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.hone.model.hub.Models;
+import dev.hone.model.layer.QuantisedFormat;
 import dev.hone.rollout.chat.LocalModel;
 import dev.hone.serve.Json;
 import dev.hone.serve.Metrics;
@@ -44,8 +45,11 @@ final class TestSampler implements AutoCloseable {
 
     final List<Call> calls = new CopyOnWriteArrayList<>();
     volatile Fault fault = NO_FAULT;
+    /** The --logprobs-mode of vLLM: processed_logprobs, or else raw_logprobs. */
+    volatile boolean processed;
 
     private final String kind;
+    private final boolean quantised;
     private final ServedModels models;
     private final WebServer server;
     private final HttpServer proxy;
@@ -59,6 +63,7 @@ final class TestSampler implements AutoCloseable {
      */
     TestSampler(String kind, Path model, DType dtype, Path weights, int port) throws IOException {
         this.kind = kind;
+        this.quantised = QuantisedFormat.of(model).isPresent();
         this.models = new ServedModels(
                 folder -> LocalModel.open(folder, () -> Models.decoder(folder, dtype, Device.CPU), "chatml", 256),
                 Map::of);
@@ -123,12 +128,14 @@ final class TestSampler implements AutoCloseable {
             list.body.path("data").forEach(model -> model.asObject().put("owned_by", kind));
             return list;
         }
-        if (!kind.equals("sglang")) { return post(path, request); }
+        if (kind.equals("hone")) { return post(path, request); }
+        if (kind.equals("vllm")) { return asVllm(path, request); }
         return switch (path) {
             case "/generate" -> generate(request);
             case "/detokenize" -> then(post(path, request), decoded -> Map.of("text", decoded.get("prompt")));
-            case "/load_lora_adapter", "/unload_lora_adapter" -> then(post("/v1" + path, request),
-                    _ -> Map.of("success", true, "error_message", "", "loaded_adapters", Map.of()));
+            case "/load_lora_adapter", "/unload_lora_adapter" ->
+                then(request.has("lora_path") ? loadAsSglang(request) : post("/v1" + path, request),
+                        _ -> Map.of("success", true, "error_message", "", "loaded_adapters", Map.of()));
             case "/update_weights_from_disk" -> {
                 Answer loaded = post("/collective_rpc",
                         Map.of("method", "reload_weights", "kwargs",
@@ -140,6 +147,43 @@ final class TestSampler implements AutoCloseable {
         };
     }
 
+    private static Answer error(int status, String message) {
+        return new Answer(status, JSON.valueToTree(Map.of("error", Map.of("message", message))));
+    }
+
+    private static Path adapterConfig(JsonNode request) {
+        return Path.of(request.get("lora_path").stringValue(), "adapter_config.json");
+    }
+
+    /** Has the limits of vLLM with --max-lora-rank 16 and --enable-mixed-moe-lora-format. */
+    private Answer asVllm(String path, ObjectNode original) throws IOException, InterruptedException {
+        ObjectNode request = original.deepCopy();
+        if (request.path("stop").size() > 4) { return error(400, "too many stop strings"); }
+        if (path.equals("/collective_rpc") && quantised) { return error(500, "no layer takes these weights"); }
+        if (request.has("lora_path")) {
+            JsonNode config = JSON.readTree(adapterConfig(request));
+            boolean declared = request.remove("is_3d_lora_weight") != null;
+            if (config.get("r").intValue() > 16 || config.get("use_dora").booleanValue()
+                    || !config.path("modules_to_save").isEmpty()
+                    || declared == config.path("target_parameters").isEmpty()) {
+                return error(500, "unusable adapter");
+            }
+        }
+        boolean oneToken = request.path("top_k").intValue(0) == 1 || request.path("top_p").doubleValue(1) < 1e-3;
+        if (oneToken && !processed) { request.put("temperature", 1); }
+        Answer answer = post(path, request);
+        if (oneToken && processed) { answer.body.at("/choices/0/logprobs/token_logprobs").asArray().set(0, 0); }
+        return answer;
+    }
+
+    /** SGLang takes only a list of targets, and scales all of them by lora_alpha / r. */
+    private Answer loadAsSglang(ObjectNode request) throws IOException, InterruptedException {
+        ObjectNode config = JSON.readTree(adapterConfig(request)).asObject();
+        if (config.get("target_modules").isString()) { return error(400, "the targets are no list"); }
+        JSON.writeValue(adapterConfig(request), config.remove(List.of("use_rslora", "rank_pattern", "alpha_pattern")));
+        return post("/v1/load_lora_adapter", request);
+    }
+
     private static Answer then(Answer answer, Function<JsonNode, Map<String, ?>> body) {
         return answer.status == 200 ? new Answer(200, JSON.valueToTree(body.apply(answer.body))) : answer;
     }
@@ -149,6 +193,7 @@ final class TestSampler implements AutoCloseable {
         Map.of("max_new_tokens", "max_tokens", "min_new_tokens", "min_tokens", "sampling_seed", "seed")
                 .forEach((theirs, ours) -> body.set(ours, body.remove(theirs)));
         body.remove("no_stop_trim");
+        if (body.get("top_k").intValue() == 1) { body.put("temperature", 1); } // greedy: log-probs without the temperature
         body.put("model", request.path("lora_path").asString(MODEL)).put("logprobs", 0).put("return_token_ids", true)
                 .put("return_weight_versions", true).set("prompt", request.get("input_ids"));
         if (request.get("logprob_start_len").intValue() == 0) { body.put("prompt_logprobs", 0); }

@@ -9,14 +9,15 @@ import dev.hone.model.ModelException;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.hub.Models;
 import dev.hone.model.hub.ParameterCount;
+import dev.hone.model.hub.WeightFormat;
 import dev.hone.model.layer.Quantisation;
 import dev.hone.model.layer.StoredTensors;
 import dev.hone.objective.AlignedInputs;
 import dev.hone.objective.LossInputs;
 import dev.hone.objective.Need;
 import dev.hone.objective.Objective;
-import dev.hone.objective.distillation.AlignedObjective.Joining;
 import dev.hone.objective.distillation.AlignedObjective;
+import dev.hone.objective.distillation.AlignedObjective.Joining;
 import dev.hone.objective.distillation.AnswerObjective;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.rollout.ModelText;
@@ -30,7 +31,6 @@ import dev.hone.text.encode.Example;
 import dev.hone.text.encode.TokenAlignment;
 import dev.hone.text.encode.TokenMap;
 import dev.hone.text.tokenizer.Tokenizer;
-import dev.hone.text.tokenizer.Vocabulary;
 import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.data.BatchSource;
 import dev.hone.train.data.EpochBatches;
@@ -52,6 +52,11 @@ import dev.hone.train.offline.OfflineRecipe;
 import dev.hone.train.offline.ReferenceModel;
 import dev.hone.train.offline.ReferenceReader;
 import dev.hone.train.offline.ReferenceStore;
+import dev.hone.train.plan.PlannedModel;
+import dev.hone.train.plan.PlannedModel.Updates;
+import dev.hone.train.plan.PlannedModel.Use;
+import dev.hone.train.plan.PlannedModel.Weights;
+import dev.hone.train.plan.RunPlan;
 import dev.hone.train.report.RunListener;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.TeacherServer;
@@ -64,15 +69,17 @@ public final class DistillationRecipe extends OfflineRecipe<Decoder> {
     private final Objective<?> objective;
     private final boolean aligned;
     private final TeacherSettings named;
+    private final Optional<PlannedModel> planned;
     private final ModelOpening opening;
     private final List<String> warnings;
     private final Optional<ServedTeacher> served;
     private final Optional<TeacherPrompts> prompts;
 
     /** @param objective compares probabilities of the same tokens, or of the same spans of text */
-    public DistillationRecipe(JobSettings settings, Objective<?> objective) {
+    public DistillationRecipe(RunPlan plan, Objective<?> objective) {
+        JobSettings settings = plan.settings();
         boolean aligned = Objectives.inputs(objective.getClass()) == AlignedInputs.class;
-        TeacherSettings named = settings.own(TeacherSettings.class);
+        TeacherSettings named = plan.distillation().orElseThrow();
         TeacherServer server = settings.own(TeacherServer.class);
         Checks checks = new Checks();
         named.require(checks, server);
@@ -99,7 +106,8 @@ public final class DistillationRecipe extends OfflineRecipe<Decoder> {
                 .require(!objective.needs().contains(Need.TEACHER_RETURNS) || named.privilegedContext().isEmpty(),
                         "privileged_context", named.privilegedContext(), "nothing",
                         "The teacher scores the whole completion after the student's prompt.")
-                .require(!(objective instanceof AnswerObjective own) || own.compares() || named.lmbda() == 1, "lmbda",
+                .require(!(objective instanceof AnswerObjective answers) || answers.compares() || named.lmbda() == 1,
+                        "lmbda",
                         named.lmbda(), "1", "This method learns only from completions of the student.")
                 .require(!objective.needs().contains(Need.ROW_LENGTHS)
                         || named.teacherTopK() == 0 && !settings.data().packing(), "packing or teacher_top_k",
@@ -110,13 +118,14 @@ public final class DistillationRecipe extends OfflineRecipe<Decoder> {
                         "The teacher has a different tokenizer: generate its completions with hone generate, and"
                                 + " train on that file.")
                 .done();
-        List<String> warnings = named.teacherModel().map(folder -> warnings(settings, folder, aligned))
+        List<String> warnings = named.teacherModel().map(folder -> warnings(settings, folder))
                 .orElse(List.of());
-        super(settings, TrainingData.demonstrations(settings.model().text(), settings.data(),
+        super(settings, TrainingData.demonstrations(settings.text(), settings.data(),
                 SampleOrder.Reads.of(settings)));
         this.objective = objective;
         this.aligned = aligned;
         this.named = named;
+        this.planned = plan.model(Use.TEACHER);
         this.opening = ModelOpening.of(settings);
         this.served = Optional.of(server).filter(TeacherServer::named)
                 .map(each -> ServedTeacher.open(each, named.teacherTopK(), data.tokenizer()));
@@ -130,42 +139,17 @@ public final class DistillationRecipe extends OfflineRecipe<Decoder> {
     /**
      * Checks the teacher's files before any data is read.
      *
-     * @throws ModelException if there is no model, or its vocabulary differs from that of the student
+     * @throws ModelException if there is no model
      */
-    private static List<String> warnings(JobSettings settings, Path folder, boolean aligned) {
+    private static List<String> warnings(JobSettings settings, Path folder) {
         StoredTensors.ofModel(AdapterFolder.weights(folder)).close();
-        if (!aligned) { requireSameTokens(settings.model().text(), AdapterFolder.text(folder)); }
-        long own = ParameterCount.of(HubConfig.read(AdapterFolder.weights(settings.model().model()))).parameters();
+        long student = ParameterCount.of(HubConfig.read(AdapterFolder.weights(settings.model().model()))).parameters();
         long others = ParameterCount.of(HubConfig.read(AdapterFolder.weights(folder))).parameters();
-        return others >= own
+        return others >= student
                 ? List.of()
                 : List.of(
                         String.format(Locale.ROOT, "teacher_model has %,d parameters, fewer than the student's %,d: a"
-                                + " larger teacher usually gives better results", others, own));
-    }
-
-    private static void requireSameTokens(Path student, Path teacher) {
-        otherToken(student, teacher).ifPresent(id -> {
-            throw new ModelException("teacher_model " + teacher + " has a different vocabulary than the student:"
-                    + " token "
-                    + id + " is " + Vocabulary.read(teacher).token(id).orElse("none") + ", expected "
-                    + Vocabulary.read(student).token(id).orElse("none")
-                    + ". Choose a teacher of the student's family, or use hone gold with this teacher");
-        });
-    }
-
-    /**
-     * The first id with different tokens in both vocabularies; empty if there is none.
-     *
-     * @param student folder of the student's tokenizer
-     * @param teacher folder of the teacher's tokenizer
-     */
-    public static OptionalInt otherToken(Path student, Path teacher) {
-        if (Tokenizer.file(teacher).isEmpty()) { return OptionalInt.empty(); } // uses the student's tokenizer
-        Vocabulary own = Vocabulary.read(student);
-        Vocabulary others = Vocabulary.read(teacher);
-        return IntStream.range(0, Math.min(own.size(), others.size()))
-                .filter(id -> !own.token(id).equals(others.token(id))).findFirst();
+                                + " larger teacher usually gives better results", others, student));
     }
 
     private void requirePrompts() {
@@ -192,15 +176,12 @@ public final class DistillationRecipe extends OfflineRecipe<Decoder> {
                 ? examples
                 : RowList.map(examples, AnswerWriter::lastReply));
         served.ifPresent(run::own);
-        boolean inAdvance = served.isPresent() || named.teacherTopK() > 0; // its probabilities are columns of the rows
-        Optional<FollowingCopy> moving = inAdvance || named.teacherUpdateRate() == 0
-                ? Optional.empty()
-                : Optional.of(run.own(new FollowingCopy("teacher",
+        Optional<FollowingCopy> moving = planned.filter(PlannedModel::follows)
+                .map(model -> run.own(new FollowingCopy("teacher",
                         opening.policy(dtype(student), student.device(), data.tokenizer()), student,
                         named.teacherUpdateRate(), named.teacherSyncSteps())));
-        Optional<ReferenceModel> teacher = inAdvance
-                ? Optional.empty()
-                : Optional.of(moving.map(copy -> ReferenceModel.itself(copy.decoder()))
+        Optional<ReferenceModel> teacher = planned.filter(model -> model.updates() != Updates.CACHED)
+                .map(model -> moving.map(copy -> ReferenceModel.itself(copy.decoder()))
                         .orElseGet(() -> run.frozen(() -> teacher(student))));
         StepSize size = rows.size(digestsSeparate(student));
         StepPlan plan = run.plan(named.writes()
@@ -209,8 +190,8 @@ public final class DistillationRecipe extends OfflineRecipe<Decoder> {
                 : size);
         RowColumns columns = columns(student, plan, run);
         TrainStep step = new TokenStep(student, loss(student, teacher), plan.options());
-        EpochBatches given = rows.batches(plan, columns);
-        return new Training(named.writes() ? answered(given, student, teacher, plan, run) : given, step,
+        EpochBatches batches = rows.batches(plan, columns);
+        return new Training(named.writes() ? answered(batches, student, teacher, plan, run) : batches, step,
                 rows.evaluation(step, plan, columns), samples(student)).with(moving);
     }
 
@@ -219,14 +200,14 @@ public final class DistillationRecipe extends OfflineRecipe<Decoder> {
     }
 
     /** Batches with completions that student or teacher generate. */
-    private BatchSource answered(EpochBatches given, Decoder student, Optional<ReferenceModel> teacher, StepPlan plan,
+    private BatchSource answered(EpochBatches batches, Decoder student, Optional<ReferenceModel> teacher, StepPlan plan,
             Run run) {
         StoppingCriteria stop = StoppingCriteria.at(data.modelText().endTokens());
         ReferenceModel writer = ReferenceModel.itself(student);
         TeacherReturns returns = new TeacherReturns(writer, teacher, served,
                 Optional.of(objective).filter(AnswerObjective.class::isInstance).map(AnswerObjective.class::cast),
                 named.numIterations() > 1, plan.microbatches(), run.listener());
-        return new AnsweredBatches(given, new AnswerWriter(named, stop, settings.training().seed()), writer, teacher,
+        return new AnsweredBatches(batches, new AnswerWriter(named, stop, settings.training().seed()), writer, teacher,
                 returns, plan.microbatches());
     }
 
@@ -242,7 +223,7 @@ public final class DistillationRecipe extends OfflineRecipe<Decoder> {
         if (named.teacherTopK() == 0) { return RowColumns.NONE; }
         BestTokens best = best(student);
         List<Path> folders = Stream.of(AdapterFolder.weights(folder()), folder()).distinct().toList();
-        String form = best + " " + dtype(student) + " " + named.codes() + " "
+        String form = best + " " + dtype(student) + " " + codes() + " "
                 + folders.stream().map(plan.weights()::of).toList();
         ReferenceReader reader = new ReferenceReader(best, new ReferenceStore(cache, form), () -> teacher(student),
                 plan.microbatches(), run.listener(), false);
@@ -278,14 +259,16 @@ public final class DistillationRecipe extends OfflineRecipe<Decoder> {
         if (served.isPresent()) { return loss(new BestTokens(served.get().events(), student.vocabulary(), true)); }
         if (teacher.isEmpty()) { return loss(best(student)); }
         if (aligned) { return loss(aligned(student, teacher.get())); }
-        return objective instanceof AnswerObjective own && !own.compares()
+        return objective instanceof AnswerObjective answers && !answers.compares()
                 ? loss(WrittenTokens.alone())
                 : loss(new TeacherModel(teacher.get(), forTeacher()));
     }
 
     /** Converts the student's rows, unless the teacher reads the same tokens. */
     private Optional<UnaryOperator<Example>> forTeacher() {
-        Optional<TeacherImages> images = TeacherImages.of(data.tokenizer(), settings.model().model(), folder());
+        Optional<TeacherImages> images = data.hasImages()
+                ? TeacherImages.of(data.tokenizer(), settings.model().model(), folder())
+                : Optional.empty();
         return Stream.<UnaryOperator<Example>>concat(prompts.stream(), images.stream())
                 .reduce((first, second) -> row -> second.apply(first.apply(row)));
     }
@@ -312,19 +295,13 @@ public final class DistillationRecipe extends OfflineRecipe<Decoder> {
                 compares.joining());
     }
 
-    private boolean shared(Decoder student) {
-        return student.adapter().isPresent() && named.codes().equals(Quantisation.NONE)
-                && named.teacherDtype() == ComputeDType.AUTO
-                && same(AdapterFolder.weights(folder()), opening.weights());
-    }
-
     /** A separate model, or the student's frozen base if the teacher is the same model. */
     private ReferenceModel teacher(Decoder student) {
         Path folder = folder();
-        if (shared(student)) {
+        if (planned.orElseThrow().weights() == Weights.NONE) {
             return ReferenceModel.within(student, Optional.of(folder).filter(AdapterFolder::isAdapter));
         }
-        return ReferenceModel.of(Models.decoder(folder, dtype(student), student.device(), named.codes()));
+        return ReferenceModel.of(Models.decoder(folder, dtype(student), student.device(), codes()));
     }
 
     private DType dtype(Decoder student) {
@@ -333,7 +310,8 @@ public final class DistillationRecipe extends OfflineRecipe<Decoder> {
                 : named.teacherDtype().on(student.device());
     }
 
-    private static boolean same(Path one, Path other) {
-        return one.toAbsolutePath().normalize().equals(other.toAbsolutePath().normalize());
+    /** By default an adapter opens on the base that it was trained on. */
+    private Quantisation codes() {
+        return named.codes().equals(Quantisation.NONE) ? WeightFormat.trained(folder()) : named.codes();
     }
 }

@@ -27,6 +27,9 @@ public interface Recipe<M extends Model> {
     /** Returns the number of held-out rows, which determines the noise of an evaluation. */
     default int heldOut() { return 0; }
 
+    /** Whether the data has images, so that the run needs the vision tower. */
+    default boolean hasImages() { return false; }
+
     /** Returns the models that {@code model_placement} can contain. */
     default Set<ModelRole> models() { return EnumSet.of(ModelRole.POLICY); }
 

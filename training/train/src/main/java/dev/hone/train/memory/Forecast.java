@@ -2,23 +2,26 @@ package dev.hone.train.memory;
 
 import module java.base;
 import dev.hone.config.Checks;
-import dev.hone.tensor.kernel.KvCache;
+import dev.hone.model.AdapterFolder;
+import dev.hone.model.HubConfig;
 import dev.hone.model.backbone.TokenHead;
 import dev.hone.model.hub.ParameterCount;
 import dev.hone.model.layer.Linear;
-import dev.hone.objective.registry.Objectives;
+import dev.hone.objective.registry.MethodKind;
 import dev.hone.rollout.RolloutEngine.EngineLimits;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Machine;
+import dev.hone.tensor.kernel.KvCache;
 import dev.hone.train.memory.StepMemory.Batch;
 import dev.hone.train.memory.StepMemory.Keeping;
 import dev.hone.train.optim.OptimizerKind;
-import dev.hone.train.settings.CriticSettings;
+import dev.hone.train.plan.OnlinePlan;
+import dev.hone.train.plan.PlannedModel.Use;
+import dev.hone.train.plan.RunPlan;
 import dev.hone.train.settings.ForecastSettings;
-import dev.hone.train.settings.Methods;
-import dev.hone.train.settings.ModelRole;
 import dev.hone.train.settings.ForecastSettings.Sharding;
+import dev.hone.train.settings.ModelRole;
 import dev.hone.train.settings.TrainMode;
 
 /**
@@ -28,83 +31,101 @@ import dev.hone.train.settings.TrainMode;
 public final class Forecast {
     /** Bytes of an NF4 weight with its share of a float32 scale. */
     private static final double PACKED_CODE = 0.5 + 4.0 / 64;
-    /** Bytes per weight in NF4 with block size 64 and double quantisation, arXiv 2305.14314 §3. */
-    static final double QUANTISED = (4 + 8.0 / 64 + 32.0 / (64 * 256)) / 8;
-
     /** Minimum duration of an all-reduce in seconds; {@link ForecastScaling#assumptions} names the source. */
     static final double LATENCY = 40e-6;
 
-    private static final String POLICY = "policy";
-    private static final String REFERENCE = "reference";
-    private static final String MASK = "mask policy";
-    private static final String BRANCH = "critic's own layers";
     private static final String HEADS = "heads for Q and V";
 
     private final ForecastSettings settings;
     private final ForecastSpeed speed;
-    private final ForecastRows rows;
+    private final RunPlan plan;
+    private final Function<Path, ModelSize> sizes;
+    private final List<ModelMemory> models;
     private final ParameterCount policy;
-    private final Optional<ParameterCount> reward;
     private final Optional<ForecastHeads> heads;
-    private final ParameterCount speaking;
-    private final Optional<ParameterCount> judge;
-    private final Optional<ParameterCount> critic;
     private final boolean whole;
-    private final boolean taught;
     private final int bytes;
     private final Set<ModelRole> here;
     private final int peers;
+    /** Training rows of a step, on all devices together. */
+    private final int rows;
     private final RankPart part;
     private final ForecastCut cut;
 
-    /**
-     * @param speed of the device
-     * @param reward the reward model in the same process, or the teacher
-     */
-    public Forecast(ForecastSettings settings, ForecastSpeed speed, ParameterCount policy,
-            Optional<ParameterCount> reward) {
-        this(settings, speed, policy, reward, Optional.empty());
+    /** Reads the configurations of the run's models. */
+    public static Forecast of(ForecastSettings settings, ForecastSpeed speed) {
+        return of(settings, speed,
+                path -> Files.isDirectory(path)
+                        ? HubConfig.read(AdapterFolder.weights(path))
+                        : HubConfig.readFile(path));
     }
 
-    /** @param critic the initial model of a separate critic; empty if it is the policy's */
-    public Forecast(ForecastSettings settings, ForecastSpeed speed, ParameterCount policy,
-            Optional<ParameterCount> reward, Optional<ParameterCount> critic) {
-        this(settings, speed, policy, reward, critic, 0);
+    static Forecast of(ForecastSettings settings, ForecastSpeed speed, Function<Path, HubConfig> configs) {
+        Map<Path, ModelSize> known = new HashMap<>();
+        return new Forecast(settings, speed, RunPlan.of(settings),
+                path -> known.computeIfAbsent(path, configs.andThen(ModelSize::of)), 0);
+    }
+
+    /** The same run with other settings for its devices and for {@code max_staleness}. */
+    public Forecast on(ForecastSettings other) {
+        return new Forecast(other, speed, other.maxStaleness() == settings.maxStaleness() ? plan : RunPlan.of(other),
+                sizes, 0);
     }
 
     /** @param neighbour index of the estimated device among the devices that process the same rows */
-    private Forecast(ForecastSettings settings, ForecastSpeed speed, ParameterCount policy,
-            Optional<ParameterCount> reward, Optional<ParameterCount> critic, int neighbour) {
-        this.critic = critic;
-        this.here = settings.placed().isEmpty() ? EnumSet.allOf(ModelRole.class) : settings.placed().get(neighbour);
-        this.peers = settings.devices() / Math.max(1, settings.placed().size());
+    private Forecast(ForecastSettings settings, ForecastSpeed speed, RunPlan plan, Function<Path, ModelSize> sizes,
+            int neighbour) {
         this.settings = settings;
         this.speed = speed;
-        this.rows = ForecastRows.of(settings, peers, Objectives.find(settings.objective()).orElseThrow(
-                () -> new IllegalArgumentException("objective is " + settings.objective())));
-        this.speaking = policy;
-        this.judge = reward;
-        this.policy = rows.speaks() ? policy : policy.scoring();
-        this.taught = Methods.learnsFromTeacher(Objectives.find(settings.objective()).orElseThrow());
+        this.plan = plan;
+        this.sizes = sizes;
+        this.models = ModelMemory.of(plan, settings, sizes);
+        this.policy = models.getFirst().count();
+        this.heads = plan.kind() == MethodKind.OFFLINE_RL ? Optional.of(new ForecastHeads(policy)) : Optional.empty();
         this.whole = settings.trainMode() == TrainMode.FULL;
-        this.reward = taught
-                ? reward.or(() -> Optional.of(policy).filter(itself -> whole)) // adapter off = teacher
-                : reward.map(ParameterCount::scoring);
-        this.heads = rows.judges() ? Optional.of(new ForecastHeads(policy)) : Optional.empty();
         this.bytes = settings.computed().bytes();
-        new Checks().require(settings.tensorParallelSize() <= writers(), "tensor_parallel_size",
-                settings.tensorParallelSize(), "at most " + writers() + " for this model, method and max_staleness",
-                "Tensor parallelism splits the key heads of a policy that generates completions.").done();
-        new Checks().require(settings.maxStaleness() == 0 || rows.online(), "max_staleness",
-                settings.maxStaleness(), "0 for this method",
-                "Background generation works only for RL methods.").done();
+        this.here = settings.placed().isEmpty() ? EnumSet.allOf(ModelRole.class) : settings.placed().get(neighbour);
+        this.peers = settings.devices() / Math.max(1, settings.placed().size());
+        this.rows = plan.trainedRows(settings.rows());
+        new Checks().require(settings.tensorParallelSize() <= mostParallel(), "tensor_parallel_size",
+                settings.tensorParallelSize(),
+                "at most " + mostParallel() + " for this model, method and max_staleness",
+                "Tensor parallelism splits the key heads of a policy that generates completions.")
+                .require(settings.maxStaleness() == staleness(), "max_staleness", settings.maxStaleness(),
+                        "0 for this method",
+                        "Background generation works only for policy-gradient methods.")
+                .done();
         this.part = part();
-        this.cut = ForecastCut.of(settings, rows, layers(), settings.gradientCheckpointing() || spread(),
+        this.cut = ForecastCut.of(settings, rowTokens(), rowsHere(), layers(),
+                settings.gradientCheckpointing() || spread(),
                 tried -> Math.max(ahead(tried).total(), behind(tried).total()) - StepMemory.PROCESS);
     }
 
+    RunPlan plan() { return plan; }
+
+    /** The model that the run starts from. */
+    public ParameterCount base() { return sizes.apply(settings.model()).count(); }
+
+    private int staleness() { return plan.online().map(OnlinePlan::staleness).orElse(0); }
+
     /** Maximum number of devices that can generate the same completions together. */
-    int writers() { return rows.online() && settings.maxStaleness() == 0 ? speaking.parts() : 1; }
+    int mostParallel() { return plan.online().isPresent() && staleness() == 0 ? policy.parts() : 1; }
+
+    private int rowsHere() { return Math.max(1, rows / peers); }
+
+    /** Tokens of a training row, whose completions share their prompt. */
+    long rowTokens() {
+        return settings.maxLength() + (plan.completionsPerRow() - 1L) * settings.maxCompletionLength();
+    }
+
+    /** Tokens of a row that the head reads. */
+    private long headTokens() {
+        return plan.online().isPresent() || plan.completionsPerRow() > 1
+                ? (long) plan.completionsPerRow() * settings.maxCompletionLength()
+                : settings.maxLength();
+    }
+
+    private boolean predictsTokens() { return plan.kind() != MethodKind.REWARD_MODEL; }
 
     /** A part of the memory, such as the optimizer state of the policy. */
     public record Part(String name, double bytes) {}
@@ -134,23 +155,15 @@ public final class Forecast {
         return settings.placed().size() < 2
                 ? List.of(this)
                 : IntStream.range(0, settings.placed().size())
-                        .mapToObj(each -> new Forecast(settings, speed, speaking, judge, critic, each)).toList();
+                        .mapToObj(each -> new Forecast(settings, speed, plan, sizes, each)).toList();
     }
 
     /** Models other than the policy that can be placed on separate devices. */
     Set<ModelRole> companions() {
-        return rows.online()
-                ? roles().stream().map(Role::model).filter(model -> model != ModelRole.POLICY)
-                        .collect(Collectors.toCollection(() -> EnumSet.noneOf(ModelRole.class)))
-                : Set.of();
+        Set<ModelRole> others = EnumSet.copyOf(plan.placeable());
+        others.remove(ModelRole.POLICY);
+        return others;
     }
-
-    /**
-     * A model of the run.
-     *
-     * @param model its role for the placement on devices
-     */
-    record Role(String name, ParameterCount census, boolean trains, ModelRole model) {}
 
     /**
      * Seconds of a step by phase. Matrix products run at the speed that the device reaches. Decoding is limited by
@@ -159,9 +172,9 @@ public final class Forecast {
     public Map<String, Double> seconds() {
         Map<String, Double> phases = new LinkedHashMap<>();
         List<Forecast> neighbours = neighbours();
-        if (rows.online()) {
-            phases.put("rollout", time());
-            phases.put("experience", roles().size() > 1 ? slowest(neighbours, Forecast::reading) : 0);
+        if (plan.generatedShare() > 0) {
+            phases.put("rollout", plan.generatedShare() * (1 + rivals()) * time());
+            phases.put("experience", models.size() > 1 ? slowest(neighbours, Forecast::reading) : 0);
         }
         phases.put("optimisation", slowest(neighbours, Forecast::learning));
         if (settings.devices() > 1) {
@@ -174,37 +187,43 @@ public final class Forecast {
         return neighbours.stream().mapToDouble(seconds).max().orElseThrow();
     }
 
-    private double tokens(int devices) { return (double) settings.maxLength() * settings.rows() / devices; }
+    /** Tokens of a step on each device. A common beginning of different prompts is not known, and counts each time. */
+    private double tokens() { return (double) rowTokens() * rows / peers; }
+
+    /** Decoding passes of a rival for each one of the policy: of the reference, or of both for their mixture. */
+    private int rivals() {
+        return plan.online().filter(OnlinePlan::rival).map(online -> online.gradient().isPresent() ? 2 : 1).orElse(0);
+    }
 
     /**
      * Seconds of one forward pass for the rows of a step: products of layers and head, and causal attention (two
      * products of half the square).
      */
-    private double forward(Role role) {
-        ParameterCount model = role.census();
-        double head = role.model() == ModelRole.POLICY || role.model() == ModelRole.REFERENCE
-                ? (double) speaking.vocabulary() * speaking.load().hidden()
-                : 0;
-        double attention = model.load().state()
-                + (model.cachedPerToken() > 0 || model.load().state() == 0
-                        ? (double) model.load().layers() * model.load().hidden() * settings.maxLength()
+    private double forward(ModelMemory model) {
+        ParameterCount count = model.count();
+        double head = model.planned().use().scores() || !predictsTokens()
+                ? 0
+                : (double) count.vocabulary() * count.load().hidden();
+        double attention = count.load().state()
+                + (count.cachedPerToken() > 0 || count.load().state() == 0
+                        ? (double) count.load().layers() * count.load().hidden() * settings.maxLength()
                         : 0);
-        double part = role.name().equals(BRANCH)
-                ? settings.numValueLayersUnfrozen() / (double) model.load().layers()
+        double part = model.isBranch()
+                ? settings.numValueLayersUnfrozen() / (double) count.load().layers()
                 : 1;
-        return 2 * tokens(peers) * (part * (model.worked() + attention) + head) / speed.reached();
+        return 2 * tokens() * (part * (count.worked() + attention) + head) / speed.reached();
     }
 
     /** Seconds of the forward passes over the completions by all models on this device. */
-    private double reading() { return own().mapToDouble(this::forward).sum(); }
+    private double reading() { return local().mapToDouble(this::forward).sum(); }
 
     private double learning() {
-        return own().filter(Role::trains).mapToDouble(role -> {
+        return local().filter(ModelMemory::trains).mapToDouble(model -> {
             // Share of the weights for which backward computes a second product, next to the input's gradient.
-            double share = !whole ? 0.5 : role.name().equals(POLICY) ? layers() / (double) policy.load().layers() : 1;
+            double share = !whole ? 0.5 : model.isPolicy() ? layers() / (double) policy.load().layers() : 1;
             double again = Math.min(1, 2 * share) * Math.min(1, cut.recomputed() / Math.max(1.0, layers()));
-            return (1 + 2 * share + again) * forward(role);
-        }).sum() + 2 * tokens(peers) * heads.map(ForecastHeads::products).orElse(0.0) / speed.reached();
+            return (1 + 2 * share + again) * forward(model);
+        }).sum() + 2 * tokens() * heads.map(ForecastHeads::products).orElse(0.0) / speed.reached();
     }
 
     /**
@@ -213,13 +232,13 @@ public final class Forecast {
      * through a model and once for all completions of a step.
      */
     private double exchanged() {
-        double learned = own().filter(Role::trains).mapToDouble(this::trained).sum() * bytes;
-        double trained = roles().stream().filter(Role::trains).mapToDouble(this::trained).sum() * bytes;
+        double learned = local().filter(ModelMemory::trains).mapToDouble(ModelMemory::trained).sum() * bytes;
+        double trained = models.stream().filter(ModelMemory::trains).mapToDouble(ModelMemory::trained).sum() * bytes;
         double all = among(settings.devices());
         if (settings.sharding() != Sharding.ZERO3) { return learned * among(peers) + trained * all; }
-        double passes = own().mapToDouble(role -> matrices(role) * (role.trains() ? 2 : 1)).sum();
-        double answers = rows.online() ? matrices(roles().getFirst()) * (whole ? written() : 1) : 0;
-        return (learned + passes) * among(peers) + answers * all;
+        double passes = local().mapToDouble(model -> model.matrices() * (model.trains() ? 2 : 1)).sum();
+        double generation = plan.generatedShare() > 0 ? models.getFirst().matrices() * (whole ? layerShare() : 1) : 0;
+        return (learned + passes) * among(peers) + generation * all;
     }
 
     /** The share of a sharded tensor that is on other devices. */
@@ -227,59 +246,44 @@ public final class Forecast {
 
     /** Decoding steps of the policy for all completions of a step. */
     private double decodeSteps() {
-        return Math.ceil(answers() / (double) EngineLimits.SLOTS) * settings.maxCompletionLength();
+        return Math.ceil(completions() / (double) slots(limits())) * settings.maxCompletionLength();
     }
 
     /** Completions that a device generates, including the ones it generates with other devices. */
-    private int answers() {
+    private int completions() {
         return Math.max(1, (int) ((long) settings.rows() * settings.tensorParallelSize() / settings.devices()));
     }
 
     /** The largest share of a layer that a device holds during generation. */
-    private double written() {
-        return Math.ceilDiv(speaking.parts(), settings.tensorParallelSize()) / (double) speaking.parts();
+    private double layerShare() {
+        return Math.ceilDiv(policy.parts(), settings.tensorParallelSize()) / (double) policy.parts();
     }
 
     /** Elements of a sequence in the cache. */
-    private static double cached(ParameterCount model, int tokens) {
-        return (double) tokens * model.cachedPerToken() + model.load().state();
+    private static double cached(ParameterCount count, int tokens) {
+        return (double) tokens * count.cachedPerToken() + count.load().state();
     }
 
     private double time() {
-        int together = Math.min(answers(), EngineLimits.SLOTS);
-        double others = speaking.parameters() - speaking.projected();
+        int together = slots(limits());
+        double others = policy.parameters() - policy.projected();
         double read = bytes * (others
-                + written() * (speaking.projected() + (double) together * cached(speaking, settings.maxLength())));
-        double products = 2.0 * together * (others + written() * speaking.worked()) / speed.reached();
-        int writers = settings.tensorParallelSize();
-        double sum = writers == 1
+                + layerShare() * (policy.projected() + (double) together * cached(policy, settings.maxLength())));
+        double products = 2.0 * together * (others + layerShare() * policy.worked()) / speed.reached();
+        int parallel = settings.tensorParallelSize();
+        double sum = parallel == 1
                 ? 0
-                : LATENCY + 2.0 * (writers - 1) / writers * together * speaking.load().hidden() * bytes
+                : LATENCY + 2.0 * (parallel - 1) / parallel * together * policy.load().hidden() * bytes
                         / settings.link();
-        return decodeSteps() * (Math.max(read / speed.reading(), products) + 2 * speaking.load().layers() * sum);
+        return decodeSteps() * (Math.max(read / speed.reading(), products) + 2 * policy.load().layers() * sum);
     }
 
-    List<Role> roles() {
-        List<Role> roles = new ArrayList<>(List.of(new Role(POLICY, policy, true, ModelRole.POLICY)));
-        if (rows.values() && settings.critic() == CriticSettings.Kind.SEPARATE) {
-            roles.add(new Role("critic", critic.orElse(speaking).scoring(), true, ModelRole.CRITIC));
-        }
-        if (rows.values() && settings.numValueLayersUnfrozen() > 0) {
-            roles.add(new Role(BRANCH, policy, true, ModelRole.POLICY));
-        }
-        if (rows.reference() && whole) {
-            roles.add(new Role(REFERENCE, policy, false, ModelRole.REFERENCE)); // adapter off = reference
-        }
-        if (rows.masked()) { roles.add(new Role(MASK, policy, false, ModelRole.POLICY)); }
-        reward.ifPresent(census -> roles
-                .add(new Role(taught ? "teacher" : "reward model", census, false, ModelRole.REWARD)));
-        return roles;
-    }
+    List<ModelMemory> models() { return models; }
 
     /** The models that this device computes. */
-    private Stream<Role> own() { return roles().stream().filter(this::isHere); }
+    private Stream<ModelMemory> local() { return models.stream().filter(this::isHere); }
 
-    private boolean isHere(Role role) { return here.contains(role.model()); }
+    private boolean isHere(ModelMemory model) { return here.contains(model.planned().role()); }
 
     List<Moment> moments() {
         boolean opens = spread() && settings.trainMode() == TrainMode.QLORA;
@@ -288,8 +292,8 @@ public final class Forecast {
 
     private List<Moment> steps() {
         List<Moment> moments = new ArrayList<>();
-        if (own().anyMatch(Role::trains)) { moments.addAll(List.of(ahead(cut), behind(cut))); }
-        if (rows.online()) { moments.add(writing()); }
+        if (local().anyMatch(ModelMemory::trains)) { moments.addAll(List.of(ahead(cut), behind(cut))); }
+        if (plan.generatedShare() > 0) { moments.add(generating()); }
         return moments;
     }
 
@@ -299,7 +303,7 @@ public final class Forecast {
         addLayer(parts);
         long kept = batch(cut).kept();
         parts.add(new Part("activations of " + batch(cut).tokens() + " tokens", kept));
-        parts.add(new Part(rows.speaks() ? "output layer: logits and their gradients" : "work space of one layer",
+        parts.add(new Part(predictsTokens() ? "output layer: logits and their gradients" : "work space of one layer",
                 batch(cut).ahead(head(cut)) - kept));
         parts.addAll(background());
         return new Moment("at the end of the forward pass", ended(parts, cut));
@@ -319,53 +323,68 @@ public final class Forecast {
     private Moment beginning() {
         List<Part> parts = resident();
         parts.add(new Part("weights gathered from other devices",
-                roles().stream().filter(Role::trains).mapToDouble(this::elsewhere).sum()));
+                models.stream().filter(ModelMemory::trains).mapToDouble(this::remoteBytes).sum()));
         return new Moment("before the first step, during quantisation", ended(parts, cut));
     }
 
     /** Adds the current layer, if its matrices are on other devices. */
     private void addLayer(List<Part> parts) {
         if (!spread()) { return; }
-        parts.add(new Part("a layer gathered from other devices", roles().stream()
-                .mapToDouble(role -> elsewhere(role) / Math.max(1, role.census().load().layers())).max().orElse(0)));
+        parts.add(new Part("a layer gathered from other devices", models.stream()
+                .mapToDouble(model -> remoteBytes(model) / Math.max(1, model.count().load().layers())).max()
+                .orElse(0)));
     }
 
-    private Moment writing() {
+    private Moment generating() {
         List<Part> parts = resident();
-        parts.addAll(generation(rows.masked() ? 2 : 1, layoutShare())); // the mask reads the same tokens
+        boolean second = plan.model(Use.MASK).isPresent() || rivals() > 1; // it reads the same tokens
+        parts.addAll(generation(second ? 2 : 1, limits()));
         return new Moment("while completions are generated", ended(parts, cut));
     }
 
-    private int layoutShare() { return onHost() ? EngineLimits.LAYOUT_SHARE : EngineLimits.GPU_LAYOUT_SHARE; }
+    /** The limits of an engine. For this machine they follow from the memory that is free now. */
+    private EngineLimits limits() {
+        double free = (onHost() ? Machine.memoryAvailable() : settings.device().memory())
+                - resident().stream().mapToDouble(Part::bytes).sum();
+        return EngineLimits.of(onHost() ? Device.CPU : Device.parse("cuda"), Math.max(0, (long) free));
+    }
+
+    /** Completions that an engine decodes together. */
+    private int slots(EngineLimits limits) {
+        int wanted = Math.min(completions(), limits.slots());
+        long affordable = (long) (limits.cacheBytes() / cacheBytes());
+        return affordable == 0 ? wanted : (int) Math.min(wanted, affordable);
+    }
+
+    /** Bytes of one sequence in the cache of a device. */
+    private double cacheBytes() {
+        return layerShare() * cached(policy, KvCache.room(settings.maxLength() + models.getFirst().virtualTokens()))
+                * bytes;
+    }
 
     /** Generations in the background use memory during the whole step. */
     private List<Part> background() {
-        int copies = settings.maxStaleness();
-        return copies == 0 ? List.of() : generation(copies, 2 * copies * layoutShare());
+        int copies = staleness();
+        return copies == 0 ? List.of() : generation(copies, limits().sharedBy(2 * copies));
     }
 
     /**
      * Memory for generating completions.
      *
-     * @param models number of models that generate at the same time
-     * @param share the rearranged weights of a model can use the free memory divided by this number
+     * @param decoders number of models that generate at the same time
      */
-    private List<Part> generation(int models, int share) {
+    private List<Part> generation(int decoders, EngineLimits limits) {
         List<Part> parts = new ArrayList<>();
-        double free = (onHost() ? Machine.memoryAvailable() : settings.device().memory())
-                - resident().stream().mapToDouble(Part::bytes).sum();
-        long slots = Math.min(answers(), EngineLimits.SLOTS);
-        int longest = settings.maxLength() + virtual();
-        parts.add(new Part("KV cache of " + slots + " completions",
-                models * slots * written() * cached(policy, KvCache.room(longest)) * bytes));
+        long slots = slots(limits);
+        parts.add(new Part("KV cache of " + slots + " completions", decoders * slots * cacheBytes()));
         parts.add(settings.tensorParallelSize() == 1
-                ? new Part("weights gathered from other devices", models * elsewhere(roles().getFirst()))
-                : new Part("this device's shard of every layer", models * written() * policy.projected() * bytes));
-        parts.add(new Part("copy of weights arranged for fast generation", models * layout(free / share)));
-        long prompts = Math.ceilDiv(slots, rows.answers())
-                * (settings.maxLength() - (long) settings.maxCompletionLength());
-        parts.add(new Part("work space for prefill and logits", memory(roles().getFirst()).reading(prompts)
-                + (double) models * slots * policy.vocabulary() * bytes));
+                ? new Part("weights gathered from other devices", decoders * remoteBytes(models.getFirst()))
+                : new Part("this device's shard of every layer", decoders * layerShare() * policy.projected() * bytes));
+        parts.add(new Part("copy of weights arranged for fast generation", decoders * layout(limits.layoutBytes())));
+        long prompt = settings.maxLength() - settings.maxCompletionLength();
+        long read = Math.min(Math.ceilDiv(slots, plan.samples()) * prompt, Math.max(prompt, limits.readTokens()));
+        parts.add(new Part("work space for prefill and logits", models.getFirst().step().reading(read)
+                + (double) decoders * slots * policy.vocabulary() * bytes));
         return parts;
     }
 
@@ -381,7 +400,7 @@ public final class Forecast {
             double dequantised = (double) policy.projected() * bytes;
             return copied && codes && dequantised <= most ? dequantised : 0;
         }
-        double dense = codes ? 0 : written() * policy.projected();
+        double dense = codes ? 0 : layerShare() * policy.projected();
         double all = (dense + (double) policy.vocabulary() * policy.load().hidden()) * bytes;
         double packed = codes ? PACKED_CODE * policy.projected() : 0;
         return (copied && all <= most ? all : 0)
@@ -397,8 +416,8 @@ public final class Forecast {
         parts.add(new Part("process: Java, libraries, kernels", StepMemory.PROCESS));
         if (!onHost() || part.returns()) { return parts; }
         long start = whole
-                ? own().filter(Role::trains)
-                        .mapToLong(role -> StepMemory.start((long) trained(role), bytes)).sum()
+                ? local().filter(ModelMemory::trains)
+                        .mapToLong(model -> StepMemory.start((long) model.trained(), bytes)).sum()
                 : 0;
         parts.add(new Part("process: memory fragmentation", batch(cut).gaps(start)));
         return parts;
@@ -408,19 +427,18 @@ public final class Forecast {
     private List<Part> resident() {
         List<Part> parts = new ArrayList<>();
         double copied = 0;
-        for (Role role : roles()) {
-            boolean follows = role.trains() || role.name().equals(MASK);
-            parts.add(new Part(role.name() + ": weights", weights(role) - elsewhere(role)));
-            if (follows && !whole && !role.name().equals(BRANCH)) {
-                parts.add(new Part(role.name() + ": adapter", trained(role) * bytes));
+        for (ModelMemory model : models) {
+            if (model.weights() > 0) {
+                parts.add(new Part(model.name() + ": weights", model.weights() - remoteBytes(model)));
             }
-            if (!isHere(role)) { continue; }
-            if (role.trains()) {
-                double optimizer = trained(role) * state() * part.owned();
-                parts.add(new Part(role.name() + ": optimizer", optimizer));
+            if (model.hasAdapter()) { parts.add(new Part(model.name() + ": adapter", model.trained() * bytes)); }
+            if (!isHere(model)) { continue; }
+            if (model.trains()) {
+                double optimizer = model.trained() * state() * part.owned();
+                parts.add(new Part(model.name() + ": optimizer", optimizer));
                 copied += optimizer;
             }
-            if (follows) { copied += (whole ? role.census().parameters() : trained(role)) * bytes; }
+            if (model.changes()) { copied += (whole ? model.count().parameters() : model.trained()) * bytes; }
         }
         if (heads.isPresent()) {
             double weights = heads.get().weights();
@@ -431,7 +449,7 @@ public final class Forecast {
         }
         if (settings.maxStaleness() > 0) {
             parts.add(new Part("copies of the policy for generation",
-                    settings.maxStaleness() * trained(roles().getFirst()) * bytes));
+                    settings.maxStaleness() * models.getFirst().trained() * bytes));
         }
         if (settings.checkpoints() && onHost()) {
             parts.add(new Part("checkpoint: copy of weights and optimizer", copied));
@@ -439,35 +457,11 @@ public final class Forecast {
         return parts;
     }
 
-    private double weights(Role role) { return matrices(role) + (own(role) - projected(role)) * bytes; }
-
-    /** Elements that belong to this model only: a reference model shares the frozen ones. */
-    private double own(Role role) {
-        return switch (role.name()) {
-            case REFERENCE -> thawed();
-            case BRANCH -> branched();
-            default -> role.census().parameters();
-        };
-    }
-
-    /** Elements of the critic's separate layers, including a norm. */
-    private double branched() { return policy.top(settings.numValueLayersUnfrozen()) - policy.head(); }
-
-    private double projected(Role role) { return Math.min(own(role), role.census().projected()); }
-
-    /** Bytes of the matrices in a model's layers. */
-    private double matrices(Role role) {
-        boolean quantised = (role.trains() || role.name().equals(MASK)) && !role.name().equals(BRANCH)
-                && settings.trainMode() == TrainMode.QLORA;
-        boolean frozen = whole ? role.model() == ModelRole.REWARD && judge.isPresent() : !role.name().equals(BRANCH);
-        return projected(role) * (frozen ? role.census().frozenBytes(quantised ? QUANTISED : bytes) : bytes);
-    }
-
     /** Bytes of a model's matrices that are on other devices. */
-    private double elsewhere(Role role) {
+    private double remoteBytes(ModelMemory model) {
         if (settings.sharding() != Sharding.ZERO3) { return 0; }
-        double here = !isHere(role) ? 0 : peers == 1 ? 1 : role.trains() ? part.matrices() : 1.0 / peers;
-        return matrices(role) * (1 - here);
+        double here = !isHere(model) ? 0 : peers == 1 ? 1 : model.trains() ? part.matrices() : 1.0 / peers;
+        return model.matrices() * (1 - here);
     }
 
     /** Whether layer matrices are sharded over the devices that compute with them. */
@@ -475,7 +469,7 @@ public final class Forecast {
 
     /** The part of the device with the highest load among the devices that train the same models. */
     private RankPart part() {
-        List<ParameterCount> trained = own().filter(Role::trains).map(Role::census).toList();
+        List<ParameterCount> trained = local().filter(ModelMemory::trains).map(ModelMemory::count).toList();
         List<Long> tables = trained.stream().flatMap(each -> Stream.of(each.tables(), each.head()))
                 .filter(numbers -> numbers > 0).toList();
         int dealing = trained.isEmpty() ? 1 : peers;
@@ -483,38 +477,18 @@ public final class Forecast {
                 trained.stream().flatMap(each -> each.matrices().stream()).toList(), whole ? state() : 0, bytes);
         return whole || dealing == 1
                 ? dealt
-                : dealt.adapting((long) own().filter(Role::trains).mapToDouble(this::trained).sum(),
+                : dealt.adapting((long) local().filter(ModelMemory::trains).mapToDouble(ModelMemory::trained).sum(),
                         settings.sharding(), dealing);
     }
 
     /** Layers of the policy that the backward pass reaches. */
-    private int layers() {
-        int all = policy.load().layers();
-        return !whole || settings.numLayersUnfrozen() < 0 ? all : Math.min(all, settings.numLayersUnfrozen());
-    }
-
-    /** Elements of the policy that train without an adapter; a reference model has copies of them. */
-    private long thawed() { return settings.numLayersUnfrozen() < 0 ? policy.parameters() : policy.top(layers()); }
-
-    private double trained(Role role) {
-        if (role.name().equals(BRANCH)) { return branched(); }
-        ParameterCount census = role.census();
-        return switch (settings.trainMode()) {
-            case FULL -> role.name().equals(POLICY) ? thawed() : census.parameters();
-            case LORA, QLORA -> census.adapter(settings.loraR());
-            case PROMPT_TUNING -> (double) virtual() * census.load().hidden();
-            case PREFIX_TUNING -> (double) virtual() * census.cachedPerToken();
-            case STATE_TUNING -> census.load().state();
-        };
-    }
-
-    private int virtual() { return settings.trainMode().virtual() ? settings.numVirtualTokens() : 0; }
+    private int layers() { return models.getFirst().trainedLayers(); }
 
     private List<Part> gradients(ForecastCut cut, int wide) {
         List<Part> parts = new ArrayList<>();
         double kept = part.kept(several(cut));
-        own().filter(Role::trains)
-                .forEach(role -> parts.add(new Part(role.name() + ": gradients", trained(role) * wide * kept)));
+        local().filter(ModelMemory::trains)
+                .forEach(model -> parts.add(new Part(model.name() + ": gradients", model.trained() * wide * kept)));
         heads.ifPresent(each -> parts.add(new Part(HEADS + ": gradients", each.trained() * ForecastHeads.BYTES)));
         return parts;
     }
@@ -533,39 +507,21 @@ public final class Forecast {
     }
 
     /** Whether a step has several micro-batches, whose gradients are summed in float32. */
-    private boolean several(ForecastCut cut) { return cut.rows() < rows.rows(); }
+    private boolean several(ForecastCut cut) { return cut.rows() < rowsHere(); }
 
     private Batch batch(ForecastCut cut) {
-        return new Batch(models(), cut.rows() * rows.row(), new Keeping(cut.recomputed(), false, false));
-    }
-
-    /** The models whose activations are on the tape together. */
-    private List<StepMemory> models() { return own().filter(Role::trains).map(this::memory).toList(); }
-
-    private StepMemory memory(Role role) {
-        ParameterCount census = role.census();
-        boolean drops = settings.loraDropout() > 0 && settings.objective().equals(Objectives.DEMONSTRATIONS);
-        StepMemory.Adapting adapterMemory = settings.trainMode().ranked()
-                ? StepMemory.Adapting.of(census.adapterActivations(settings.loraR(), drops), census.load(), bytes,
-                        drops, settings.trainMode() == TrainMode.QLORA)
-                : StepMemory.Adapting.NONE;
-        return new StepMemory(census.load(), adapterMemory, bytes,
-                new StepMemory.Sequences(settings.maxLength(), true, virtual(), !onHost()),
-                switch (role.name()) {
-                    case POLICY -> policy.load().layers() - layers();
-                    case BRANCH -> policy.load().layers() - settings.numValueLayersUnfrozen();
-                    default -> 0;
-                });
+        return new Batch(local().filter(ModelMemory::trains).map(ModelMemory::step).toList(), cut.rows() * rowTokens(),
+                new Keeping(cut.recomputed(), false, false));
     }
 
     private long head(ForecastCut cut) {
-        if (!rows.speaks() || !isHere(roles().getFirst())) { return 0; }
+        if (!predictsTokens() || !isHere(models.getFirst())) { return 0; }
         boolean trains = whole && (settings.numLayersUnfrozen() < 0 || policy.head() > 0); // tied = the embedding
-        StepMemory.Table speaking = new StepMemory.Table(policy.vocabulary(), policy.load().hidden(), bytes, trains,
+        StepMemory.Table table = new StepMemory.Table(policy.vocabulary(), policy.load().hidden(), bytes, trains,
                 several(cut), onHost(), onHost()
                         ? TokenHead.chunkBytes(Device.CPU)
                         : TokenHead.chunkBytes((long) settings.device().memory()));
-        return StepMemory.head(cut.rows() * rows.read(),
-                StepMemory.Table.of(speaking, 1 + heads.map(each -> ForecastHeads.QS).orElse(0)));
+        return StepMemory.head(cut.rows() * headTokens(),
+                StepMemory.Table.of(table, 1 + heads.map(each -> ForecastHeads.QS).orElse(0)));
     }
 }

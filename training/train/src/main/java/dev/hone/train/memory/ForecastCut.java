@@ -17,14 +17,15 @@ record ForecastCut(long rows, int recomputed) {
      * @param again whether all layers are recomputed
      * @param bytes computes the peak of tensors in a step
      */
-    static ForecastCut of(ForecastSettings settings, ForecastRows rows, int layers, boolean again,
+    static ForecastCut of(ForecastSettings settings, long rowTokens, long rows, int layers, boolean again,
             ToDoubleFunction<ForecastCut> bytes) {
         int asked = settings.microbatchTokens();
         if (settings.device() == ForecastSettings.DeviceKind.CPU) {
-            return new ForecastCut(rows.together(asked), again ? Integer.MAX_VALUE : 0);
+            return new ForecastCut(Math.clamp((asked > 0 ? asked : StepMemory.MOST_TOKENS) / rowTokens, 1, rows),
+                    again ? Integer.MAX_VALUE : 0);
         }
         double room = MemoryPlan.GPU_SHARE * GIBIBYTES * settings.device().memory();
-        long together = rows.together(asked > 0 ? asked : StepMemory.MOST_TOKENS_ON_GPU);
+        long together = Math.clamp((asked > 0 ? asked : StepMemory.MOST_TOKENS_ON_GPU) / rowTokens, 1, rows);
         while (asked == 0 && together > 1 && bytes.applyAsDouble(new ForecastCut(together, 0)) > room) { together--; }
         int recomputed = again ? Integer.MAX_VALUE : 0;
         while (recomputed < layers && bytes.applyAsDouble(new ForecastCut(together, recomputed)) > room) {

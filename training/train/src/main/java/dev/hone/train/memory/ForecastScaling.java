@@ -20,13 +20,13 @@ public record ForecastScaling(ForecastSettings settings, ForecastSpeed speed, Li
      * The forecast for one number of devices.
      *
      * @param sharding of weights, gradients and optimizer state
-     * @param writers devices that generate the same completions together
+     * @param parallel devices that generate the same completions together
      * @param placed models by device; empty if all devices have all models
      * @param memory bytes per device at the peak of a step
      * @param beginning peak bytes per device, including the time before the first step
      * @param seconds of a step by phase
      */
-    public record Size(int devices, Sharding sharding, int writers, List<Set<ModelRole>> placed, double memory,
+    public record Size(int devices, Sharding sharding, int parallel, List<Set<ModelRole>> placed, double memory,
             double beginning, Map<String, Double> seconds) {
         /** Seconds of the whole step. */
         public double step() { return seconds.values().stream().mapToDouble(Double::doubleValue).sum(); }
@@ -44,18 +44,19 @@ public record ForecastScaling(ForecastSettings settings, ForecastSpeed speed, Li
         int last = settings.maxDevices().orElse(settings.devices());
         for (long devices = settings.devices(); devices < 2L * last; devices *= 2) {
             int count = (int) Math.min(devices, last);
-            int writers = settings.tensorParallelSize();
-            List<Size> ways = new ArrayList<>();
+            int parallel = settings.tensorParallelSize();
+            List<Size> choices = new ArrayList<>();
             Arrays.stream(Sharding.values()).filter(each -> each.compareTo(settings.sharding()) >= 0)
-                    .forEach(each -> ways.add(size(settings.on(count, each, writers, settings.placed()), forecasts)));
-            int most = forecasts.apply(settings).writers();
-            for (int more = 2 * writers; more <= Math.min(most, count); more *= 2) {
+                    .forEach(each -> choices
+                            .add(size(settings.on(count, each, parallel, settings.placed()), forecasts)));
+            int most = forecasts.apply(settings).mostParallel();
+            for (int more = 2 * parallel; more <= Math.min(most, count); more *= 2) {
                 if (count % more == 0) {
-                    ways.add(size(settings.on(count, Sharding.ZERO3, more, settings.placed()), forecasts));
+                    choices.add(size(settings.on(count, Sharding.ZERO3, more, settings.placed()), forecasts));
                 }
             }
-            sizes.add(placed(settings, ways.stream().filter(way -> way.memory() <= room).findFirst()
-                    .orElse(ways.getLast()), room, forecasts));
+            sizes.add(placed(settings, choices.stream().filter(choice -> choice.memory() <= room).findFirst()
+                    .orElse(choices.getLast()), room, forecasts));
         }
         return new ForecastScaling(settings, speed, sizes);
     }
@@ -79,11 +80,12 @@ public record ForecastScaling(ForecastSettings settings, ForecastSpeed speed, Li
         return !settings.placed().isEmpty()
                 ? together
                 : ModelRole.placements(forecasts.apply(settings).companions()).stream()
-                        .filter(way -> together.devices() % way.size() == 0)
-                        .map(way -> size(settings.on(together.devices(), sharding, together.writers(), way), forecasts))
-                        .filter(way -> way.memory() <= room)
+                        .filter(choice -> together.devices() % choice.size() == 0)
+                        .map(choice -> size(settings.on(together.devices(), sharding, together.parallel(), choice),
+                                forecasts))
+                        .filter(choice -> choice.memory() <= room)
                         .min(Comparator.comparingDouble(Size::step))
-                        .filter(way -> together.memory() > room || way.step() < MAX_TIME_RATIO * together.step())
+                        .filter(choice -> together.memory() > room || choice.step() < MAX_TIME_RATIO * together.step())
                         .orElse(together);
     }
 
@@ -99,7 +101,7 @@ public record ForecastScaling(ForecastSettings settings, ForecastSpeed speed, Li
             Map<String, String> row = new LinkedHashMap<>();
             row.put("devices", String.valueOf(size.devices()));
             row.put("spread", size.sharding().name().toLowerCase(Locale.ROOT));
-            if (joint()) { row.put("writing together", String.valueOf(size.writers())); }
+            if (joint()) { row.put("writing together", String.valueOf(size.parallel())); }
             if (apart()) {
                 row.put("models", size.placed().isEmpty()
                         ? "together"
@@ -115,7 +117,7 @@ public record ForecastScaling(ForecastSettings settings, ForecastSpeed speed, Li
         }).toList();
     }
 
-    private boolean joint() { return sizes.stream().anyMatch(size -> size.writers() > 1); }
+    private boolean joint() { return sizes.stream().anyMatch(size -> size.parallel() > 1); }
 
     private static String fitting(double bytes, double room) {
         return number(bytes / 1e9) + (bytes <= room ? "" : " (too much)");

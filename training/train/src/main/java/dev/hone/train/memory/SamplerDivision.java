@@ -4,9 +4,12 @@ import module java.base;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.ConfigWriter;
 import dev.hone.model.hub.ParameterCount;
-import dev.hone.objective.registry.Objectives;
+import dev.hone.train.plan.OnlinePlan;
+import dev.hone.train.plan.PlannedModel;
+import dev.hone.train.plan.RunPlan;
 import dev.hone.train.settings.ForecastSettings;
 import dev.hone.train.settings.ForecastSettings.Sharding;
+import dev.hone.train.settings.SamplerSettings;
 import dev.hone.train.settings.TrainMode;
 
 /**
@@ -20,7 +23,7 @@ public record SamplerDivision(ForecastSettings settings, ForecastSpeed speed, Pa
     /** Share of a device that a server uses for weights and cache. */
     private static final double USED = 0.9;
     /** Completions that a server decodes together: the default of {@code sampler_concurrency}. */
-    private static final int SLOTS = 128;
+    private static final int SLOTS = ConfigReader.record(SamplerSettings.class, Map.of()).samplerConcurrency();
     /** Bytes per second at which the shared folder is written and read. */
     private static final double DISK = 2e9;
     /** With more devices than this, the trainer's share changes in larger steps. */
@@ -46,8 +49,9 @@ public record SamplerDivision(ForecastSettings settings, ForecastSpeed speed, Pa
 
     /** Whether the run has several devices, and a method whose completions servers can generate. */
     public boolean applies() {
-        ForecastRows rows = ForecastRows.of(settings, 1, Objectives.find(settings.objective()).orElseThrow());
-        return settings.devices() > 1 && rows.online() && !rows.masked() && !settings.trainMode().virtual();
+        RunPlan plan = forecasts.apply(settings).plan();
+        return settings.devices() > 1 && plan.online().isPresent() && plan.model(PlannedModel.Use.MASK).isEmpty()
+                && !settings.trainMode().virtual();
     }
 
     /** All divisions in which samplers and trainer fit their devices. */
@@ -117,7 +121,10 @@ public record SamplerDivision(ForecastSettings settings, ForecastSpeed speed, Pa
     /** The fastest division without and with {@code max_staleness}, by column name; empty if none fits. */
     public List<Map<String, String>> table() {
         List<Split> splits = splits();
-        return Stream.of(false, true).flatMap(overlaps -> splits.stream()
+        RunPlan plan = forecasts.apply(settings).plan();
+        boolean canOverlap = plan.online().flatMap(OnlinePlan::gradient).filter(each -> each.onPolicyReason().isEmpty())
+                .isPresent();
+        return Stream.of(false, canOverlap).distinct().flatMap(overlaps -> splits.stream()
                 .min(Comparator.comparingDouble(split -> split.step(overlaps))).map(split -> row(split, overlaps))
                 .stream()).toList();
     }

@@ -195,10 +195,10 @@ record StepMemory(TokenCost load, Adapting adapter, int bytes, Sequences sequenc
         /**
          * The language-model head, followed by the float32 Q heads, whose last layer has an input of twice the width.
          */
-        static List<Table> of(Table speaking, int heads) {
-            Table judging = new Table(speaking.vocabulary, 2 * speaking.width, Float.BYTES, true, speaking.several,
-                    speaking.onCpu, speaking.chunkBytes);
-            return Stream.concat(Stream.of(speaking), Stream.generate(() -> judging).limit(heads - 1L)).toList();
+        static List<Table> of(Table tokenHead, int heads) {
+            Table qHead = new Table(tokenHead.vocabulary, 2 * tokenHead.width, Float.BYTES, true, tokenHead.several,
+                    tokenHead.onCpu, tokenHead.chunkBytes);
+            return Stream.concat(Stream.of(tokenHead), Stream.generate(() -> qHead).limit(heads - 1L)).toList();
         }
 
         private long chunk() { return TokenHead.chunkRows(vocabulary, bytes, chunkBytes); }

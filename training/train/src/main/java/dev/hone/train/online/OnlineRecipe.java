@@ -81,6 +81,8 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
         return new Reading(text.tokenizer(), text.template(), text.describe(), text.warnings());
     }
 
+    @Override public final boolean hasImages() { return text.hasImages(); }
+
     @Override public final int heldOut() { return text.evaluation().size(); }
 
     Decoder policy(DType dtype, Device device) { return opening.policy(dtype, device, text.tokenizer()); }
@@ -101,7 +103,8 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
     /** Opens the rewards and the sources of completions. Call it before {@link Run#plan}, because they need memory. */
     Sources sources(Run run, Decoder policy) {
         RewardFunctions functions = run
-                .frozen(() -> RewardFunctions.open(online.rewards(), new Models.Resident(policy, opening.weights())));
+                .frozen(() -> RewardFunctions.open(online.rewards(),
+                        new Models.Resident(policy, opening.weights(), settings.adapter().codes())));
         episodes.ifPresent(each -> run.own(each.source()));
         int parallel = rollouts.tensorParallelSize();
         Collective group = parallel == 1 ? Collective.ALONE : run.ranks().split(run.ranks().rank() / parallel);
@@ -110,7 +113,7 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
                 .andThen(each -> each.int8(online.asynchronous().int8Rollouts()));
         CompletionSource current = online.source() == OnlinePlan.Source.REMOTE
                 ? new RemoteSource(run.own(
-                        new Samplers(settings, online.samplers(), policy, text, rollouts.sampling(0), run.ranks())))
+                        new Samplers(settings, online.samplers(), policy, text, rollouts.sampling(0), run)))
                 : new LocalSource(policy, engines, group);
         List<CompletionSource> ahead = new ArrayList<>();
         while (ahead.size() < online.staleness()) {

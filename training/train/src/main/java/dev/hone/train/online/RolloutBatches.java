@@ -29,6 +29,12 @@ import dev.hone.train.settings.RolloutSettings;
  * still in use are saved in the {@linkplain #stateDict state}.
  */
 final class RolloutBatches implements BatchSource, AutoCloseable {
+    private static final String POSITION = "position";
+    private static final String PROMPTS = "prompts_per_generation";
+    private static final String STEPS = "steps_per_generation";
+    private static final String CYCLE = "generations_per_cycle";
+    private static final String SAMPLES = "completions_per_prompt";
+    private static final String OFFSET = "offset_in_prompts";
     private static final String AHEAD = "ahead";
     private static final String BACKGROUND = "background/";
     private static final String STALENESS = "sampling/staleness";
@@ -44,6 +50,8 @@ final class RolloutBatches implements BatchSource, AutoCloseable {
     private final RunListener listener;
     private long current = -1;
     private long next;
+    /** Prompts by which the position differs from that of a run whose generations always had their current size. */
+    private long offset;
     private List<Example> rows = List.of();
     private Map<String, Double> generationMetrics = Map.of();
 
@@ -118,7 +126,7 @@ final class RolloutBatches implements BatchSource, AutoCloseable {
     }
 
     /** The number of prompts that the run has used before a generation. */
-    private long position(long generation) { return generation / plan.cycle() * plan.prompts(); }
+    private long position(long generation) { return offset + generation / plan.cycle() * plan.prompts(); }
 
     @Override public long stepsPerEpoch() { return plan.stepsPerEpoch(prompts.size()); }
 
@@ -246,7 +254,8 @@ final class RolloutBatches implements BatchSource, AutoCloseable {
         StateDict learnedAgain = next / rollouts.steps() == current
                 ? StateDict.ofValues(Map.of("generation", current, "told", generationMetrics)).withRecords("rows", rows)
                 : StateDict.NONE;
-        StateDict state = learnedAgain.with("maker", maker.stateDict());
+        StateDict state = learnedAgain.with("maker", maker.stateDict())
+                .with(POSITION, StateDict.ofValues(units()).and(StateDict.ofValues(Map.of(OFFSET, offset))));
         return ahead.isEmpty()
                 ? state
                 : state.withRecords(AHEAD, ahead.get().finished().stream()
@@ -254,15 +263,29 @@ final class RolloutBatches implements BatchSource, AutoCloseable {
                         .map(StoredGeneration::of).toList());
     }
 
+    private Map<String, Long> units() {
+        return new TreeMap<>(Map.of(PROMPTS, (long) plan.prompts(), STEPS, rollouts.steps(), CYCLE, (long) plan.cycle(),
+                SAMPLES, (long) plan.samples()));
+    }
+
+    /** Generations of another size continue with the first prompt that the policy has not finished with. */
     @Override public void loadStateDict(StateDict state) {
         maker.loadStateDict(state.part("maker"));
+        StateDict stored = state.part(POSITION);
+        if (stored.has(OFFSET)) { // missing in checkpoints of earlier versions
+            long used = stored.whole(OFFSET) + next / stored.whole(STEPS) / stored.whole(CYCLE) * stored.whole(PROMPTS);
+            offset += used - position(next / rollouts.steps());
+            boolean resized = units().entrySet().stream()
+                    .anyMatch(unit -> stored.whole(unit.getKey()) != unit.getValue());
+            if (resized) { return; } // the stored completions do not fit
+        }
         if (state.has("generation")) {
             current = state.whole("generation");
             rows = state.records("rows", Example.class);
             generationMetrics = state.part("told").numbers();
         }
         ahead.ifPresent(each -> each.restore(state.tensors().containsKey(AHEAD)
-                ? state.records(AHEAD, StoredGeneration.class).stream().map(stored -> stored.result(prompts)).toList()
+                ? state.records(AHEAD, StoredGeneration.class).stream().map(saved -> saved.result(prompts)).toList()
                 : List.of()));
     }
 

@@ -2,6 +2,7 @@ package dev.hone.train.plan;
 
 import module java.base;
 import dev.hone.model.AdapterFolder;
+import dev.hone.model.hub.Models;
 import dev.hone.model.layer.Quantisation;
 import dev.hone.tensor.ComputeDType;
 import dev.hone.train.plan.PlannedModel.Updates;
@@ -9,6 +10,7 @@ import dev.hone.train.plan.PlannedModel.Use;
 import dev.hone.train.plan.PlannedModel.Weights;
 import dev.hone.train.settings.CostSettings;
 import dev.hone.train.settings.CriticSettings;
+import dev.hone.train.settings.ForecastSettings;
 import dev.hone.train.settings.FrozenReference;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.ReferenceSettings;
@@ -69,7 +71,11 @@ final class ModelPlanner {
     void addReference(boolean follows) {
         Optional<Path> named = settings.find(ReferenceSettings.class).flatMap(ReferenceSettings::refModel);
         if (follows) {
-            add(Use.REFERENCE, named, adapts ? Weights.TRAINED : copyOf(named), Updates.FOLLOWS_POLICY);
+            add(Use.REFERENCE, named,
+                    adapts && settings.training().sharding() != ForecastSettings.Sharding.ZERO3
+                            ? Weights.TRAINED
+                            : copyOf(named),
+                    Updates.FOLLOWS_POLICY);
         } else {
             add(Use.REFERENCE, named, named.isPresent() ? Weights.ALL : Weights.NONE, Updates.CACHED);
         }
@@ -96,7 +102,10 @@ final class ModelPlanner {
     }
 
     private boolean hasSameBase(Path folder) {
-        return isSame(AdapterFolder.weights(folder), AdapterFolder.weights(settings.model().model()));
+        Path base = AdapterFolder.weights(settings.model().model());
+        return AdapterFolder.isAdapter(folder)
+                ? Models.sharesBase(folder, base, settings.adapter().codes())
+                : isSame(folder, base);
     }
 
     private static boolean isSame(Path one, Path other) {

@@ -75,4 +75,16 @@ public record OnlinePlan(RolloutSettings rollouts, int prompts, int samples, Sou
     public long stepsPerEpoch(int allPrompts) {
         return Math.max(1, Math.ceilDiv(allPrompts, prompts) * rollouts.steps() * cycle());
     }
+
+    /** The most completions of this number of prompts that a selection keeps, if no scores are equal. */
+    int selected(int count) {
+        int most = 1;
+        for (int generation = 0; generation < cycle(); generation++) {
+            int pool = count * samples * (generation + 1);
+            boolean[] kept = selection.orElseThrow().keep(IntStream.range(0, pool).map(i -> i % count).toArray(),
+                    IntStream.range(0, pool).asDoubleStream().toArray(), generation);
+            most = Math.max(most, (int) IntStream.range(0, pool).filter(i -> kept[i]).count());
+        }
+        return most;
+    }
 }

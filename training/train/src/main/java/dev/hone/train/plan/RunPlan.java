@@ -116,4 +116,10 @@ public record RunPlan(JobSettings settings, MethodKind kind, List<PlannedModel> 
             default -> 1;
         };
     }
+
+    /** The training rows that a step is expected to make of this number of completions, or of rows of data. */
+    public int trainedRows(int rows) {
+        int prompts = Math.max(1, rows / samples());
+        return kind == MethodKind.SELECTION ? online.orElseThrow().selected(prompts) : prompts * rowsPerPrompt();
+    }
 }

@@ -10,7 +10,7 @@ import dev.hone.model.AdapterFolder;
 import dev.hone.objective.registry.Supervision;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.SchemaDetector;
-import dev.hone.train.distillation.DistillationRecipe;
+import dev.hone.train.plan.SharedVocabulary;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.settings.ModelSettings;
@@ -88,8 +88,9 @@ public final class MethodChoice {
                 || given.environment().isPresent()) {
             found.add(Supervision.REWARD);
         }
-        if (given.teacherModel().isPresent() && DistillationRecipe
-                .otherToken(config.get(ModelSettings.class).text(), AdapterFolder.text(given.teacherModel().get()))
+        if (given.teacherModel().isPresent() && SharedVocabulary
+                .difference(config.get(ModelSettings.class).text(), AdapterFolder.text(given.teacherModel().get()),
+                        true)
                 .isPresent()) {
             found.add(Supervision.FOREIGN_TEACHER);
         } else if (given.teacherModel().isPresent() || !given.teacherUrl().isEmpty()) {

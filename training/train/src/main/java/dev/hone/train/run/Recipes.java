@@ -99,7 +99,7 @@ public final class Recipes {
         Objective<?> objective = settings.objective();
         return switch (plan.kind()) {
             case DEMONSTRATIONS -> new SftRecipe(settings, (Objective<TokenInputs>) objective);
-            case DISTILLATION -> new DistillationRecipe(settings, objective);
+            case DISTILLATION -> new DistillationRecipe(plan, objective);
             case PAIRS, LABELS -> new PreferenceRecipe(settings, objective);
             case OFFLINE_RL -> new OfflineRlRecipe(settings, (Objective<IlqlInputs>) objective);
             case REWARD_MODEL -> new RewardModelRecipe<>(settings, objective);

@@ -17,7 +17,7 @@ public record SamplerSettings(
                 + " Default: sampler-weights in out.")
         Optional<Path> samplerWeights,
         @Setting(doc = "Send new weights as an adapter, or as a model into which an adapter is merged. Default:"
-                + " adapter with train_mode lora, otherwise model.")
+                + " adapter with train_mode lora, and with qlora on a quantised folder; otherwise model.")
         Optional<Format> samplerFormat,
         @Setting(doc = "Environment variable with the samplers' API key (bearer token); empty = no key.")
         String samplerTokenEnv,

@@ -26,8 +26,8 @@ class BackgroundForecastTest {
                 "--num_generations", "4"));
         if (!List.of(settings).contains("--objective")) { words.addAll(List.of("--objective", "grpo")); }
         words.addAll(List.of(settings));
-        return new Forecast(ConfigReader.of(List.of(ForecastSettings.class)).parse(words).get(ForecastSettings.class),
-                new ForecastSpeed(1e11, 0.5, 1e9, "given"), census(), Optional.empty());
+        return Forecast.of(ConfigReader.of(List.of(ForecastSettings.class)).parse(words).get(ForecastSettings.class),
+                new ForecastSpeed(1e11, 0.5, 1e9, "given"));
     }
 
     private static double bytes(Forecast.Moment moment, String name) {

@@ -29,7 +29,7 @@ class ForecastScalingTest {
     }
 
     private static Forecast forecast(ForecastSettings settings) {
-        return new Forecast(settings, SPEED, MODEL, Optional.empty());
+        return Forecast.of(settings, SPEED, path -> HubConfig.read(Golden.path("runs", "init")));
     }
 
     /** Each of two devices then learns with one model, and half as much is exchanged. */
@@ -71,7 +71,7 @@ class ForecastScalingTest {
         ForecastScaling.Size spread = scaling(whole.memory() - 1, "8", "8").sizes().getFirst();
         assertThat(spread.sharding()).isEqualTo(Sharding.ZERO1);
         assertThat(spread.memory()).isLessThan(whole.memory());
-        assertThat(spread.writers()).isOne();
+        assertThat(spread.parallel()).isOne();
         ForecastScaling none = scaling(1, "8", "8");
         assertThat(none.sizes().getFirst().sharding()).isEqualTo(Sharding.ZERO3);
         assertThat(none.table(1).getFirst().get("GB each")).endsWith("(too much)");
@@ -80,16 +80,18 @@ class ForecastScalingTest {
     /** OPT-66B takes 130 GB in bfloat16, so that no such device could write with all of it. */
     @Test
     void devicesWriteTogetherWhereOneCannot() {
-        ParameterCount large = ParameterCount.of(HubConfig
+        HubConfig large = HubConfig
                 .parse("""
                         {"model_type": "opt", "hidden_size": 9216, "word_embed_proj_dim": 9216, "num_hidden_layers": 64,
-                         "num_attention_heads": 72, "ffn_dim": 36864, "vocab_size": 50272, "max_position_embeddings": 2048}"""));
-        ForecastSettings settings = ConfigReader.record(ForecastSettings.class, Map.of("model", "opt-66b", "objective",
-                "ppo", "rows", 1024, "gradient_checkpointing", true, "device", "a100_80", "devices", 64, "max_devices",
-                256));
+                         "num_attention_heads": 72, "ffn_dim": 36864, "vocab_size": 50272, "max_position_embeddings": 2048}""");
+        ForecastSettings settings = ConfigReader.record(ForecastSettings.class,
+                Map.of("model", "opt-66b", "reward_model", "opt-66b", "objective",
+                        "ppo", "rows", 1024, "gradient_checkpointing", true, "device", "a100_80", "devices", 64,
+                        "max_devices",
+                        256));
         ForecastScaling scaling = ForecastScaling.of(settings, SPEED, 80e9,
-                each -> new Forecast(each, SPEED, large, Optional.of(large)));
-        assertThat(scaling.sizes()).allMatch(size -> size.memory() <= 80e9 && size.writers() > 1);
+                each -> Forecast.of(each, SPEED, path -> large));
+        assertThat(scaling.sizes()).allMatch(size -> size.memory() <= 80e9 && size.parallel() > 1);
         assertThat(scaling.table(80e9).getFirst()).containsKey("writing together");
         assertThat(scaling.assumptions().get("writing together")).contains("40 µs");
     }

@@ -9,15 +9,15 @@ import module java.base;
 import dev.hone.config.ConfigReader;
 import dev.hone.model.HubConfig;
 import dev.hone.model.adapter.Adapter;
+import dev.hone.model.adapter.AdapterSpec;
 import dev.hone.model.adapter.PrefixSpec;
 import dev.hone.model.adapter.PromptSpec;
-import dev.hone.model.adapter.AdapterSpec;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.Model;
-import dev.hone.model.head.QValueHeads;
 import dev.hone.model.head.IlqlModel;
-import dev.hone.model.hub.ParameterCount;
+import dev.hone.model.head.QValueHeads;
 import dev.hone.model.hub.Models;
+import dev.hone.model.hub.ParameterCount;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.autograd.Parameter;
@@ -67,11 +67,6 @@ class ForecastTest {
 
     private static ParameterCount census() { return ParameterCount.of(HubConfig.read(MODEL)); }
 
-    private static ForecastRows rows(String objective, String... settings) {
-        return ForecastRows.of(settings(objective, settings), 1,
-                dev.hone.objective.registry.Objectives.find(objective).orElseThrow());
-    }
-
     private static ForecastSettings settings(String objective, String... settings) {
         List<String> words = new ArrayList<>(List.of("--model", MODEL.toString(), "--objective", objective));
         words.addAll(List.of(settings));
@@ -80,17 +75,18 @@ class ForecastTest {
     }
 
     private static Forecast forecast(String objective, String... settings) {
-        return new Forecast(settings(objective, settings), SPEED, census(), Optional.empty());
+        return Forecast.of(settings(objective, settings), SPEED);
     }
 
     @Test
     void aQuantisedFolderIsDenseOnlyIfItsMatricesTrain() {
-        ParameterCount codes = ParameterCount.of(HubConfig.read(Golden.path("quantised", "awq")));
+        HubConfig awq = HubConfig.read(Golden.path("quantised", "awq"));
+        ParameterCount codes = ParameterCount.of(awq);
         double dense = 2.0 * codes.parameters();
         double saved = codes.projected() * (2 - (4 + 32.0 / 32) / 8); // 4 bits, and a scale for 32 weights
-        Forecast lora = new Forecast(settings("sft", "--train_mode", "lora"), SPEED, codes, Optional.empty());
+        Forecast lora = Forecast.of(settings("sft", "--train_mode", "lora"), SPEED, path -> awq);
         assertThat(part(lora, "policy: weights")).isCloseTo(dense - saved, within(1e-6));
-        Forecast full = new Forecast(settings("gkd"), SPEED, codes, Optional.of(codes));
+        Forecast full = Forecast.of(settings("gkd"), SPEED, path -> awq);
         assertThat(part(full, "policy: weights")).isEqualTo(dense);
         assertThat(part(full, "teacher: weights")).isCloseTo(dense - saved, within(1e-6));
     }
@@ -141,7 +137,9 @@ class ForecastTest {
         assertThat(part(forecast("gkd"), "teacher: weights")).isEqualTo(2.0 * census().parameters());
         assertThat(part(forecast("gkd", "--train_mode", "lora"), "teacher")).isZero();
         ParameterCount larger = ParameterCount.of(HubConfig.read(Golden.path("distill", "runs").resolve("teacher")));
-        assertThat(part(new Forecast(settings("gkd", "--train_mode", "lora"), SPEED, census(), Optional.of(larger)),
+        assertThat(part(
+                forecast("gkd", "--train_mode", "lora", "--teacher_model",
+                        Golden.path("distill", "runs").resolve("teacher").toString()),
                 "teacher: weights")).isEqualTo(2.0 * larger.parameters());
     }
 
@@ -218,7 +216,7 @@ class ForecastTest {
         List<Part> plain = moment(forecast("ppo"), "while completions are generated");
         assertThat(names("nlpo")).containsExactly("policy", "critic", "reference", "mask policy");
         assertThat(part(masked, "mask policy: weights")).isEqualTo(census().parameters() * 2.0);
-        assertThat(part(masked, "key-value cache")).isEqualTo(2 * part(plain, "key-value cache"));
+        assertThat(part(masked, "KV cache")).isEqualTo(2 * part(plain, "KV cache"));
         assertThat(part(masked, "checkpoint") - part(plain, "checkpoint")).isEqualTo(census().parameters() * 2.0);
     }
 
@@ -293,22 +291,40 @@ class ForecastTest {
                 .parts();
     }
 
-    private static ParameterCount large() { return ParameterCount.of(HubConfig.parse("""
+    private static HubConfig large() { return HubConfig.parse("""
             {"model_type": "llama", "vocab_size": 32000, "hidden_size": 4096, "intermediate_size": 11008,
-             "num_hidden_layers": 32, "num_attention_heads": 32}""")); }
+             "num_hidden_layers": 32, "num_attention_heads": 32}"""); }
 
     @Test
     void aSeparateCriticStartsFromThePolicyUnlessAValueModelIsGiven() {
-        Function<Optional<ParameterCount>, Double> weights = critic -> part(
-                new Forecast(settings("ppo"), SPEED, census(), Optional.of(large()), critic), "critic: weights");
-        assertThat(weights.apply(Optional.empty())).isEqualTo(2.0 * census().scoring().parameters());
-        assertThat(weights.apply(Optional.of(large()))).isEqualTo(2.0 * large().scoring().parameters());
+        Function<String, Double> weights = key -> part(Forecast.of(settings("ppo", key, "large"), SPEED,
+                path -> path.equals(MODEL) ? HubConfig.read(path) : large()), "critic: weights");
+        assertThat(weights.apply("--reward_model")).isEqualTo(2.0 * census().scoring().parameters());
+        assertThat(weights.apply("--value_model")).isEqualTo(2.0 * ParameterCount.of(large()).scoring().parameters());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "rft", "online-dpo", "xpo", "gkd"})
+    void everyMethodThatGeneratesHasACache(String method) {
+        assertThat(part(moment(forecast(method), "while completions are generated"), "KV cache of 8")).isPositive();
+        assertThat(forecast(method).seconds().get("rollout")).isPositive();
+    }
+
+    @Test
+    void onlySelectedCompletionsAreTrained() {
+        assertThat(part(moment(forecast("raft", "--rows", "16"), "at the end of the forward pass"),
+                "activations of 2048 tokens")).isPositive();
+    }
+
+    @Test
+    void aGpuHasTheSlotsOfItsEngine() {
+        assertThat(part(writing("--device", "h100", "--rows", "1024"), "KV cache of 512")).isPositive();
     }
 
     @Test
     void onAGpuMicroBatchesFillTheMemoryAndLongRowsAreRecomputed() {
-        BiFunction<String, String, Double> peak = (device, length) -> new Forecast(settings("sft", "--device", device,
-                "--train_mode", "lora", "--max_length", length, "--rows", "64"), SPEED, large(), Optional.empty())
+        BiFunction<String, String, Double> peak = (device, length) -> Forecast.of(settings("sft", "--device", device,
+                "--train_mode", "lora", "--max_length", length, "--rows", "64"), SPEED, path -> large())
                 .peak().total();
         assertThat(peak.apply("a100-40", "300")).isBetween(34e9, 40e9);
         assertThat(peak.apply("a100-80", "300")).isBetween(72e9, 80e9);
@@ -322,21 +338,27 @@ class ForecastTest {
         assertThat(names("grpo")).containsExactly("policy");
         assertThat(names("grpo", "--reference", "true")).containsExactly("policy", "reference");
         assertThat(names("rloo", "--train_mode", "lora")).containsExactly("policy");
+        assertThat(names("online-dpo")).containsExactly("policy", "reference");
+        assertThat(names("online-dpo", "--train_mode", "lora")).containsExactly("policy");
+        assertThat(names("xpo", "--train_mode", "lora")).containsExactly("policy", "reference");
+        assertThat(names("ppo-lag")).containsExactly("policy", "critic", "cost critic", "reference");
         assertThat(names("dpo")).containsExactly("policy");
     }
 
     private static List<String> names(String objective, String... settings) {
-        return forecast(objective, settings).roles().stream().map(Forecast.Role::name).toList();
+        return forecast(objective, settings).models().stream().filter(model -> model.weights() > 0)
+                .map(ModelMemory::name).toList();
     }
 
     @Test
     void aPromptCountsOnceWhereItIsShared() {
         String[] lengths = {"--max_length", "100", "--max_completion_length", "30"};
-        assertThat(rows("dpo", lengths).row()).isEqualTo(70 + 2 * 30);
-        assertThat(rows("reward", lengths).row()).isEqualTo(70 + 2 * 30);
-        assertThat(rows("grpo", lengths).row()).isEqualTo(70 + 8 * 30);
-        assertThat(rows("sft", lengths).row()).isEqualTo(100);
-        assertThat(rows("dpo", "--max_length", "100", "--max_completion_length", "30", "--train_mode", "lora").row())
+        assertThat(forecast("dpo", lengths).rowTokens()).isEqualTo(70 + 2 * 30);
+        assertThat(forecast("reward", lengths).rowTokens()).isEqualTo(70 + 2 * 30);
+        assertThat(forecast("grpo", lengths).rowTokens()).isEqualTo(70 + 8 * 30);
+        assertThat(forecast("sft", lengths).rowTokens()).isEqualTo(100);
+        assertThat(forecast("dpo", "--max_length", "100", "--max_completion_length", "30", "--train_mode", "lora")
+                .rowTokens())
                 .isEqualTo(70 + 2 * 30);
     }
 

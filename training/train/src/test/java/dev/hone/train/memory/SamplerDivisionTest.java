@@ -12,10 +12,10 @@ import dev.hone.train.settings.ForecastSettings;
 import org.junit.jupiter.api.Test;
 
 class SamplerDivisionTest {
-    private static final ParameterCount SEVEN_BILLION = ParameterCount.of(HubConfig.parse("""
+    private static final HubConfig SEVEN_BILLION = HubConfig.parse("""
             {"model_type": "llama", "vocab_size": 32000, "hidden_size": 4096, "intermediate_size": 11008,
              "num_hidden_layers": 32, "num_attention_heads": 32, "num_key_value_heads": 32,
-             "max_position_embeddings": 4096, "rms_norm_eps": 1e-6}"""));
+             "max_position_embeddings": 4096, "rms_norm_eps": 1e-6}""");
 
     private static SamplerDivision division(Map<String, Object> changes) {
         Map<String, Object> values = new HashMap<>(Map.of("model", "unread", "objective", "grpo", "device", "a100-80",
@@ -24,8 +24,8 @@ class SamplerDivisionTest {
         values.putAll(changes);
         ForecastSettings settings = ConfigReader.record(ForecastSettings.class, values);
         ForecastSpeed speed = ForecastSpeed.of(settings);
-        return new SamplerDivision(settings, speed, SEVEN_BILLION, settings.device().memory(),
-                each -> new Forecast(each, speed, SEVEN_BILLION, Optional.empty()));
+        return new SamplerDivision(settings, speed, ParameterCount.of(SEVEN_BILLION), settings.device().memory(),
+                Forecast.of(settings, speed, path -> SEVEN_BILLION)::on);
     }
 
     private static int trainer(SamplerDivision division) {

@@ -159,4 +159,22 @@ class SharedReferenceTest {
                     .allMatch(name -> name.contains("layers.1.") || name.contains("norm"));
         }
     }
+
+    /** After a full update the reference is the policy, so the next loss is ln 2 again. */
+    @ParameterizedTest
+    @ValueSource(strings = {"lora", "qlora"})
+    void aMovingOneFollowsAnAdapterAndResumes(String mode) {
+        Path data = runs.data("dpo");
+        String fixed = "--max_steps 6 --learning_rate 1e-2 --train_mode " + mode;
+        String moving = fixed + " --sync_ref_model true --ref_model_sync_steps 2 --ref_model_mixup_alpha 1";
+        runs.run("dpo", "fixed", RecipeRuns.POLICY, data, fixed.split(" "));
+        runs.run("dpo", "whole", RecipeRuns.POLICY, data, moving.split(" "));
+        runs.run("dpo", "broken", RecipeRuns.POLICY, data, (moving + " --stop_at 3").split(" "));
+        runs.run("dpo", "broken", RecipeRuns.POLICY, data, (moving + " --resume true").split(" "));
+        double[] losses = runs.history("whole").curve("loss").ys();
+        assertThat(losses[1]).isCloseTo(runs.history("fixed").curve("loss").ys()[1], within(1e-5));
+        assertThat(new double[]{losses[2], losses[4]}).containsOnly(new double[]{Math.log(2)}, within(1e-5));
+        assertThat(losses[3]).isNotCloseTo(Math.log(2), within(1e-4));
+        assertThat(runs.history("broken").curve("loss").ys()).isEqualTo(losses);
+    }
 }

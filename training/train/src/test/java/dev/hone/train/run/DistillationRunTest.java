@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
+import module java.base;
 import dev.hone.config.ConfigException;
 import dev.hone.model.ModelException;
 import dev.hone.model.backbone.Decoder;
@@ -23,6 +24,7 @@ import dev.hone.train.loop.Resources;
 import dev.hone.train.loop.Run;
 import dev.hone.train.loop.StepPlan;
 import dev.hone.train.loop.StepSize;
+import dev.hone.train.plan.RunPlan;
 import dev.hone.train.report.RunListener;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -303,7 +305,8 @@ class DistillationRunTest {
                 with(line, "--teacher_model", TEACHER.toString()));
         List<String> calls = new ArrayList<>();
         try (Decoder student = Models.decoder(RecipeRuns.POLICY, DType.FLOAT32, Device.CPU)) {
-            DistillationRecipe recipe = new DistillationRecipe(RecipeRuns.settings("gkd", words), new Gkd(0.5));
+            DistillationRecipe recipe = new DistillationRecipe(RunPlan.of(RecipeRuns.settings("gkd", words)),
+                    new Gkd(0.5));
             assertThatThrownBy(() -> recipe.prepare(new Noting(calls), student))
                     .isInstanceOf(CancellationException.class);
         }

@@ -15,8 +15,8 @@ import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.text.DataException;
 import dev.hone.train.checkpoint.CheckpointFolder;
-import dev.hone.train.optim.NoUpdateException;
 import dev.hone.train.loop.RecipeRuns;
+import dev.hone.train.optim.NoUpdateException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -117,7 +117,7 @@ class OnlineMistakesTest {
                 ? Score.unusable("the service is down")
                 : OnlineRuns.EVEN.score(input), "--save_steps", "1")).isInstanceOf(DataException.class)
                 .hasMessageContaining("8 tries").hasMessageContaining("the service is down")
-                .hasMessageContaining("own").hasMessageContaining("intact");
+                .hasMessageContaining("own").hasMessageContaining("--resume");
         assertThat(asked.get()).isEqualTo(16 + 8 * 8);
         assertThat(new CheckpointFolder(folder.resolve("run"), warning -> {}).steps()).contains(2L);
         List<String> words = runs.words("run", runs.prompts(), "--num_generations", "4", "--max_steps", "3",

@@ -53,6 +53,7 @@ final class Connection implements AutoCloseable {
         String explanation = service.explanation(response.body());
         String answer = "answers " + route + " with HTTP " + status
                 + (explanation.isEmpty() ? "" : " (" + explanation + ")");
+        if (status == 500) { throw new ServerErrorException(answer); }
         if (status >= 500 || status == 408 || status == 429) { throw new IOException(answer); }
         throw new MismatchException(answer + ". " + (status == 401
                 ? "Set sampler_token_env to the name of an environment variable that has its key"

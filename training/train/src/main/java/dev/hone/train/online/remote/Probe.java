@@ -26,30 +26,48 @@ record Probe(int[] ids) {
                 .limit(Math.min(LENGTH, policy.longest() / 2)).toArray());
     }
 
-    /** A request for one more token. */
-    Request next(Sampling sampling) {
-        return new Request(ids, new GenerationConfig(1, 1, sampling, StoppingCriteria.NEVER), DrawKey.of(0));
+    /** A request for the token after the first ones. */
+    Request next(int length, Sampling sampling) {
+        return new Request(Arrays.copyOf(ids, length), new GenerationConfig(1, 1, sampling, StoppingCriteria.NEVER),
+                DrawKey.of(0));
     }
 
     /** A request for the log-probs of the sequence. */
-    Request scoring() { return next(Sampling.of(1, 0)).reporting(new ReportedLogProbs(true, 0)); }
+    Request scoring() { return next(ids.length, Sampling.of(1, 0)).reporting(new ReportedLogProbs(true, 0)); }
 
-    /** The policy's log-probs of all tokens but the first. This needs no other rank. */
-    float[] logProbs(Decoder policy) {
-        float[] logProbs = new float[ids.length - 1];
-        RolloutEngine engine = new RolloutEngine(policy, new RolloutEngine.EngineLimits(1, 1, 0), Optional.empty());
-        Future<Rollout> done = engine.submit(scoring(), new TokenListener() {
+    /**
+     * What the policy makes of the sequence.
+     *
+     * @param logProbs of all tokens but the first
+     * @param best log-probs of the most probable tokens at the same places
+     */
+    record Scores(float[] logProbs, float[] best) {
+        /** The length after which the best token has the probability nearest to one half. */
+        int uncertain() {
+            return 1 + IntStream.range(0, best.length).boxed()
+                    .min(Comparator.comparingDouble(i -> Math.abs(Math.exp(best[i]) - 0.5))).orElse(0);
+        }
+    }
+
+    /** This needs no other rank. */
+    Scores score(Decoder policy) {
+        Scores scores = new Scores(new float[ids.length - 1], new float[ids.length - 1]);
+        RolloutEngine engine = RolloutEngine.builder(policy).limits(new RolloutEngine.EngineLimits(1, 1, 0)).build();
+        Future<Rollout> done = engine.submit(scoring().reporting(new ReportedLogProbs(true, 1)), new TokenListener() {
             @Override public void onToken(Token token) {}
 
             @Override public void onPrompt(List<Token> tokens) {
-                for (int i = 0; i < logProbs.length; i++) { logProbs[i] = tokens.get(i + 1).policyLogProb(); }
+                for (int i = 1; i < ids.length; i++) {
+                    scores.logProbs[i - 1] = tokens.get(i).policyLogProb();
+                    scores.best[i - 1] = tokens.get(i).topLogProbs()[0];
+                }
             }
         });
         engine.drive(done::isDone);
         return switch (done.state()) {
-            case SUCCESS -> logProbs;
-            case FAILED -> throw done.exceptionNow() instanceof RuntimeException own
-                    ? own
+            case SUCCESS -> scores;
+            case FAILED -> throw done.exceptionNow() instanceof RuntimeException unchecked
+                    ? unchecked
                     : new IllegalStateException(done.exceptionNow());
             case RUNNING, CANCELLED -> throw new CancellationException("interrupted while new weights were checked");
         };

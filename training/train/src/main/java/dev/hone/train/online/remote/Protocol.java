@@ -57,9 +57,13 @@ sealed interface Protocol permits Vllm, Sglang {
         }
     }
 
-    /** The remedy if a server does not load weights. */
-    static String loading(String start, Version version) {
-        return "Start it with the model of the run and with " + start + ". It must see the folder "
-                + version.folder().getParent() + " (sampler_weights)";
+    /** The options with which the server must be started to use a version. */
+    String options(Version version);
+
+    /** The remedy if a server does not load a version, or computes something else with it. */
+    default String remedy(Version version) {
+        return "Start it with " + version.base() + " and with " + options(version) + ". It must see the folder "
+                + version.folder().getParent() + " (sampler_weights)"
+                + (version.isAdapter() ? ". If it cannot use this kind of adapter, set sampler_format to model" : "");
     }
 }

@@ -18,6 +18,8 @@ final class SamplerChecks {
     /** Smallest change in nats of the best token's log-prob between the temperatures 1 and 2. */
     private static final double TEMPERED = 0.05;
 
+    /** A top_p below the probability of any best token. */
+    private static final double ONE_TOKEN = 1e-6;
     private final Expected expected;
     /** The trainer's log-probs of the probe for the last version that the sampler has come closer to. */
     private float[] matched = new float[0];
@@ -41,12 +43,12 @@ final class SamplerChecks {
                         && tokenizer.decode(new int[]{id}).matches(" ?\\p{Alnum}+"))
                 .toArray();
         if (ids.length == 0) { return; }
-        String own = tokenizer.decode(ids).replaceAll("\\s", "");
+        String wanted = tokenizer.decode(ids).replaceAll("\\s", "");
         String found = server.decode(ids).replaceAll("\\s", "");
-        int at = Arrays.mismatch(own.toCharArray(), found.toCharArray());
+        int at = Arrays.mismatch(wanted.toCharArray(), found.toCharArray());
         if (at >= 0) {
             throw new MismatchException("has another tokenizer: it decodes the same ids as \"" + excerpt(found, at)
-                    + "\", expected \"" + excerpt(own, at) + "\". " + Protocol.SAME_MODEL);
+                    + "\", expected \"" + excerpt(wanted, at) + "\". " + Protocol.SAME_MODEL);
         }
     }
 
@@ -85,7 +87,7 @@ final class SamplerChecks {
      */
     double requireWeights(Protocol server, Version version) throws IOException, InterruptedException {
         float[] found = complete(server, expected.probe().scoring(), version).promptLogProbs();
-        double gap = gap(found, version.probe());
+        double gap = gap(found, version.probe().logProbs());
         double former = matched.length == 0 ? Double.POSITIVE_INFINITY : gap(found, matched);
         if (gap > CLOSER * former + ROUNDING) {
             throw new MismatchException(String.format(Locale.ROOT, "has not reloaded its weights: its log-probs differ"
@@ -93,13 +95,14 @@ final class SamplerChecks {
                     + " that it sees the folder %s", gap, version.number(), former, version.folder().getParent()));
         }
         double tolerance = expected.tolerance()
-                .orElseGet(() -> Math.clamp(SPREAD_SHARE * spread(version.probe()), ROUNDING, Corrections.TOLERANCE));
+                .orElseGet(() -> Math.clamp(SPREAD_SHARE * spread(version.probe().logProbs()), ROUNDING,
+                        Corrections.TOLERANCE));
         if (gap > tolerance) {
             throw new MismatchException(String.format(Locale.ROOT, "has another model or has not reloaded its weights:"
                     + " its log-probs differ from the trainer's by %.2g nats per token, expected at most %.2g. %s. If it"
-                    + " is quantised on purpose, raise sampler_tolerance", gap, tolerance, Protocol.SAME_MODEL));
+                    + " is quantised on purpose, raise sampler_tolerance", gap, tolerance, server.remedy(version)));
         }
-        if (gap <= former) { matched = version.probe(); }
+        if (gap <= former) { matched = version.probe().logProbs(); }
         return gap;
     }
 
@@ -130,11 +133,13 @@ final class SamplerChecks {
         if (!filtered && sampling.temperature() != 1 && Math.abs(cold - warm) < TEMPERED) {
             throw new MismatchException("returns log-probs at temperature 1, expected " + sampling.temperature()
                     + ". Set temperature to 1, or start vLLM with --logprobs-mode processed_logprobs, or SGLang without"
-                    + " SGLANG_RETURN_ORIGINAL_LOGPROB");
+                    + " SGLANG_RETURN_ORIGINAL_LOGPROB and use no top_k of 1");
         }
     }
 
+    /** Keeps one token by top_p. With top_k 1, SGLang ignores the temperature, which matters only if the run sets it. */
     private float best(Protocol server, Version version, double temperature) throws IOException, InterruptedException {
-        return complete(server, expected.probe().next(Sampling.of(temperature, 0).withTopK(1)), version).logProbs()[0];
+        Sampling one = Sampling.of(temperature, 0).withTopP(ONE_TOKEN).withTopK(expected.sampling().topK());
+        return complete(server, expected.probe().next(version.probe().uncertain(), one), version).logProbs()[0];
     }
 }

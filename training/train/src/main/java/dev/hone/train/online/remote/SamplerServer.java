@@ -25,7 +25,7 @@ final class SamplerServer {
     private final SamplerSettings settings;
     private final Optional<String> token;
     private final SamplerChecks checks;
-    private final Predicate<String> ownAdapter;
+    private final Predicate<String> ofThisRun;
     private final Semaphore slots;
     private final Thread keeper;
 
@@ -38,6 +38,8 @@ final class SamplerServer {
     private Optional<String> mismatch = Optional.empty();
     private OptionalDouble difference = OptionalDouble.empty();
     private boolean closing;
+    /** Whether the server has ever loaded weights of this run. Only the background thread uses it. */
+    private boolean hasLoaded;
 
     /** The time from a contact to the next failure. The lock of the server guards its fields. */
     private static final class Session {
@@ -54,14 +56,14 @@ final class SamplerServer {
         }
     }
 
-    /** @param ownAdapter whether an adapter on the server belongs to this run */
+    /** @param ofThisRun whether an adapter on the server belongs to this run */
     SamplerServer(String root, SamplerSettings settings, Optional<String> token, SamplerChecks checks,
-            Predicate<String> ownAdapter) {
+            Predicate<String> ofThisRun) {
         this.root = root;
         this.settings = settings;
         this.token = token;
         this.checks = checks;
-        this.ownAdapter = ownAdapter;
+        this.ofThisRun = ofThisRun;
         this.slots = new Semaphore(settings.samplerConcurrency(), true);
         this.keeper = Thread.ofVirtual().name("sampler " + root).unstarted(this::keep);
     }
@@ -140,7 +142,7 @@ final class SamplerServer {
             return checks.complete(lease.session.protocol, request, lease.version);
         } catch (MismatchException wrong) {
             if (!wrong.isRefusal()) { throw wrong; }
-            if (lease.version.adapter() && !names(models(lease.session.connection)).contains(lease.version.name())) {
+            if (lease.version.isAdapter() && !names(models(lease.session.connection)).contains(lease.version.name())) {
                 throw new IOException("has lost its adapter", wrong);
             }
             throw new UnavailableException(about(String.valueOf(wrong.getMessage())));
@@ -209,16 +211,20 @@ final class SamplerServer {
     /** Runs one session. It returns only at the end of the run. */
     private void serve(Connection connection) throws IOException, InterruptedException {
         List<JsonNode> models = models(connection);
-        Session own = new Session(connection, protocol(connection, models));
-        Thread watch = Thread.startVirtualThread(() -> watch(own));
+        Session current = new Session(connection, protocol(connection, models));
+        Thread watch = Thread.startVirtualThread(() -> watch(current));
         try {
-            checks.requireTokenizer(own.protocol);
-            for (String adapter : names(models).stream().filter(ownAdapter).toList()) { own.protocol.unload(adapter); }
-            for (Optional<Version> next = next(own); next.isPresent(); next = next(own)) { load(own, next.get()); }
-            unload(own);
+            checks.requireTokenizer(current.protocol);
+            for (String adapter : names(models).stream().filter(ofThisRun).toList()) {
+                current.protocol.unload(adapter);
+            }
+            for (Optional<Version> next = next(current); next.isPresent(); next = next(current)) {
+                load(current, next.get());
+            }
+            unload(current);
         } finally {
             synchronized (this) {
-                own.end = own.end.or(() -> Optional.of(new IOException("was disconnected")));
+                current.end = current.end.or(() -> Optional.of(new IOException("was disconnected")));
             }
             watch.interrupt();
         }
@@ -259,11 +265,11 @@ final class SamplerServer {
     }
 
     /** Waits until the server is idle and needs another version. Returns empty at the end of the run. */
-    private synchronized Optional<Version> next(Session own) throws IOException, InterruptedException {
+    private synchronized Optional<Version> next(Session current) throws IOException, InterruptedException {
         while (!closing) {
-            if (own.end.isPresent()) { throw own.end.get(); }
+            if (current.end.isPresent()) { throw current.end.get(); }
             Version version = wanted;
-            if (version != null && !version.equals(own.loaded) && own.running == 0) {
+            if (version != null && !version.equals(current.loaded) && current.running == 0) {
                 held.add(version);
                 return Optional.of(version);
             }
@@ -272,29 +278,36 @@ final class SamplerServer {
         return Optional.empty();
     }
 
-    private void load(Session own, Version version) throws IOException, InterruptedException {
-        boolean first = own.loaded == null;
-        unload(own);
-        own.protocol.load(version);
-        double gap = checks.requireWeights(own.protocol, version);
-        if (first && !(own.protocol instanceof Vllm vllm && vllm.hone())) {
-            checks.requireLogProbMode(own.protocol, version);
+    private void load(Session current, Version version) throws IOException, InterruptedException {
+        boolean first = current.loaded == null;
+        unload(current);
+        try {
+            current.protocol.load(version);
+        } catch (ServerErrorException error) {
+            throw hasLoaded
+                    ? error
+                    : new MismatchException(error.getMessage() + ". " + current.protocol.remedy(version));
+        }
+        hasLoaded = true;
+        double gap = checks.requireWeights(current.protocol, version);
+        if (first && !(current.protocol instanceof Vllm vllm && vllm.hone())) {
+            checks.requireLogProbMode(current.protocol, version);
         }
         synchronized (this) {
-            if (own.end.isPresent()) { throw own.end.get(); }
+            if (current.end.isPresent()) { throw current.end.get(); }
             if (failure.isPresent()) { LOG.log(System.Logger.Level.INFO, about("is back")); }
-            own.loaded = version;
+            current.loaded = version;
             held.retainAll(Set.of(version));
-            session = own;
+            session = current;
             failure = Optional.empty();
             difference = OptionalDouble.of(gap);
             notifyAll();
         }
     }
 
-    private static void unload(Session own) throws IOException, InterruptedException {
-        Version loaded = own.loaded;
-        if (loaded != null && loaded.adapter()) { own.protocol.unload(loaded.name()); }
+    private static void unload(Session current) throws IOException, InterruptedException {
+        Version loaded = current.loaded;
+        if (loaded != null && loaded.isAdapter()) { current.protocol.unload(loaded.name()); }
     }
 
     /** Lets the background thread remove the run's adapter from the server and end. */

@@ -9,10 +9,10 @@ import dev.hone.rollout.Request;
 import dev.hone.rollout.RolloutEngine;
 import dev.hone.rollout.sampling.Sampling;
 import dev.hone.rollout.sampling.TokenText;
-import dev.hone.tensor.collective.Collective;
 import dev.hone.text.image.ImageTokens;
 import dev.hone.train.data.PromptText;
 import dev.hone.train.data.UnavailableException;
+import dev.hone.train.loop.Run;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.SamplerSettings;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +48,7 @@ public final class Samplers implements AutoCloseable {
      * @throws dev.hone.config.ConfigException if prompts have images, or if the key is not in the environment
      */
     public Samplers(JobSettings job, SamplerSettings settings, Decoder policy, PromptText text, Sampling sampling,
-            Collective ranks) {
+            Run run) {
         text.training().stream().filter(row -> ImageTokens.any(row.ids(), 0, row.ids().length)).findFirst()
                 .ifPresent(row -> new Checks().require(false, "samplers", settings.samplers(),
                         "no value if prompts have images, as prompt " + (row.index() + 1) + " does",
@@ -58,12 +58,13 @@ public final class Samplers implements AutoCloseable {
         this.timeout = settings.samplerTimeout();
         this.probe = Probe.of(text.training(), policy);
         this.folder = new WeightFolder(job, settings);
+        folder.warning().ifPresent(warning -> run.listener().message("warning: " + warning));
         SamplerChecks.Expected expected = new SamplerChecks.Expected(text.tokenizer(), policy.vocabulary(), sampling,
                 probe, settings.samplerTolerance());
-        this.servers = settings.roots().stream().filter(root -> ranks.isFirst())
+        this.servers = settings.roots().stream().filter(root -> run.ranks().isFirst())
                 .map(root -> new SamplerServer(root, settings,
                         HttpService.token("sampler_token_env", settings.samplerTokenEnv()), new SamplerChecks(expected),
-                        folder::isOwn))
+                        folder::isOfThisRun))
                 .toList();
     }
 

@@ -15,12 +15,12 @@ record Sglang(Connection connection) implements Protocol {
         body.put("sampling_params", parameters(request));
         body.put("return_logprob", true);
         body.put("logprob_start_len", request.reported().prompt() ? 0 : -1);
-        if (version.adapter()) { body.put("lora_path", version.name()); } // an unknown name is refused
+        if (version.isAdapter()) { body.put("lora_path", version.name()); } // an unknown name is refused
         JsonNode info = connection.post("/generate", body, ROOM).path("meta_info");
         if (info.path("finish_reason").path("type").asString("").equals("abort")) {
             throw new IOException("has aborted a request");
         }
-        if (!version.adapter()) {
+        if (!version.isAdapter()) {
             Stream<JsonNode> spans = info.path("weight_versions").valueStream().map(span -> span.path("version"));
             Protocol.requireVersion(Stream.concat(spans, info.path("weight_version").asOptional().stream())
                     .map(label -> label.asString("")).distinct().toList(), version);
@@ -56,17 +56,29 @@ record Sglang(Connection connection) implements Protocol {
 
     @Override public void load(Version version) throws IOException, InterruptedException {
         String folder = version.folder().toString();
-        if (version.adapter()) {
+        if (version.isAdapter()) {
+            List<String> extras = version.adapter().orElseThrow().extras();
+            if (!extras.isEmpty()) { // it would ignore most of them
+                throw new MismatchException("is SGLang, which does not apply " + String.join(" or ", extras)
+                        + " of an adapter. Set sampler_format to model");
+            }
             connection.post("/load_lora_adapter", Map.of("lora_name", version.name(), "lora_path", folder),
-                    Protocol.loading("--enable-lora, --max-lora-rank and --lora-target-modules all", version));
+                    remedy(version));
         } else {
             connection.post("/update_weights_from_disk",
                     Map.of("model_path", folder, "weight_version", version.name(), "flush_cache", true),
-                    Protocol.loading("no separate key for its administration", version));
+                    remedy(version));
         }
     }
 
     @Override public void unload(String adapter) throws IOException, InterruptedException {
         connection.post("/unload_lora_adapter", Map.of("lora_name", adapter), "Start it again");
+    }
+
+    @Override public String options(Version version) {
+        return version.adapter()
+                .map(adapter -> "--enable-lora, --lora-target-modules all and a --max-lora-rank of at least "
+                        + adapter.rank())
+                .orElse("no separate key for its administration");
     }
 }

@@ -14,13 +14,16 @@ import tools.jackson.databind.JsonNode;
  * @param hone whether the server is {@code hone serve}
  */
 record Vllm(Connection connection, String model, boolean hone) implements Protocol {
+    /** vLLM refuses more. The engine of the trainer applies all of them. */
+    private static final int STOP_STRINGS = 4;
+
     @Override
     public Completion complete(Request request, Version version) throws IOException, InterruptedException {
         JsonNode answer = connection.post("/v1/completions", body(request, version), ROOM);
         JsonNode choice = answer.path("choices").path(0);
         String reason = choice.path("finish_reason").asString("");
         if (reason.equals("abort") || reason.equals("error")) { throw new IOException("has aborted a request"); }
-        Protocol.requireVersion(version.adapter()
+        Protocol.requireVersion(version.isAdapter()
                 ? List.of(answer.path("model").asString(""))
                 : choice.path("weight_versions").valueStream().map(span -> span.path("version").asString("")).toList(),
                 version);
@@ -38,7 +41,7 @@ record Vllm(Connection connection, String model, boolean hone) implements Protoc
         Sampling sampling = generation.sampling();
         DrawKey key = request.key();
         Map<String, Object> body = new LinkedHashMap<>();
-        body.put("model", version.adapter() ? version.name() : model);
+        body.put("model", version.isAdapter() ? version.name() : model);
         body.put("prompt", request.ids());
         body.put("max_tokens", generation.maxNewTokens());
         body.put("min_tokens", generation.support().minNewTokens());
@@ -50,7 +53,7 @@ record Vllm(Connection connection, String model, boolean hone) implements Protoc
         body.put("presence_penalty", 0);
         body.put("frequency_penalty", 0);
         body.put("seed", Protocol.seed(request));
-        body.put("stop", generation.stop().strings());
+        body.put("stop", generation.stop().strings().stream().limit(STOP_STRINGS).toList());
         body.put("stop_token_ids", new TreeSet<>(generation.stop().tokens()));
         body.put("ignore_eos", true); // the stop tokens of the run replace those of the server
         body.put("logprobs", 0);
@@ -72,12 +75,11 @@ record Vllm(Connection connection, String model, boolean hone) implements Protoc
 
     @Override public void load(Version version) throws IOException, InterruptedException {
         String folder = version.folder().toString();
-        String remedy = Protocol.loading(hone
-                ? "--sampler_weights"
-                : version.adapter() ? "--enable-lora and VLLM_ALLOW_RUNTIME_LORA_UPDATING=1" : "VLLM_SERVER_DEV_MODE=1",
-                version);
-        if (version.adapter()) {
-            connection.post("/v1/load_lora_adapter", Map.of("lora_name", version.name(), "lora_path", folder), remedy);
+        String remedy = remedy(version);
+        if (version.isAdapter()) {
+            Map<String, Object> body = new HashMap<>(Map.of("lora_name", version.name(), "lora_path", folder));
+            if (!hone && version.adapter().orElseThrow().stackedExperts()) { body.put("is_3d_lora_weight", true); }
+            connection.post("/v1/load_lora_adapter", body, remedy);
             return;
         }
         connection.post("/collective_rpc",
@@ -91,5 +93,13 @@ record Vllm(Connection connection, String model, boolean hone) implements Protoc
 
     @Override public void unload(String adapter) throws IOException, InterruptedException {
         connection.post("/v1/unload_lora_adapter", Map.of("lora_name", adapter), "Start it again");
+    }
+
+    @Override public String options(Version version) {
+        if (hone) { return "--sampler_weights"; }
+        return version.adapter().map(adapter -> "VLLM_ALLOW_RUNTIME_LORA_UPDATING=1, --enable-lora"
+                + (adapter.stackedExperts() ? ", --enable-mixed-moe-lora-format" : "")
+                + (adapter.tables() ? ", --enable-lora-embedding-modules" : "")
+                + " and a --max-lora-rank of at least " + adapter.rank()).orElse("VLLM_SERVER_DEV_MODE=1");
     }
 }

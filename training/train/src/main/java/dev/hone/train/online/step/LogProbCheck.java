@@ -20,7 +20,11 @@ public final class LogProbCheck implements StepCallback {
     private static final String RATIO = "val/ratio";
     private static final String LENGTH = "completions/mean_length";
     private static final double WIDE = 1e-3;
-    /** Integer products with quantised weights round their inputs. */
+    /**
+     * Integer products round the levels of NF4 to multiples of 1/4095, which adds relative noise of 0.75/4095 to each
+     * product. The 128 products of 32 layers add √128 times that, and logits that spread by 4 turn it into 0.008 nats.
+     * The other formats round only the inputs, to 16 bits.
+     */
     private static final double QUANTISED = 0.01;
     private static final double NARROW = 0.1;
     private final double bound;
