@@ -1,6 +1,6 @@
 #!/bin/sh
-# Compiles kernels.c for Linux on x86-64, once for each instruction set. Without a compiler, Hone uses its Java kernels.
-# usage: build.sh CLASSES_FOLDER      CC names the compiler
+# Compiles the kernels for Linux on x86-64, once for each instruction set. Without a compiler, Hone uses its Java kernels.
+# usage: build.sh CLASSES_FOLDER [emulated]      CC names the compiler; "emulated" builds only the variant for tests
 set -eu
 here=$(dirname -- "$0")
 folder=$1/dev/hone/natives/linux-x86_64
@@ -14,16 +14,21 @@ mkdir -p "$folder"
 # Without the C library, the result loads on every distribution.
 compile() {
     library=$folder/libhone-$1.so
-    if [ "$library" -nt "$here/kernels.c" ] && [ "$library" -nt "$0" ]; then return; fi
+    if [ -f "$library" ] && [ -z "$(find "$here" -type f -newer "$library")" ]; then return; fi
     # shellcheck disable=SC2086
     if $compiler -O2 -std=gnu11 -Wall -Wextra -fwrapv -ffp-contract=off -fno-stack-protector -fPIC -shared -nostdlib \
-        -Wl,-z,noexecstack -mavx2 -mfma $2 -o "$library.part" "$here/kernels.c"; then
+        -Wl,-z,noexecstack -mavx2 -mfma -mf16c $2 -o "$library.part" "$here/kernels.c" "$here/products.c"; then
         mv "$library.part" "$library"
     else
         rm -f "$library" "$library.part"
         echo "$compiler could not compile the native kernels for $1. Hone will use other kernels."
     fi
 }
+if [ "${2-}" = emulated ]; then
+    compile emulated '-DEMULATED -Og -Wno-psabi'
+    exit
+fi
 compile avx2 ''
 compile avx512 '-mavx512f -mavx512bw'
 compile avx512vnni '-mavx512f -mavx512bw -mavx512vnni'
+compile avx512bf16 '-mavx512f -mavx512bw -mavx512vnni -mavx512bf16'

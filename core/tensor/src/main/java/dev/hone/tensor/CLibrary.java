@@ -1,12 +1,14 @@
 package dev.hone.tensor;
 
 import module java.base;
+import dev.hone.config.Internal;
 
 /** Functions of the C library that Java does not provide. They have no effect on systems that lack them. */
 public final class CLibrary {
     /** glibc's M_MMAP_THRESHOLD. */
     private static final int MMAP_THRESHOLD = -3;
     private static final int DONT_NEED = 4;
+    private static final int HUGE_PAGE = 14;
     /** The largest page size of any supported system: arm64 has pages of up to 64 KiB. */
     private static final long PAGE = 1 << 16;
     private static final boolean LINUX = System.getProperty("os.name").toLowerCase(Locale.ROOT).contains("linux");
@@ -87,10 +89,18 @@ public final class CLibrary {
      * Releases the memory pages of a part of a read-only mapping. They no longer count as memory of the process, but
      * stay in the system's page cache and are loaded again on access.
      */
-    public static void giveBack(MemorySegment mapped) {
+    public static void giveBack(MemorySegment mapped) { advise(mapped, DONT_NEED); }
+
+    /** Asks for pages of 2 MiB for memory that will be filled completely. They are faster to fill and to read. */
+    @Internal
+    public static void preferHugePages(MemorySegment memory) {
+        if (memory.byteSize() > 2 << 20) { advise(memory, HUGE_PAGE); }
+    }
+
+    /** Only a hint, so a failure does not matter. */
+    private static void advise(MemorySegment mapped, int advice) {
         long start = (mapped.address() + PAGE - 1) / PAGE * PAGE;
         long end = (mapped.address() + mapped.byteSize()) / PAGE * PAGE;
-        // only a hint: if it fails, the pages remain until the file is closed
-        if (LINUX && end > start) { call(SYSTEM, "madvise", MemorySegment.ofAddress(start), end - start, DONT_NEED); }
+        if (LINUX && end > start) { call(SYSTEM, "madvise", MemorySegment.ofAddress(start), end - start, advice); }
     }
 }

@@ -13,9 +13,7 @@ import java.lang.management.ManagementFactory;
  * @param reason explanation of {@code bf16}, a clause
  */
 public record Capability(String kernels, boolean bf16, String reason) {
-    private static final List<String> BF16_INSTRUCTIONS = List.of("amx_bf16", "avx512_bf16");
-    private static final List<String> WIDEST_FIRST = List.of("amx_bf16", "avx512_bf16", "avx512f", "avx2", "avx");
-    /** Values of ONEDNN_MAX_CPU_ISA that disable {@link #BF16_INSTRUCTIONS}. */
+    /** Values of ONEDNN_MAX_CPU_ISA that disable the bf16 instructions. */
     private static final Set<String> WITHOUT_BF16 = Set.of("SSE41", "AVX", "AVX2", "AVX2_VNNI", "AVX2_VNNI_2",
             "AVX512_CORE", "AVX512_CORE_VNNI");
     /** The lowest value of the JVM option {@code UseAVX} that allows AVX-512. */
@@ -26,7 +24,7 @@ public record Capability(String kernels, boolean bf16, String reason) {
     /** The capability of a device of this machine. */
     public static Capability of(Device device) {
         return device.isCpu()
-                ? processor(System.getProperty("os.name"), Machine.text(Path.of("/proc/cpuinfo")),
+                ? processor(System.getProperty("os.name"), Processor.HERE,
                         limit(Optional.ofNullable(System.getenv("ONEDNN_MAX_CPU_ISA")), useAvx()))
                 : cuda(CudaDriver.computeCapability(device.index()));
     }
@@ -35,19 +33,14 @@ public record Capability(String kernels, boolean bf16, String reason) {
      * The capability of a processor.
      *
      * @param system the operating system, as in Java's {@code os.name}
-     * @param cpuinfo contents of {@code /proc/cpuinfo} on Linux
      * @param limit user setting that disables bf16 instructions, if any
      */
-    static Capability processor(String system, String cpuinfo, Optional<String> limit) {
-        Set<String> has = Machine.instructions(cpuinfo);
-        String widest = limit.orElseGet(() -> WIDEST_FIRST.stream().filter(has::contains).findFirst().orElse(system));
-        String kernels = Machine.field(cpuinfo, "model name", System.getProperty("os.arch")) + ", " + widest;
-        if (!has.contains("sse2")) {
+    static Capability processor(String system, Processor processor, Optional<String> limit) {
+        String kernels = processor.name() + ", " + limit.or(processor::widest).orElse(system);
+        if (!processor.isX86()) {
             return new Capability(kernels, false, "bf16 has not been measured faster on this kind of machine");
         }
-        if (BF16_INSTRUCTIONS.stream().noneMatch(has::contains)) {
-            return new Capability(kernels, false, "this processor has no bf16 instructions");
-        }
+        if (!processor.hasBf16()) { return new Capability(kernels, false, "this processor has no bf16 instructions"); }
         return limit.map(given -> new Capability(kernels, false, given + " disables the bf16 instructions"))
                 .orElseGet(() -> new Capability(kernels, true, "this processor has bf16 instructions"));
     }

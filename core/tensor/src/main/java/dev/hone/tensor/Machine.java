@@ -2,6 +2,7 @@ package dev.hone.tensor;
 
 import module java.base;
 import com.sun.management.OperatingSystemMXBean;
+import dev.hone.config.Internal;
 import java.lang.management.ManagementFactory;
 
 /**
@@ -15,8 +16,8 @@ import java.lang.management.ManagementFactory;
  */
 public record Machine(int processors, String cpu, long memoryBytes, String os, String java) {
     /**
-     * Whether this JVM was started with {@code --add-modules=jdk.incubator.vector}, which speeds up generation and
-     * quantised models.
+     * Whether this JVM was started with {@code --add-modules=jdk.incubator.vector}, which speeds up norms, losses,
+     * optimizers and recurrent layers. The C kernels do not need it.
      */
     public static boolean vectors() { return ModuleLayer.boot().findModule("jdk.incubator.vector").isPresent(); }
 
@@ -24,7 +25,7 @@ public record Machine(int processors, String cpu, long memoryBytes, String os, S
         String os = System.getProperty("os.name") + " " + System.getProperty("os.version") + " "
                 + System.getProperty("os.arch");
         String java = Runtime.version() + " (" + System.getProperty("java.vendor") + ")";
-        return new Machine(Runtime.getRuntime().availableProcessors(), cpu(Path.of("/proc/cpuinfo")), memory(), os,
+        return new Machine(Runtime.getRuntime().availableProcessors(), Processor.HERE.name(), memory(), os,
                 java);
     }
 
@@ -32,19 +33,10 @@ public record Machine(int processors, String cpu, long memoryBytes, String os, S
      * Whether libtorch, MKL and the JVM have fast kernels for this processor. True if the processor's features are
      * unknown.
      */
-    public static boolean fastProcessor() { return fastProcessor(text(Path.of("/proc/cpuinfo"))); }
+    public static boolean fastProcessor() { return Processor.HERE.isFast(); }
 
     /** The instruction sets of an x86 processor, by their names in Linux; empty on other systems. */
-    public static Set<String> instructions() { return instructions(text(Path.of("/proc/cpuinfo"))); }
-
-    static Set<String> instructions(String cpuinfo) {
-        return Set.copyOf(List.of(field(cpuinfo, "flags", "").split(" ")));
-    }
-
-    static boolean fastProcessor(String cpuinfo) {
-        Set<String> has = instructions(cpuinfo);
-        return has.contains("avx2") || !has.contains("sse2");
-    }
+    public static Set<String> instructions() { return Processor.HERE.flags(); }
 
     /** Physical cores available to this process. Hyper-threads do not speed up matrix products. */
     public static int cores() {
@@ -83,7 +75,14 @@ public record Machine(int processors, String cpu, long memoryBytes, String os, S
 
     public static long peakResident() { return kibibytes(Path.of("/proc/self/status"), "VmHWM", 0); }
 
-    static String cpu(Path cpuinfo) { return field(cpuinfo, "model name", System.getProperty("os.arch")); }
+    /** Bytes that this process can still fill before the system ends it, with swap space. Unlimited if unknown. */
+    @Internal
+    public static long memoryLeft() {
+        Path info = Path.of("/proc/meminfo");
+        long free = kibibytes(info, "MemAvailable", -1);
+        long used = kibibytes(Path.of("/proc/self/status"), "RssAnon", 0);
+        return free < 0 ? Long.MAX_VALUE : Math.min(free, memory() - used) + kibibytes(info, "SwapFree", 0);
+    }
 
     private static long memory() {
         return ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system

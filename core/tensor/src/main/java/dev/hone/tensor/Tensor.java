@@ -1,6 +1,7 @@
 package dev.hone.tensor;
 
 import module java.base;
+import dev.hone.config.Internal;
 import org.bytedeco.pytorch.BoolOptional;
 import org.bytedeco.pytorch.LongOptional;
 import org.bytedeco.pytorch.TensorOptional;
@@ -22,6 +23,7 @@ public final class Tensor implements AutoCloseable {
     private final org.bytedeco.pytorch.Tensor raw;
     private boolean closed;
     private volatile @Nullable Shard shard;
+    private volatile @Nullable CompactStorage compact;
     /** Shared by the tensors that {@link Tensors#joined} has put next to each other. */
     private volatile @Nullable Object block;
     private int moves;
@@ -39,6 +41,20 @@ public final class Tensor implements AutoCloseable {
 
     /** The native handle. Throws for a closed tensor, which would crash the process inside libtorch. */
     public org.bytedeco.pytorch.Tensor raw() {
+        CompactStorage storage = compact;
+        if (storage != null) {
+            storage.close(values -> {
+                try (Tensor dense = Scope.owned(() -> rows(values, 0, size(0)))) {
+                    raw.set_data(dense.raw);
+                }
+            });
+            compact = null;
+        }
+        return handle();
+    }
+
+    /** The native handle, for reading shape, type and device only. */
+    private org.bytedeco.pytorch.Tensor handle() {
         if (closed) {
             throw new IllegalStateException("a tensor is used after it was closed: keep it in an outer Scope"
                     + " (Scope.keep) or copy it before its scope ends");
@@ -55,8 +71,52 @@ public final class Tensor implements AutoCloseable {
             closed = true;
             raw.close();
             if (shard != null) { shard.close(); }
+            if (compact != null) { compact.close(_ -> {}); }
             Scope.died();
         }
+    }
+
+    // compact data
+
+    /** The values of a matrix in a form that libtorch cannot read, such as packed 16-bit numbers. */
+    public interface Compact extends AutoCloseable {
+        /** Fills a contiguous tensor with the rows from {@code first} on. */
+        void read(long first, Tensor target);
+
+        /** The rows with these indices, in float32. */
+        Tensor select(long[] indices);
+
+        long bytes();
+
+        @Override void close();
+    }
+
+    /**
+     * Creates a matrix on the CPU that owns compact values. {@link #here}, {@link #part} and {@link #indexSelect} copy
+     * rows out of them. Any other op first turns the matrix into an ordinary tensor, permanently.
+     */
+    @Internal
+    public static Tensor compact(Compact values, DType dtype, long rows, long columns) {
+        Tensor matrix = Scope.tidy(() -> Tensors.zeros(dtype, 1).expand(rows, columns));
+        matrix.compact = new CompactStorage(values);
+        return matrix;
+    }
+
+    /** Reads the {@linkplain #compact compact} values, if there are any. The reader must run no op on this tensor. */
+    @Internal
+    public <T> Optional<T> withCompact(Function<Compact, T> reader) {
+        CompactStorage storage = compact;
+        return storage == null ? Optional.empty() : storage.read(reader);
+    }
+
+    /** The bytes that the values take while they are in memory. */
+    @Internal
+    public long residentBytes() { return withCompact(Compact::bytes).orElseGet(() -> count() * dtype().bytes()); }
+
+    private Tensor rows(Compact values, long first, long count) {
+        Tensor rows = Tensors.empty(dtype(), Device.CPU, count, size(1));
+        values.read(first, rows);
+        return rows;
     }
 
     // sharded data
@@ -126,35 +186,38 @@ public final class Tensor implements AutoCloseable {
     @Nullable
     Object block() { return block; }
 
-    /** This tensor, or a complete copy in the open scope if it is sharded. */
-    public Tensor here() { return isSharded() ? part(0, 0, size(0)) : this; }
+    /** This tensor, or a complete copy in the open scope if it is sharded or compact. */
+    public Tensor here() { return isSharded() || compact != null ? part(0, 0, size(0)) : this; }
 
-    /** As {@link #narrow}. For a sharded tensor, loads only this part. */
+    /** As {@link #narrow}. For a sharded or compact tensor, copies only this part. */
     public Tensor part(int axis, long start, long length) {
         Shard own = shard;
-        return own == null ? narrow(axis, start, length) : own.part(axis, start, length);
+        if (own != null) { return own.part(axis, start, length); }
+        return withCompact(values -> axis == 0
+                ? rows(values, start, length)
+                : rows(values, 0, size(0)).narrow(axis, start, length)).orElseGet(() -> narrow(axis, start, length));
     }
 
     // shape and device
 
-    public int rank() { return (int) raw().dim(); }
+    public int rank() { return (int) handle().dim(); }
 
     /** Negative axes count from the end. */
-    public long size(int axis) { return raw().size(axis); }
+    public long size(int axis) { return handle().size(axis); }
 
     public long[] shape() {
         long[] shape = new long[rank()];
-        Arrays.setAll(shape, raw()::size);
+        Arrays.setAll(shape, handle()::size);
         return shape;
     }
 
     /** Number of elements. */
-    public long count() { return raw().numel(); }
+    public long count() { return handle().numel(); }
 
-    public DType dtype() { return Types.of(raw().scalar_type()); }
+    public DType dtype() { return Types.of(handle().scalar_type()); }
 
     public Device device() {
-        if (!raw().is_cuda()) { return raw().is_meta() ? Device.META : Device.CPU; }
+        if (!handle().is_cuda()) { return handle().is_meta() ? Device.META : Device.CPU; }
         try (org.bytedeco.pytorch.Device place = raw().device()) {
             return Device.cuda(place.index());
         }
@@ -353,6 +416,8 @@ public final class Tensor implements AutoCloseable {
 
     /** Selects entries of an axis by int64 indices [N]. */
     public Tensor indexSelect(int axis, Tensor index) {
+        Optional<Tensor> rows = axis == 0 ? withCompact(values -> values.select(index.toLongs())) : Optional.empty();
+        if (rows.isPresent()) { return rows.get().to(dtype()); }
         MetaOps.requireTogether("indexSelect", this, index);
         return MetaOps.serve(this)
                 ? MetaOps.indexSelect(this, axis, index)
@@ -474,6 +539,7 @@ public final class Tensor implements AutoCloseable {
     public double item() { return raw().item_double(); }
 
     public float[] toFloats() {
+        if (dtype() == DType.FLOAT32 && isPlain()) { return memory().toArray(ValueLayout.JAVA_FLOAT_UNALIGNED); }
         try (Tensor host = hostCopy(DType.FLOAT32)) {
             return host.memory().toArray(ValueLayout.JAVA_FLOAT);
         }

@@ -16,7 +16,7 @@ class CapabilityTest {
 
     private static Capability linux(String flags, Optional<String> limit) {
         return Capability.processor("Linux",
-                "processor\t: 0\nmodel name\t: A chip\nflags\t\t: " + flags + "\nbugs\t\t: x\n",
+                Processor.parse("processor\t: 0\nmodel name\t: A chip\nflags\t\t: " + flags + "\nbugs\t\t: x\n"),
                 limit);
     }
 
@@ -70,9 +70,10 @@ class CapabilityTest {
     @Test
     void whereBf16WasNeverTriedItIsNotChosen() {
         String graviton = "processor\t: 0\nFeatures\t: fp asimd sve bf16 i8mm\nCPU implementer\t: 0x41\n";
-        for (Capability untried : new Capability[]{Capability.processor("Linux", graviton, Optional.empty()),
-                Capability.processor("Mac OS X", "", Optional.empty()),
-                Capability.processor("Windows 11", "", Optional.empty())}) {
+        for (Capability untried : new Capability[]{
+                Capability.processor("Linux", Processor.parse(graviton), Optional.empty()),
+                Capability.processor("Mac OS X", Processor.parse(""), Optional.empty()),
+                Capability.processor("Windows 11", Processor.parse(""), Optional.empty())}) {
             assertThat(untried.bf16()).isFalse();
             assertThat(untried.reason()).contains("not been measured");
         }

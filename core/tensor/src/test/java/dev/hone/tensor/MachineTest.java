@@ -14,15 +14,16 @@ class MachineTest {
     void theProcessorIsNamedWhereTheSystemTellsIt() throws IOException {
         Path cpuinfo = Files.writeString(folder.resolve("cpuinfo"),
                 "processor\t: 0\nmodel\t: 1\nmodel name\t: AMD EPYC 9B14: fast \n");
-        assertThat(Machine.cpu(cpuinfo)).isEqualTo("AMD EPYC 9B14: fast");
-        assertThat(Machine.cpu(folder.resolve("none"))).isEqualTo(System.getProperty("os.arch"));
+        assertThat(Processor.parse(Machine.text(cpuinfo)).name()).isEqualTo("AMD EPYC 9B14: fast");
+        assertThat(Processor.parse(Machine.text(folder.resolve("none"))).name())
+                .isEqualTo(System.getProperty("os.arch"));
     }
 
     @Test
     void aProcessorWithoutAvx2IsSlow() {
-        assertThat(Machine.fastProcessor("flags\t\t: fpu sse2 avx\n")).isFalse();
-        assertThat(Machine.fastProcessor("flags\t\t: fpu sse2 avx avx2\n")).isTrue();
-        assertThat(Machine.fastProcessor("Features\t: asimd\n")).isTrue();
+        assertThat(Processor.parse("flags\t\t: fpu sse2 avx\n").isFast()).isFalse();
+        assertThat(Processor.parse("flags\t\t: fpu sse2 avx avx2\n").isFast()).isTrue();
+        assertThat(Processor.parse("Features\t: asimd\n").isFast()).isTrue();
     }
 
     @Test

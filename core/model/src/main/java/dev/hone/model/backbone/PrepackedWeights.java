@@ -9,7 +9,8 @@ import dev.hone.tensor.Tensor;
 
 /**
  * Prepares a decoder's weights for many steps with few rows. Sharded weights are gathered from other ranks if they fit
- * into memory, and matrices are copied to a faster layout. The weights must not change until this object is closed.
+ * into memory, and dense matrices that train are copied to a faster layout. Quantised and frozen matrices on a CPU need
+ * no copy, whatever memory is free. The weights must not change until this object is closed.
  */
 public record PrepackedWeights(List<Linear> copied, List<Tensor> here) implements AutoCloseable {
     /** The share of free memory for gathered weights. Caches and activations use the rest. */
@@ -50,15 +51,16 @@ public record PrepackedWeights(List<Linear> copied, List<Tensor> here) implement
     /** @param room the bytes available for sharded weights. If they need more, each step fetches them layer by layer */
     static PrepackedWeights of(Decoder model, int rows, long most, long room) {
         List<Tensor> here = model.sharded();
-        if (!gather(here, room)) { return new PrepackedWeights(List.of(), List.of()); }
+        boolean gathered = gather(here, room);
         boolean onCpu = model.device().isCpu(); // a GPU has a faster layout only for quantised weights
         List<Linear> all = model.linears()
                 .filter(linear -> !linear.isLaidOut()
                         && (onCpu || linear.dense().isEmpty() && model.dtype() == DType.BFLOAT16))
                 .toList();
-        if (all.stream().mapToLong(Linear::layoutBytes).sum() > most) { return new PrepackedWeights(List.of(), here); }
-        all.forEach(linear -> linear.layOut(Math.ceilDiv(rows, Engine.threads())));
-        return new PrepackedWeights(all, here);
+        boolean fit = gathered && all.stream().mapToLong(Linear::layoutBytes).sum() <= most;
+        List<Linear> prepared = all.stream().filter(linear -> fit || linear.isPacked()).toList();
+        prepared.forEach(linear -> linear.layOut(Math.ceilDiv(rows, Engine.threads())));
+        return new PrepackedWeights(prepared, gathered ? here : List.of());
     }
 
     @Override public void close() {

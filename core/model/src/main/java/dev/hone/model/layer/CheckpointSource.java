@@ -5,10 +5,16 @@ import dev.hone.model.ModelException;
 import dev.hone.model.family.StoredNames;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
+import dev.hone.tensor.Machine;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.Parameter;
+import dev.hone.tensor.natives.NativeKernels;
+import dev.hone.tensor.quantised.PackedMatrix;
+import dev.hone.tensor.quantised.PackedWeight;
+import dev.hone.tensor.quantised.Packing;
+import dev.hone.tensor.quantised.QuantisedMatrix;
 import dev.hone.tensor.safetensors.SafetensorsFile;
 import dev.hone.tensor.safetensors.TensorInfo;
 
@@ -17,11 +23,20 @@ import dev.hone.tensor.safetensors.TensorInfo;
  * and device. The file's memory is released immediately, so that a loading model is never in memory twice. Missing
  * tensors, wrong shapes and unused tensors are collected and reported together. If several ranks will share the model,
  * the layers' matrices can {@linkplain #leaving stay} in the file.
+ *
+ * <p>On a CPU, matrices are packed as they are read. Dense ones keep their stored type as {@linkplain Tensor#compact
+ * compact} tensors, until something changes them.
  */
 public final class CheckpointSource implements ParameterSource, AutoCloseable {
     private static final int LISTED_PROBLEMS = 12;
     /** The number of values to copy before their file memory is released. */
     private static final long PIECE = 16L << 20;
+    /** Packing saves nothing for a dense matrix with fewer values. */
+    private static final long LEAST_PACKED = 1 << 16;
+    /** Free memory is checked before each tensor with this many values. */
+    private static final long LEAST_CHECKED = 1 << 20;
+    /** Bytes that must stay free beside the weights. */
+    private static final long RESERVE = 128L << 20;
     /** Collects the matrices that stay in their files. */
     private static final ScopedValue<List<Tensor>> LEFT = ScopedValue.newInstance();
     private static final ScopedValue<Boolean> DENSE = ScopedValue.newInstance();
@@ -134,11 +149,78 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
     /** Opens models whose matrices will train. Those of a quantised folder are converted to dense ones. */
     public static <T> T dequantising(Supplier<T> open) { return ScopedValue.where(DENSE, true).call(open::get); }
 
-    @Override public Parameter make(List<Part> parts, Start start) { return make(parts, dtype); }
+    @Override
+    public Parameter make(List<Part> parts, Start start) { return compact(parts).orElseGet(() -> make(parts, dtype)); }
+
+    /** Whether the dense matrices and tables of a frozen model take the bytes of their files, and need no copy to generate. */
+    public static boolean keepsStoredType(DType computed, Device device) {
+        return device.isCpu() && computed == DType.FLOAT32 && NativeKernels.isLoaded();
+    }
+
+    /** Packs a matrix in its stored type or format. Empty if it should be an ordinary tensor. */
+    private Optional<Parameter> compact(List<Part> parts) {
+        long[] shape = ParameterSource.joined(parts);
+        boolean present = parts.stream().allMatch(part -> Arrays.equals(shape(part.name()).orElse(null), part.shape())
+                && stored.info(storedName(part.name()).orElseThrow()).dtype().floating());
+        if (owner != Owner.MODEL || DENSE.isBound() || !device.isCpu() || shape.length != 2 || !present) {
+            return Optional.empty();
+        }
+        boolean packsDense = keepsStoredType(dtype, device) && shape[0] * shape[1] >= LEAST_PACKED
+                && Math.min(shape[0], shape[1]) >= 16;
+        List<PackedMatrix> matrices = new ArrayList<>();
+        PackedWeight weight = new PackedWeight(matrices);
+        made.add(weight::close);
+        for (Part part : parts) { pack(part, packsDense).ifPresent(matrices::add); }
+        if (matrices.size() < parts.size() || !areUsable(parts)) {
+            weight.close();
+            return Optional.empty();
+        }
+        Parameter parameter = ParameterSource.assemble(parts,
+                Scope.owned(() -> Tensor.compact(weight, dtype, shape[0], shape[1])));
+        made.add(parameter::close);
+        return Optional.of(parameter);
+    }
+
+    private Optional<PackedMatrix> pack(Part part, boolean packsDense) {
+        if (!keepsCodes && !packsDense) { return Optional.empty(); }
+        String name = storedName(part.name()).orElseThrow();
+        requireMemory(part, keepsCodes ? Short.BYTES : stored.info(name).dtype().bytes());
+        Optional<PackedMatrix> packed;
+        try (Scope scope = Scope.open();
+                QuantisedMatrix codes = keepsCodes ? stored.blocks(name, device).orElse(null) : null) {
+            packed = codes != null
+                    ? Packing.of(codes)
+                    : packsDense ? Optional.of(Packing.dense(stored.read(name))) : Optional.empty();
+        }
+        stored.giveBack(name);
+        packed.ifPresent(matrix -> checked(part, matrix));
+        return packed;
+    }
+
+    private QuantisedMatrix checked(Part part, QuantisedMatrix matrix) {
+        if (matrix instanceof PackedMatrix packed && !packed.isFinite()) { broken.add(part.name()); }
+        return matrix;
+    }
+
+    /** Refuses the model before the system ends the process for lack of memory. */
+    private void requireMemory(Part part, int bytesOfValue) {
+        long count = LongStream.of(part.shape()).reduce(1, Math::multiplyExact);
+        if (!device.isCpu() || count < LEAST_CHECKED) { return; }
+        long left = Machine.memoryLeft();
+        if (count * bytesOfValue + RESERVE <= left) { return; }
+        made.forEach(Runnable::run);
+        throw new ModelException(String.format(Locale.ROOT,
+                "the model in %s does not fit into memory: %.1f of %.1f GB are left"
+                        + " at %s, after %d of %d tensors. Close other programs, or use a smaller or quantised model"
+                        + " (--quantisation nf4 to generate, --train_mode qlora to train)",
+                where, left / 1e9,
+                Machine.memory(device) / 1e9, part.name(), used.size(), stored.names().size()));
+    }
 
     public Parameter make(List<Part> parts, DType type) {
         try (Scope scope = Scope.open()) {
             if (!areUsable(parts)) { return placeholder(parts, type); }
+            parts.forEach(part -> requireMemory(part, type.bytes()));
             Parameter parameter = ParameterSource.assemble(parts,
                     Tensors.empty(type, device, ParameterSource.joined(parts)));
             fill(parameter, parameter.value());
@@ -204,18 +286,20 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
         if (codes.isPresent()) { return codes.get(); }
         if (quantisation.kind() == Quantisation.Kind.NONE) {
             boolean leaves = LEFT.isBound() && owner == Owner.MODEL && Files.isDirectory(where); // not a separate file
-            return leaves ? new WeightStorage.Dense(left(parts)) : ParameterSource.super.weight(parts, start, inOut);
+            if (leaves) { return new WeightStorage.Dense(left(parts)); }
         }
-        if (quantisation.kind() == Quantisation.Kind.STORED) {
-            return ParameterSource.super.weight(parts, start, inOut);
+        if (quantisation.kind() == Quantisation.Kind.NONE || quantisation.kind() == Quantisation.Kind.STORED) {
+            return new WeightStorage.Dense(inOut ? make(parts, dtype) : make(parts, start));
         }
         if (!areUsable(parts)) { return new WeightStorage.Dense(placeholder(parts, dtype)); }
+        parts.forEach(part -> requireMemory(part, Short.BYTES));
         List<QuantisedWeight.Part> quantised = new ArrayList<>();
         for (Part part : parts) {
             try (Scope scope = Scope.open()) {
                 String name = storedName(part.name()).orElseThrow();
                 Tensor values = inOut ? stored.read(name).t() : stored.read(name);
-                quantised.add(new QuantisedWeight.Part(part.name(), quantisation.quantise(values, device), inOut));
+                quantised.add(new QuantisedWeight.Part(part.name(),
+                        Packing.replace(quantisation.quantise(values, device)), inOut));
                 stored.giveBack(name);
             } catch (IllegalArgumentException e) {
                 problems.add(part.name() + ": " + e.getMessage());
@@ -229,11 +313,13 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
     /** Empty unless the files hold all parts in a quantised format. */
     private Optional<WeightStorage> asStored(List<Part> parts, boolean inOut) {
         if (!areUsable(parts)) { return Optional.of(new WeightStorage.Dense(placeholder(parts, dtype))); }
+        parts.forEach(part -> requireMemory(part, Short.BYTES));
         List<QuantisedWeight.Part> blocks = new ArrayList<>();
         for (Part part : inOut ? List.<Part>of() : parts) { // codes are matrices [O, I]
             String name = storedName(part.name()).orElseThrow();
             stored.blocks(name, device)
-                    .ifPresent(matrix -> blocks.add(new QuantisedWeight.Part(part.name(), matrix, false)));
+                    .ifPresent(matrix -> blocks
+                            .add(new QuantisedWeight.Part(part.name(), checked(part, Packing.replace(matrix)), false)));
             stored.giveBack(name);
         }
         QuantisedWeight weight = new QuantisedWeight(blocks);
@@ -324,7 +410,7 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
     /** Marks a stored tensor as used if it only duplicates one of the model's tensors. */
     public void skip(String name, Tensor own) {
         if (stored.contains(name) && Arrays.equals(stored.info(name).shape(), own.shape())
-                && stored.read(name).to(own.dtype()).to(own.device()).sub(own).abs().max().item() == 0) {
+                && stored.read(name).to(own.dtype()).to(own.device()).sub(own.here()).abs().max().item() == 0) {
             used.add(name);
         }
     }
@@ -336,7 +422,7 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
      */
     public void finish() {
         for (String name : stored.names()) {
-            if (!used.contains(name) && !names.mayStay(name)) {
+            if (!used.contains(name) && !names.mayStay(name) && !isZeroBias(name)) {
                 problems.add("not part of this " + owner.name().toLowerCase(Locale.ROOT) + ": " + name + " "
                         + Arrays.toString(stored.info(name).shape()));
             }
@@ -347,6 +433,17 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
         throw new ModelException(owner.disagree.formatted(where) + " in " + problems.size() + " tensors:\n  "
                 + String.join("\n  ", problems.subList(0, Math.min(LISTED_PROBLEMS, problems.size())))
                 + (problems.size() > LISTED_PROBLEMS ? "\n  …" : "") + "\n" + owner.advice);
+    }
+
+    /** Many GPTQ folders store a bias of zeros for every quantised matrix, also if the model has none there. */
+    private boolean isZeroBias(String name) {
+        if (!name.endsWith(".bias") || !used.contains(ModuleWeight.module(name) + ".weight")
+                || QuantisedFormat.of(where).isEmpty()) {
+            return false;
+        }
+        try (Scope scope = Scope.open()) {
+            return stored.read(name).to(DType.FLOAT32).abs().sum().item() == 0;
+        }
     }
 
     private void requireFinite() {

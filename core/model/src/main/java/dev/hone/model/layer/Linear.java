@@ -1,9 +1,11 @@
 package dev.hone.model.layer;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.model.layer.ParameterSource.Part;
 import dev.hone.model.layer.ParameterSource.Start;
 import dev.hone.tensor.DType;
+import dev.hone.tensor.Device;
 import dev.hone.tensor.RandomKey;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
@@ -12,20 +14,23 @@ import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.QuantisedOps;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.prepacked.PrepackedMatrix;
+import dev.hone.tensor.quantised.PackedWeight;
 
 /**
  * A linear projection. It can combine several named matrices that read the same rows, and runs them as one product. The
  * matrix is dense or quantised. An adapter can compute the result instead, or replace the matrix with a dense copy
- * ({@link ModuleWeight}).
+ * ({@link ModuleWeight}). On a CPU, quantised and frozen matrices are packed, and all products read them in place.
  */
 public final class Linear {
-    /** An upper limit for the bytes of a quantised weight in a copy, with its share of scales and offsets. */
+    /** The bytes of a quantised weight in the dense copy that a GPU generates with. */
     public static final int CODE_LAYOUT_BYTES = 2;
     private final ModuleWeight weight;
     private final Optional<ModuleWeight> bias;
     private final boolean inOut;
     private Optional<Adapter> adapter = Optional.empty();
     private Optional<PrepackedMatrix> prepacked = Optional.empty();
+    /** Whether products with packed integer weights round their inputs to 16 bits. */
+    private boolean rounds;
 
     /** An adapter that computes the result of a projection while it is active. */
     public interface Adapter {
@@ -113,16 +118,38 @@ public final class Linear {
 
     /** The maximum number of bytes that {@link #layOut} copies. */
     public long layoutBytes() {
-        return inputs() * outputs()
-                * weight.codes().map(codes -> CODE_LAYOUT_BYTES).orElseGet(() -> weight().value().dtype().bytes());
+        if (isPacked()) { return 0; }
+        Tensor stored = dense().map(Parameter::value).orElseGet(() -> weight.tensors().getFirst());
+        return layoutBytes(inputs() * outputs(), weight.codes().isPresent(), stored.dtype(), stored.device());
+    }
+
+    /** As {@link #layoutBytes()}, for a number of weights that are quantised, or dense and not packed. */
+    @Internal
+    public static long layoutBytes(long weights, boolean quantised, DType dtype, Device device) {
+        if (device.isCpu()) { return quantised ? 0 : weights * dtype.bytes(); }
+        return quantised ? weights * CODE_LAYOUT_BYTES : 0;
+    }
+
+    /** Whether the matrix is packed, so that generation needs no copy of it. */
+    @Internal
+    public boolean isPacked() { return withPacked(packed -> packed).isPresent(); }
+
+    /** Reads the matrix in use if it is packed. */
+    private <T> Optional<T> withPacked(Function<PackedWeight, T> reader) {
+        Optional<QuantisedWeight> codes = weight.codes();
+        if (codes.isPresent()) { return PackedWeight.of(codes.get().matrices()).map(reader); }
+        return inOut ? Optional.empty() : weight().value().withCompact(values -> reader.apply((PackedWeight) values));
     }
 
     /**
-     * Copies the matrix to a faster layout for steps with few rows, if there is one. The matrix must not change until
+     * Prepares for generation. A packed matrix stays in place, and its integer products round their inputs to 16 bits.
+     * Another matrix is copied to a faster layout for steps with few rows, if there is one. It must not change until
      * {@link #forgetLayout}.
      */
     public void layOut(long rows) {
         forgetLayout();
+        rounds = isPacked();
+        if (rounds) { return; }
         try (Scope scope = Scope.open()) {
             prepacked = weight.codes().map(codes -> PrepackedMatrix.of(codes.matrices())).orElseGet(() -> {
                 Tensor stored = weight().value();
@@ -131,11 +158,11 @@ public final class Linear {
         }
     }
 
-    /** As {@link #layOut}, and rounds the copy of a dense matrix to 8 bits if its shape allows it. */
+    /** As {@link #layOut}, but a dense matrix gets a copy that is rounded to 8 bits. */
     public void layOutRounded(long rows) {
         forgetLayout();
         try (Scope scope = Scope.open()) {
-            prepacked = dense().map(Parameter::value)
+            prepacked = dense().map(parameter -> parameter.value().here())
                     .flatMap(stored -> PrepackedMatrix.rounded(inOut ? stored.t() : stored));
         }
         if (prepacked.isEmpty()) { layOut(rows); }
@@ -144,17 +171,22 @@ public final class Linear {
     /** The dense matrix that {@link #layOut} has made of a quantised one on a GPU. */
     public Optional<Tensor> denseCopy() { return prepacked.flatMap(PrepackedMatrix::dense); }
 
-    /** As {@link PrepackedMatrix#suitsThreadsWith}. Without a copy, each thread would dequantise all codes. */
+    /** As {@link PrepackedMatrix#suitsThreadsWith}. Each thread would dequantise all codes that are not packed. */
     public boolean suitsThreadsWith(int rows) {
-        return prepacked.isPresent() ? prepacked.get().suitsThreadsWith(rows) : weight.codes().isEmpty();
+        if (prepacked.isPresent()) { return prepacked.get().suitsThreadsWith(rows); }
+        return withPacked(packed -> packed.suitsThreadsWith(rows)).orElseGet(() -> weight.codes().isEmpty());
     }
 
-    /** Whether the copy of {@link #layOut} holds codes, which each product must widen. */
-    public boolean widens() { return prepacked.filter(PrepackedMatrix::holdsCodes).isPresent(); }
+    /** Whether the layout of {@link #layOut} holds codes, which each product must widen. */
+    public boolean widens() {
+        return prepacked.map(PrepackedMatrix::holdsCodes)
+                .orElseGet(() -> rounds && withPacked(PackedWeight::holdsCodes).orElse(false));
+    }
 
-    public boolean isLaidOut() { return prepacked.isPresent(); }
+    public boolean isLaidOut() { return rounds || prepacked.isPresent(); }
 
     public void forgetLayout() {
+        rounds = false;
         prepacked.ifPresent(PrepackedMatrix::close);
         prepacked = Optional.empty();
     }
@@ -164,9 +196,13 @@ public final class Linear {
     /** [T, I] → [T, O]. */
     public Tensor apply(Tape tape, Tensor x) {
         if (adapter.isPresent()) { return widened(tape, x); }
-        if (!tape.isRecording() && prepacked(x).isPresent()) { return affine(x); }
+        if (!tape.isRecording() && (prepacked(x).isPresent() || isPacked())) { return affine(x); }
         Optional<QuantisedWeight> codes = weight.codes();
         if (codes.isPresent()) { return QuantisedOps.linear(tape, x, codes.get().matrices(), bias()); }
+        if (!weight().trainable() && isPacked()) {
+            boolean differentiates = tape.requiresGrad(x) || bias().filter(Parameter::trainable).isPresent();
+            return differentiates ? record(tape, x, pass(x, Optional.empty())) : affine(x);
+        }
         return inOut ? Ops.linearInOut(tape, x, weight(), bias()) : Ops.linear(tape, x, weight(), bias());
     }
 
@@ -175,7 +211,10 @@ public final class Linear {
      * be stored as [O, I].
      */
     public Tensor widened(Tape tape, Tensor x) {
-        Pass pass = pass(x, tape.drops() ? Optional.of(tape.randomness()) : Optional.empty());
+        return record(tape, x, pass(x, tape.drops() ? Optional.of(tape.randomness()) : Optional.empty()));
+    }
+
+    private static Tensor record(Tape tape, Tensor x, Pass pass) {
         return tape.record(pass.output(), gradient -> {
             pass.backward(gradient, tape.requiresGrad(x)).ifPresent(byX -> tape.addGradient(x, byX));
             pass.kept().forEach(Tensor::close);
@@ -214,7 +253,10 @@ public final class Linear {
     public Tensor product(Tensor x) {
         Optional<PrepackedMatrix> prepacked = prepacked(x);
         if (prepacked.isPresent()) { return prepacked.get().product(x, Optional.empty()); }
-        return weight.codes().map(codes -> QuantisedOps.product(x, codes.matrices()))
+        return withPacked(packed -> rounds && packed.supports(x)
+                ? packed.product(x, true)
+                : QuantisedOps.product(x, packed.parts()))
+                .or(() -> weight.codes().map(codes -> QuantisedOps.product(x, codes.matrices())))
                 .orElseGet(() -> x.matmul(matrix(x.dtype())));
     }
 
@@ -224,7 +266,7 @@ public final class Linear {
         Tensor shift = as(bias.get().now(), x.dtype());
         Optional<PrepackedMatrix> prepacked = prepacked(x);
         if (prepacked.isPresent()) { return prepacked.get().product(x, Optional.of(shift)); }
-        if (weight.codes().isEmpty()) { return shift.addMatmul(x, matrix(x.dtype())); }
+        if (weight.codes().isEmpty() && !isPacked()) { return shift.addMatmul(x, matrix(x.dtype())); }
         Tensor y = product(x);
         y.addInPlace(shift);
         return y;
@@ -233,6 +275,7 @@ public final class Linear {
     /** Computes the gradient of the rows, g·W, from the gradient of the product. */
     public Tensor inputGradient(Tensor gradient) {
         return weight.codes().map(codes -> QuantisedOps.inputGradient(gradient, codes.matrices()))
+                .or(() -> withPacked(packed -> QuantisedOps.inputGradient(gradient, packed.parts())))
                 .orElseGet(() -> gradient.matmul(matrix(gradient.dtype()).t()));
     }
 

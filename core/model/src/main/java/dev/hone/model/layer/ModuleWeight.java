@@ -27,8 +27,8 @@ public final class ModuleWeight {
 
     /** The model's own weight, for embeddings, norms, biases and heads, which are always dense. */
     public Parameter own() {
-        return parameters().findFirst().orElseThrow(() -> new IllegalStateException(names
-                + " is quantised, so it is not a parameter"));
+        if (weight instanceof WeightStorage.Dense(Parameter parameter)) { return parameter; }
+        throw new IllegalStateException(names + " is quantised, so it is not a parameter");
     }
 
     /** The model's own weight if it is dense. */
@@ -52,7 +52,9 @@ public final class ModuleWeight {
 
     Stream<Parameter> current() { return copy.map(Stream::of).orElseGet(this::parameters); }
 
-    Optional<QuantisedWeight> codes() { return copy.isPresent() ? Optional.empty() : quantised().findFirst(); }
+    Optional<QuantisedWeight> codes() {
+        return copy.isEmpty() && weight instanceof QuantisedWeight codes ? Optional.of(codes) : Optional.empty();
+    }
 
     /** The checkpoint name of each slice of the model's own weight. */
     public List<String> names() { return names; }

@@ -8,7 +8,7 @@ import dev.hone.tensor.quantised.Int8Matrix;
 import dev.hone.tensor.quantised.QuantisedMatrix;
 
 /**
- * The storage format of the frozen matrices in a model's layers. Embeddings, norms, biases and heads always stay dense,
+ * The storage format of the frozen matrices in a model's layers. Embeddings, norms, biases and heads are not rounded,
  * because they are small, are read row by row, or determine the next token directly.
  *
  * @param block the number of values that share a scale, for NF4
@@ -29,7 +29,7 @@ public record Quantisation(Kind kind, int block, boolean nested) {
 
     /** Dense weights. */
     public static final Quantisation NONE = new Quantisation(Kind.NONE, 0, false);
-    /** The settings of QLoRA: blocks of 64 and double quantisation, 4.127 bits per value. */
+    /** The settings of QLoRA: blocks of 64 and double quantisation, 4.127 bits per value on a GPU and 4.5 on a CPU. */
     public static final Quantisation NF4 = new Quantisation(Kind.NF4, 64, true);
     /** 8 bits per value and 4 bytes per row. */
     public static final Quantisation INT8 = new Quantisation(Kind.INT8, 0, false);

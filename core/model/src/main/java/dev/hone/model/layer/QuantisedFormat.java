@@ -31,7 +31,16 @@ public record QuantisedFormat(Method method, int bits, JsonNode config) {
      * @throws ModelException if the format is not supported
      */
     public static Optional<QuantisedFormat> of(Path folder) {
-        return Files.isRegularFile(folder.resolve("config.json")) ? of(HubConfig.read(folder)) : Optional.empty();
+        Optional<QuantisedFormat> format = Files.isRegularFile(folder.resolve("config.json"))
+                ? of(HubConfig.read(folder))
+                : Optional.empty();
+        if (format.isEmpty() && Files.isRegularFile(folder.resolve("hf_quant_config.json"))) {
+            throw new ModelException(
+                    folder.resolve("hf_quant_config.json") + " marks the quantisation modelopt of NVIDIA's Model"
+                            + " Optimizer: expected dense weights or one of " + Arrays.toString(Method.values())
+                            + ". Use another release of the model, such as the one in BF16");
+        }
+        return format;
     }
 
     /** As {@link #of(Path)}. */

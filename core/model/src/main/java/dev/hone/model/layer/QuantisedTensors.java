@@ -25,7 +25,7 @@ import tools.jackson.databind.json.JsonMapper;
 final class QuantisedTensors {
     private static final JsonMapper JSON = new JsonMapper();
     private static final Pattern ACTIVATIONS = Pattern
-            .compile(".*\\.(activation_scale|input_(global_)?scale|input_zero_point|[qkv]_scale)");
+            .compile(".*\\.(activation_scale|input_(global_)?scale|input_zero_point|([qkv]|kv)_scale)");
     private static final Pattern BITSANDBYTES = Pattern
             .compile("(.*\\.weight)\\.quant_state\\.bitsandbytes__(nf4|fp4)");
     private static final Pattern MXFP4 = Pattern.compile("(.*\\.experts\\.)(gate_up_proj|down_proj)_blocks");
@@ -208,11 +208,10 @@ final class QuantisedTensors {
     /** AWQ packs the outputs of each input into words, and GPTQ the inputs of each output. */
     private void integers(String module) {
         boolean awq = format.method() == QuantisedFormat.Method.AWQ;
-        int bits = format.bits();
         long[] words = shape(module + "qweight", 2, DType.INT32);
         long groups = shape(module + "scales", 2)[0];
-        shape(module + "qzeros", 2, DType.INT32);
         long rows = awq ? words[1] * 8 : words[1];
+        int bits = bits(module, rows);
         long columns = awq ? words[0] : words[0] * 32 / bits;
         int group = group(columns, groups);
         put(module + "weight", rows, columns, Stream.of("qweight", "qzeros", "scales", "g_idx").map(module::concat),
@@ -228,6 +227,18 @@ final class QuantisedTensors {
                             stored.read(module + "scales").t(), Optional.of(zeros.t().to(DType.UINT8)),
                             groups(module + "g_idx", group));
                 });
+    }
+
+    /** The bits of a module's codes, by the words of its zeros. GPTQ's {@code dynamic} sets them for single modules. */
+    private int bits(String module, long rows) {
+        long all = shape(module + "qzeros", 2, DType.INT32)[1] * Integer.SIZE;
+        if (format.method() == QuantisedFormat.Method.AWQ || all % rows != 0) { return format.bits(); }
+        if (all / rows != 4 && all / rows != 8) {
+            throw new ModelException(
+                    module + "qweight in " + folder + " has codes of " + all / rows + " bits: expected 4 or 8."
+                            + " Use another release of the model");
+        }
+        return (int) (all / rows);
     }
 
     private static Tensor inColumnOrder(Tensor codes) {

@@ -8,7 +8,8 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.kernel.VectorStepAttention.StepRows;
 import dev.hone.tensor.natives.NativeKernels;
-import dev.hone.tensor.quantised.Nf4Matrix;
+import dev.hone.tensor.quantised.PackedMatrix;
+import dev.hone.tensor.quantised.PackedWeight;
 import dev.hone.tensor.quantised.QuantisedMatrix;
 
 /**
@@ -17,11 +18,6 @@ import dev.hone.tensor.quantised.QuantisedMatrix;
  */
 final class CpuKernels extends ReferenceKernels {
     static final Kernels HERE = new CpuKernels();
-    /**
-     * Maximum number of rows that are multiplied by codes directly. From three rows on, a product with dequantised rows
-     * is faster.
-     */
-    private static final long FEW = 2;
 
     private CpuKernels() { super(Device.CPU); }
 
@@ -48,7 +44,7 @@ final class CpuKernels extends ReferenceKernels {
     }
 
     @Override public KvCache cache(AttentionShape shape, int slots, int capacity, int before, DType dtype) {
-        return Lines.VECTORS && reads(dtype) && StepTiles.supports(dtype, shape) && shape.scores().linear()
+        return reads(dtype) && StepTiles.supports(dtype, shape) && shape.scores().linear()
                 ? new KvCache(shape, slots, capacity, before, dtype, Device.CPU, KvCache.TILE)
                 : super.cache(shape, slots, capacity, before, dtype);
     }
@@ -84,18 +80,22 @@ final class CpuKernels extends ReferenceKernels {
     }
 
     @Override public void dequantise(QuantisedMatrix matrix, long first, Tensor target) {
-        if (inLanes(target) && (!(matrix instanceof Nf4Matrix) || VectorQuantised.holdsLevels())) {
-            matrix.requireTarget(first, target);
-            VectorQuantised.dequantise(matrix, first, target);
+        if (matrix instanceof PackedMatrix packed) {
+            packed.read(first, target);
         } else {
             super.dequantise(matrix, first, target);
         }
     }
 
     @Override public Tensor quantisedProduct(Tensor x, List<? extends QuantisedMatrix> parts) {
-        boolean direct = x.size(0) <= FEW && inLanes(x) && VectorQuantised.holdsLevels()
-                && parts.stream().allMatch(part -> part.rowStep() == 1);
-        return direct ? VectorQuantised.product(x, parts) : super.quantisedProduct(x, parts);
+        return PackedWeight.of(parts).filter(weight -> weight.supports(x)).map(weight -> weight.product(x, false))
+                .orElseGet(() -> super.quantisedProduct(x, parts));
+    }
+
+    @Override public Tensor quantisedGradient(Tensor gradient, List<? extends QuantisedMatrix> parts) {
+        return PackedWeight.of(parts).filter(weight -> weight.supportsGradient(gradient))
+                .map(weight -> weight.inputGradient(gradient))
+                .orElseGet(() -> super.quantisedGradient(gradient, parts));
     }
 
     /**
@@ -136,6 +136,8 @@ final class CpuKernels extends ReferenceKernels {
     }
 
     @Override public boolean vectorised(Tensor tensor) { return inLanes(tensor); }
+
+    @Override public boolean multipliesPacked() { return Lines.VECTORS || NativeKernels.isLoaded(); }
 
     @Override public int workers() { return Engine.threads(); }
 }

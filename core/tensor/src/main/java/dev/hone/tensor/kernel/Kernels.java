@@ -39,7 +39,7 @@ public interface Kernels {
      */
     static Nf4Matrix nf4(Tensor values, int block, boolean nested, Device device) {
         return Nf4Matrix.quantise(values, block, nested, device,
-                Lines.VECTORS ? VectorQuantised::encode : Nf4Matrix::encode);
+                Lines.VECTORS ? VectorNf4::encode : Nf4Matrix::encode);
     }
 
     /**
@@ -152,7 +152,8 @@ public interface Kernels {
     void dequantise(QuantisedMatrix matrix, long first, Tensor target);
 
     /**
-     * Computes x [T, I] × weightᵀ → [T, O]. The rows of all parts form the weight [O, I]. The parts are dequantised
+     * Computes x [T, I] × weightᵀ → [T, O]. The rows of all parts form the weight [O, I]. Packed parts are widened
+     * inside the product. Others are dequantised
      * piece by piece, and each dense piece is discarded after its product (QLoRA, arXiv 2305.14314, equation 5).
      */
     Tensor quantisedProduct(Tensor x, List<? extends QuantisedMatrix> parts);
@@ -179,6 +180,9 @@ public interface Kernels {
 
     /** Returns whether code that uses {@code jdk.incubator.vector} can read the memory of a tensor. */
     default boolean vectorised(Tensor tensor) { return false; }
+
+    /** Returns whether products with a packed matrix use vector instructions. */
+    default boolean multipliesPacked() { return false; }
 
     /** Returns the best number of elements per piece for an update of several elementwise ops. */
     long piece();

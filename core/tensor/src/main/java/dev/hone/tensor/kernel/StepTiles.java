@@ -40,6 +40,9 @@ abstract class StepTiles {
     }
 
     static boolean supports(DType dtype, AttentionShape shape) {
+        if (!Lines.VECTORS) {
+            return dtype == DType.FLOAT32 && NativeKernels.isLoaded() && shape.size() % NativeKernels.lanes() == 0;
+        }
         return shape.size() % (dtype == DType.BFLOAT16 ? 2 * LANES : LANES) == 0 && TILE % (4 * LANES) == 0;
     }
 

@@ -11,13 +11,6 @@ final class VectorNorm {
 
     private VectorNorm() {}
 
-    /** Needs fewer calls of libtorch than {@link Tensor#toFloats}, which counts in a decode step. */
-    private static float[] floats(Tensor weight) {
-        float[] all = new float[Math.toIntExact(weight.count())];
-        Reader.of(weight).row(0, all, all.length);
-        return all;
-    }
-
     static boolean supports(Tensor x) { return Lines.here().takes(x.size(-1)); }
 
     /** Writes the normalised rows and returns 1/√(mean x² + ε) of each row. */
@@ -25,7 +18,7 @@ final class VectorNorm {
         int width = Math.toIntExact(x.size(-1));
         int rows = Math.toIntExact(x.count() / width);
         float[] inverses = new float[rows];
-        float[] factors = floats(weight);
+        float[] factors = weight.toFloats();
         Reader in = Reader.of(x);
         Writer writer = Writer.of(out);
         ParallelFor.each((rows + ROWS - 1) / ROWS, block -> {
@@ -47,7 +40,7 @@ final class VectorNorm {
     static float[] backward(Tensor x, float[] inverses, Tensor weight, Tensor gradient, Tensor out) {
         int width = Math.toIntExact(x.size(-1));
         int rows = inverses.length;
-        float[] factors = floats(weight);
+        float[] factors = weight.toFloats();
         Reader in = Reader.of(x);
         Reader by = Reader.of(gradient);
         Writer writer = Writer.of(out);

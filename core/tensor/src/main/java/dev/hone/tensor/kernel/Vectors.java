@@ -4,6 +4,7 @@ import module java.base;
 import module jdk.incubator.vector;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Tensor;
+import dev.hone.tensor.natives.NativeKernels;
 
 /**
  * Shared functions of the kernels that use the Vector API. They read and write float32 and bfloat16 memory as float32
@@ -11,8 +12,9 @@ import dev.hone.tensor.Tensor;
  * uninterrupted one.
  */
 public final class Vectors {
-    public static final VectorSpecies<Float> FLOATS = FloatVector.SPECIES_PREFERRED;
-    public static final VectorSpecies<Integer> INTS = IntVector.SPECIES_PREFERRED;
+    public static final VectorSpecies<Float> FLOATS = VectorSpecies.of(float.class,
+            VectorShape.forBitSize(NativeKernels.lanes() * Float.SIZE));
+    public static final VectorSpecies<Integer> INTS = FLOATS.withLanes(int.class);
     public static final VectorSpecies<Short> SHORTS = VectorSpecies.of(short.class,
             VectorShape.forBitSize(FLOATS.vectorBitSize() / 2));
     public static final ByteOrder ORDER = ByteOrder.nativeOrder();

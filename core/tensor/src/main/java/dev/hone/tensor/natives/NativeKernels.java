@@ -10,20 +10,23 @@ import dev.hone.tensor.Machine;
 import jdk.incubator.vector.FloatVector;
 
 /**
- * The library that is built from {@code kernels.c}. It is optional: each function has a slower counterpart in Java. The
+ * The library that is built from {@code src/main/c}. It needs no JVM option and is optional: each function has a slower counterpart in Java. The
  * functions check no bounds, so their callers must.
  *
- * <p>The system property {@code hone.kernels=java} switches the library off.
+ * <p>The system property {@code hone.kernels=java} switches the library off, and the name of a variant selects it.
  */
 public final class NativeKernels {
     private static final String FOLDER = "dev/hone/natives/linux-x86_64/";
     private static final int WIDE_LANES = 16;
     private static final int LANES = 8;
-    private static final Choice CHOICE = Machine.vectors()
-            ? choose(System.getProperty("hone.kernels", "native"), Machine.instructions(),
-                    FloatVector.SPECIES_PREFERRED.length(),
-                    NativeKernels.class.getClassLoader())
-            : Choice.java("the JVM runs without the module jdk.incubator.vector");
+    /** The variant for tests, which has 16 lanes on any processor. */
+    private static final String EMULATED = "emulated";
+    private static final String WANTED = System.getProperty("hone.kernels", "native");
+    private static final Choice CHOICE = choose(WANTED, Machine.instructions(),
+            lanes(), NativeKernels.class.getClassLoader());
+    private static final Optional<MatrixKernels> MATRICES = CHOICE.library.map(MatrixKernels::new);
+    /** Replaces the kernels of matrix products within a call, so that tests can compare all variants. */
+    public static final ScopedValue<Optional<MatrixKernels>> TRIED = ScopedValue.newInstance();
 
     private NativeKernels() {}
 
@@ -40,14 +43,48 @@ public final class NativeKernels {
 
     public static boolean isLoaded() { return CHOICE.library.isPresent(); }
 
-    /** @param lanes floats in a vector of the JVM, which determine the layout of the weights */
+    /** The products with packed matrices; empty without the library. */
+    public static Optional<MatrixKernels> matrices() { return TRIED.orElse(MATRICES); }
+
+    /** The floats in a vector. They are those of the Vector API if the JVM has it, because both kinds of kernels share rows. */
+    public static int lanes() {
+        if (EMULATED.equals(WANTED)) { return WIDE_LANES; }
+        if (Machine.vectors()) { return VectorApi.LANES; }
+        return Machine.instructions().contains("avx512bw") && !WANTED.equals("avx2") ? WIDE_LANES : LANES;
+    }
+
+    /** A JVM without the module {@code jdk.incubator.vector} cannot load this class. */
+    private static final class VectorApi {
+        static final int LANES = FloatVector.SPECIES_PREFERRED.length();
+    }
+
+    /** The variants of the library that a processor can run, the fastest last. */
+    public static List<String> variants(Set<String> instructions) {
+        if (!instructions.containsAll(List.of("avx2", "fma"))) { return List.of(); }
+        long more = Stream.of("avx512bw", "avx512_vnni", "avx512_bf16").takeWhile(instructions::contains).count();
+        return List.of("avx2", "avx512", "avx512vnni", "avx512bf16").subList(0, 1 + (int) more);
+    }
+
+    /**
+     * @param wanted {@code native} for the fastest variant, or the name of a variant
+     * @param lanes floats in a vector
+     */
     public static Choice choose(String wanted, Set<String> instructions, int lanes, ClassLoader resources) {
+        List<String> fitting = variants(instructions).stream()
+                .filter(variant -> lanes == (variant.equals("avx2") ? LANES : WIDE_LANES)).toList();
+        if (fitting.contains(wanted) || wanted.equals(EMULATED)) { return open(wanted, resources); }
         if (!wanted.equals("native")) { return Choice.java("hone.kernels is " + wanted + ", not native"); }
-        boolean wide = lanes == WIDE_LANES && instructions.contains("avx512bw");
-        if (!instructions.containsAll(List.of("avx2", "fma")) || lanes != LANES && !wide) {
+        if (fitting.isEmpty()) {
             return Choice.java("the native kernels need Linux, and AVX2 in the processor and the JVM");
         }
-        String variant = !wide ? "avx2" : instructions.contains("avx512_vnni") ? "avx512vnni" : "avx512";
+        // an older compiler cannot build the newest variants
+        return fitting.reversed().stream().map(variant -> open(variant, resources))
+                .filter(choice -> choice.library.isPresent())
+                .findFirst().orElseGet(() -> open(fitting.getLast(), resources));
+    }
+
+    /** Loads a variant, which the processor must be able to run. */
+    public static Choice open(String variant, ClassLoader resources) {
         try (InputStream bytes = resources.getResourceAsStream(FOLDER + "libhone-" + variant + ".so")) {
             return bytes == null
                     ? Choice.java("this build has no native kernels for " + variant + ", which need a C compiler")
@@ -66,7 +103,7 @@ public final class NativeKernels {
         try {
             Files.write(file, bytes.readAllBytes());
             SymbolLookup library = SymbolLookup.libraryLookup(file, Arena.global());
-            Stream.of("round", "codes", "dense", "score", "mix", "exp")
+            Stream.of("panels", "score", "mix", "exp")
                     .forEach(name -> library.findOrThrow("hone_" + name));
             return library;
         } finally {
@@ -86,70 +123,8 @@ public final class NativeKernels {
                 FunctionDescriptor.ofVoid(layouts), options);
     }
 
-    private static IllegalStateException failed(Throwable cause) {
+    static IllegalStateException failed(Throwable cause) {
         return new IllegalStateException("a native kernel could not be called", cause);
-    }
-
-    /**
-     * Rows of a product, as addresses.
-     *
-     * @param x float32 [count, inputs]
-     * @param y float32 [count, outputs]
-     */
-    public record Rows(long x, long y, long count, long inputs, long outputs) {}
-
-    /**
-     * Products with 8-bit or 4-bit weights in the layout of {@code CodedVectorMatrix}, as addresses.
-     *
-     * @param leasts 0 without offsets
-     * @param levels int16 [16], the values of 4-bit codes; 0 for 8-bit codes
-     * @param unit factor of all scales
-     * @param group 8, 16, 32 or 64; at least 32 with levels
-     */
-    public record Codes(long codes, long scales, long leasts, long levels, float unit, long group) {
-        /** The maximum number of rows in a call. */
-        public static final int MOST_ROWS = 64;
-        private static final MethodHandle ROUND = link("round", "llllfll");
-        private static final MethodHandle CODES = link("codes", "llllflllllllll");
-
-        /**
-         * Rounds each group of each row to integers up to {@code most}.
-         *
-         * @param rounded receives int16 [groups, rows, group]
-         * @param factors receives float32 [groups, rows, 2]: the scale and the sum of each group
-         */
-        public void round(Rows rows, float most, long rounded, long factors) {
-            try {
-                ROUND.invokeExact(rows.x, rows.count, rows.inputs, group, most, rounded, factors);
-            } catch (Throwable e) {
-                throw failed(e);
-            }
-        }
-
-        /** Multiplies rounded rows by a range of tiles. */
-        public void multiply(Rows rows, long rounded, long factors, long tile, long end) {
-            try {
-                CODES.invokeExact(codes, scales, leasts, levels, unit, rows.inputs, rows.outputs, group, rounded,
-                        factors, rows.count, rows.y, tile, end);
-            } catch (Throwable e) {
-                throw failed(e);
-            }
-        }
-    }
-
-    /** Products with the weights at an address, in the layout of {@code VectorMatrix}. */
-    public record Dense(long weights, boolean narrow) {
-        private static final MethodHandle DENSE = link("dense", "lllllllll");
-
-        /** Multiplies rows by a range of tiles. */
-        public void multiply(Rows rows, long tile, long end) {
-            try {
-                DENSE.invokeExact(weights, narrow ? 1L : 0L, rows.inputs, rows.outputs, rows.x, rows.count, rows.y,
-                        tile, end);
-            } catch (Throwable e) {
-                throw failed(e);
-            }
-        }
     }
 
     /** As {@code VectorLines.expInJava}. */

@@ -2,11 +2,9 @@ package dev.hone.tensor.prepacked;
 
 import module java.base;
 import dev.hone.tensor.DType;
-import dev.hone.tensor.Device;
-import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
-import dev.hone.tensor.Tensors;
 import dev.hone.tensor.kernel.Kernels;
+import dev.hone.tensor.quantised.Packing;
 import dev.hone.tensor.quantised.QuantisedMatrix;
 
 /**
@@ -24,36 +22,19 @@ public interface PrepackedMatrix extends AutoCloseable {
     static Optional<PrepackedMatrix> of(Tensor weight, long rows) {
         if (!weight.device().isCpu()) { return Optional.empty(); }
         if (weight.dtype() == DType.BFLOAT16) { return OneDnnMatrix.of(weight, rows); }
-        return Kernels.of(weight.device()).vectorised(weight)
-                ? VectorMatrix.of(weight)
+        return weight.dtype() == DType.FLOAT32 && Kernels.of(weight.device()).multipliesPacked()
+                ? Optional.of(new PackedCopy(Packing.dense(weight)))
                 : OneDnnMatrix.of(weight, rows);
     }
 
-    /**
-     * Packs quantised matrices as one, with their rows concatenated. On a CPU, the codes are widened in registers; on a
-     * GPU, the copy is dense.
-     *
-     * @return empty if the processor or the quantisation format is not supported
-     */
+    /** Dequantises matrices on a GPU as one, with their rows concatenated. Empty on a CPU, which needs no copy. */
     static Optional<PrepackedMatrix> of(List<? extends QuantisedMatrix> parts) {
-        Device device = parts.getFirst().device();
-        if (!device.isCpu()) { return Optional.of(DenseMatrix.of(parts)); }
-        try (Scope scope = Scope.open()) {
-            Tensor number = Tensors.zeros(DType.FLOAT32, device, 1);
-            return Kernels.of(device).vectorised(number) ? CodePacker.of(parts) : Optional.empty();
-        }
+        return parts.getFirst().device().isCpu() ? Optional.empty() : Optional.of(DenseMatrix.of(parts));
     }
 
-    /**
-     * Packs a dense matrix [O, I] and rounds its weights to 8 bits.
-     *
-     * @return empty if the device, the type or the number of inputs is not supported
-     */
+    /** Packs a dense matrix [O, I] and rounds its weights to 8 bits. Empty on a GPU. */
     static Optional<PrepackedMatrix> rounded(Tensor weight) {
-        try (Scope scope = Scope.open()) {
-            Tensor plain = weight.contiguous();
-            return Kernels.of(weight.device()).vectorised(plain) ? CodePacker.rounded(plain) : Optional.empty();
-        }
+        return weight.device().isCpu() ? Optional.of(new PackedCopy(Packing.rounded(weight))) : Optional.empty();
     }
 
     boolean supports(Tensor x);

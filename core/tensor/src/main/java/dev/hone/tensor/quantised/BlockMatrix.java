@@ -25,16 +25,6 @@ public record BlockMatrix(GgmlType type, Tensor codes) implements QuantisedMatri
 
     @Override public int rowStep() { return 1; }
 
-    /** Decodes one row at a time into an array. */
-    public RowReader reader() {
-        MemorySegment memory = codes.memory();
-        byte[] row = new byte[Math.toIntExact(codes.size(1))];
-        return (index, values) -> {
-            MemorySegment.copy(memory, ValueLayout.JAVA_BYTE, index * row.length, row, 0, row.length);
-            type.decode(row, values);
-        };
-    }
-
     @Override public Optional<CodeReader> codeReader() {
         MemorySegment memory = codes.memory();
         int size = Math.toIntExact(codes.size(1));
@@ -49,19 +39,13 @@ public record BlockMatrix(GgmlType type, Tensor codes) implements QuantisedMatri
         });
     }
 
-    /** Writes the values of a row into an array. */
-    @FunctionalInterface
-    public interface RowReader {
-        void read(long row, float[] values);
-    }
-
     @Override public Tensor dense(long first, long count) {
         int columns = Math.toIntExact(columns());
         Tensor values = Tensors.empty(DType.FLOAT32, Device.CPU, count, columns);
-        RowReader reader = reader();
+        long size = codes.size(1);
         float[] row = new float[columns];
         for (long i = 0; i < count; i++) {
-            reader.read(first + i, row);
+            type.decode(codes.memory().asSlice((first + i) * size, size).toArray(ValueLayout.JAVA_BYTE), row);
             MemorySegment.copy(row, 0, values.memory(), ValueLayout.JAVA_FLOAT, i * columns * Float.BYTES, columns);
         }
         return values;

@@ -62,6 +62,8 @@ public record GroupedMatrix(Levels levels, Tensor codes, int group, Tensor scale
             return code >> (exponentBits + fractionBits) == 0 ? size : -size;
         }
 
+        float level(int code) { return ofBytes[code * perByte()]; }
+
         /** The number of codes in a byte. */
         public int perByte() { return 8 / bits; }
 
@@ -111,7 +113,7 @@ public record GroupedMatrix(Levels levels, Tensor codes, int group, Tensor scale
 
     @Override public int rowStep() { return 1; }
 
-    /** Empty: the layout for few rows would take more memory than the file's codes. */
+    /** Empty: {@link Packing} reads the codes themselves. */
     @Override public Optional<CodeReader> codeReader() { return Optional.empty(); }
 
     @Override public Tensor dense(long first, long count) {
@@ -126,71 +128,6 @@ public record GroupedMatrix(Levels levels, Tensor codes, int group, Tensor scale
         Tensor wide = byGroup.to(DType.FLOAT32);
         return groups.map(own -> wide.indexSelect(1, own)).orElseGet(() -> wide.unsqueeze(2)
                 .expand(wide.size(0), wide.size(1), group).reshape(wide.size(0), -1).narrow(1, 0, columns()));
-    }
-
-    /** Decodes one row at a time into an array, on the CPU. A reader belongs to one thread. */
-    public BlockMatrix.RowReader reader() { return new Rows(this); }
-
-    private static final class Rows implements BlockMatrix.RowReader {
-        private final GroupedMatrix matrix;
-        private final MemorySegment codes;
-        private final MemorySegment scales;
-        private final DType scaleType;
-        private final Optional<MemorySegment> zeros;
-        private final long[] groups;
-        private final byte[] bytes;
-        private final float[] scale;
-        private final float[] zero;
-
-        Rows(GroupedMatrix matrix) {
-            this.matrix = matrix;
-            this.codes = matrix.codes.memory();
-            this.scales = matrix.scales.memory();
-            this.scaleType = matrix.scales.dtype();
-            this.zeros = matrix.zeros.map(Tensor::memory);
-            this.groups = matrix.groups.map(own -> own.memory().toArray(ValueLayout.JAVA_LONG)).orElse(new long[0]);
-            this.bytes = new byte[Math.toIntExact(matrix.codes.size(1))];
-            this.scale = new float[Math.toIntExact(matrix.scales.size(1))];
-            this.zero = new float[scale.length];
-        }
-
-        @Override public void read(long row, float[] values) {
-            MemorySegment.copy(codes, ValueLayout.JAVA_BYTE, row * bytes.length, bytes, 0, bytes.length);
-            float[] levels = matrix.levels.ofBytes;
-            if (matrix.levels.perByte() == 1) {
-                for (int i = 0; i < bytes.length; i++) { values[i] = levels[bytes[i] & 255]; }
-            } else {
-                for (int i = 0; i < bytes.length; i++) {
-                    values[2 * i] = levels[2 * (bytes[i] & 255)];
-                    values[2 * i + 1] = levels[2 * (bytes[i] & 255) + 1];
-                }
-            }
-            for (int n = 0; n < scale.length; n++) {
-                long at = row * scale.length + n;
-                scale[n] = scale(at);
-                zero[n] = zeros.isEmpty() ? 0 : zeros.get().get(ValueLayout.JAVA_BYTE, at) & 255;
-            }
-            for (int i = 0; i < groups.length; i++) {
-                values[i] = (values[i] - zero[(int) groups[i]]) * scale[(int) groups[i]];
-            }
-            int columns = bytes.length * matrix.levels.perByte();
-            for (int n = 0; groups.length == 0 && n < scale.length; n++) {
-                apply(values, n * matrix.group, Math.min(columns, (n + 1) * matrix.group), zero[n], scale[n]);
-            }
-        }
-
-        private static void apply(float[] values, int from, int end, float zero, float scale) {
-            for (int i = from; i < end; i++) { values[i] = (values[i] - zero) * scale; }
-        }
-
-        private float scale(long at) {
-            return switch (scaleType) {
-                case FLOAT16 -> Float.float16ToFloat(scales.getAtIndex(ValueLayout.JAVA_SHORT, at));
-                case BFLOAT16 -> Float.intBitsToFloat(scales.getAtIndex(ValueLayout.JAVA_SHORT, at) << 16);
-                case FLOAT32 -> scales.getAtIndex(ValueLayout.JAVA_FLOAT, at);
-                default -> throw new IllegalStateException("scales of " + scaleType + ": expected 16 or 32 bits");
-            };
-        }
     }
 
     @Override public void close() { tensors().forEach(Tensor::close); }

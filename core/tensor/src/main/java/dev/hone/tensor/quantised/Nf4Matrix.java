@@ -172,12 +172,13 @@ public record Nf4Matrix(long rows, long columns, int block, Tensor codes, Tensor
     }
 
     @Override public Optional<CodeReader> codeReader() {
-        if (rowStep() != 1) { return Optional.empty(); }
+        if (columns % 2 != 0) { return Optional.empty(); }
+        int group = BigInteger.valueOf(columns).gcd(BigInteger.valueOf(block)).intValueExact();
         MemorySegment memory = codes.memory();
         ScaleReader factors = scaleReader();
         int size = Math.toIntExact(columns / 2);
         return Optional.of(new CodeReader() {
-            @Override public int group() { return block; }
+            @Override public int group() { return group; }
 
             @Override public boolean nf4() { return true; }
 
@@ -188,7 +189,11 @@ public record Nf4Matrix(long rows, long columns, int block, Tensor codes, Tensor
                     into[2 * i] = (byte) (two >> 4 & 15);
                     into[2 * i + 1] = (byte) (two & 15);
                 }
-                factors.read(row * scale.length, scale);
+                long first = row * columns / block;
+                float[] ofBlocks = new float[(int) (Math.ceilDiv((row + 1) * columns, block) - first)];
+                factors.read(first, ofBlocks);
+                int skipped = (int) (row * columns % block);
+                for (int i = 0; i < columns / group; i++) { scale[i] = ofBlocks[(skipped + i * group) / block]; }
             }
         });
     }

@@ -5,11 +5,11 @@ import dev.hone.tensor.Device;
 import dev.hone.tensor.Tensor;
 
 /**
- * A frozen quantised matrix, owned by the object that closes it. It is dequantised only while it is used. The rounding
- * errors of quantisation are permanent.
+ * A frozen quantised matrix, owned by the object that closes it. A model on a CPU packs every format for its
+ * products while it loads. A GPU keeps the format and dequantises pieces while it uses them.
  */
 public sealed interface QuantisedMatrix extends AutoCloseable permits Nf4Matrix, Int8Matrix, BlockMatrix,
-        GroupedMatrix {
+        GroupedMatrix, PackedMatrix {
     /** Rows: O for a weight [O, I]. */
     long rows();
 
@@ -52,7 +52,7 @@ public sealed interface QuantisedMatrix extends AutoCloseable permits Nf4Matrix,
         void read(long row, byte[] codes, float[] scales, float[] leasts);
     }
 
-    /** Empty if the levels are neither evenly spaced nor those of NF4, or if a group spans several rows. */
+    /** Empty if the levels are neither evenly spaced nor those of NF4. */
     Optional<CodeReader> codeReader();
 
     /** Dequantises some rows with tensor ops, float32 [count, columns]. */

@@ -67,7 +67,7 @@ class LinesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {8, 640, 4096})
+    @ValueSource(ints = {8, 16, 24, 640, 4096})
     void agreesWithTheFastestForm(int width) {
         Lines fastest = Lines.here();
         assertThat(PLAIN.max(row(width, 5), 1, width)).isEqualTo(fastest.max(row(width, 5), 1, width));
@@ -80,6 +80,11 @@ class LinesTest {
             near(changed(width, line -> PLAIN.spread(line, shape)), changed(width, line -> fastest.spread(line, shape)),
                     1e-5f);
         }
+        float[] cosines = row(width / 4, 1);
+        float[] sines = row(width / 4, 0.5);
+        near(changed(width, line -> PLAIN.turn(line, line, width / 2, cosines, sines)),
+                changed(width, line -> fastest.turn(line, line, width / 2, cosines, sines)), 1e-6f);
+        if (!fastest.takes(width)) { return; } // norms of such rows use libtorch
         float[] factors = row(width, 1);
         near(changed(width, line -> PLAIN.scale(line, factors, 0.4f)),
                 changed(width, line -> fastest.scale(line, factors, 0.4f)), 1e-6f);
@@ -88,10 +93,6 @@ class LinesTest {
         near(changed(width, line -> PLAIN.normGradient(line, row(width, 3), factors, sums, 0.2f)),
                 changed(width, line -> fastest.normGradient(line, row(width, 3), factors, otherSums, 0.2f)), 2e-5f);
         near(sums, otherSums, 1e-6f);
-        float[] cosines = row(width / 4, 1);
-        float[] sines = row(width / 4, 0.5);
-        near(changed(width, line -> PLAIN.turn(line, line, width / 2, cosines, sines)),
-                changed(width, line -> fastest.turn(line, line, width / 2, cosines, sines)), 1e-6f);
     }
 
     private static float[] changed(int width, Consumer<float[]> change) {

@@ -31,6 +31,8 @@ class NativeKernelsTest {
         Set<String> skylake = Set.of("avx2", "fma", "avx512bw");
         Set<String> newer = Set.of("avx2", "fma", "avx512bw", "avx512_vnni");
         assertThat(reason(newer, 16, null)).contains("no native kernels for avx512vnni,", "C compiler");
+        assertThat(reason(Set.of("avx2", "fma", "avx512bw", "avx512_vnni", "avx512_bf16"), 16, null))
+                .contains("for avx512bf16,");
         assertThat(reason(skylake, 16, null)).contains("for avx512,");
         assertThat(reason(newer, 8, null)).contains("for avx2,");
         assertThat(reason(Set.of("avx"), 8, null)).contains("need Linux, and AVX2");
@@ -58,7 +60,7 @@ class NativeKernelsTest {
 
     @Test
     void attentionHasTheSameBitsAsInJava() {
-        assumeTrue(NativeKernels.isLoaded(), NativeKernels.choice().text());
+        assumeTrue(NativeKernels.isLoaded() && Lines.VECTORS, NativeKernels.choice().text());
         Random random = new Random(1);
         for (int i = 0; i < SHAPES; i++) {
             int keyHeads = random.nextInt(1, 4);
@@ -91,7 +93,8 @@ class NativeKernelsTest {
                     int[] own = IntStream.range(0, cache.live()).toArray();
                     sharing += (int) IntStream.of(own).filter(row -> rows.holder(row, KvCache.TILE) != row).count();
                     assertThat(attend(cache, qkv, rows, NativeKernels.isLoaded())).isEqualTo(
-                            attend(cache, qkv, new StepRows(rows.lengths(), own, new int[own.length], own), false));
+                            attend(cache, qkv, new StepRows(rows.lengths(), own, new int[own.length], own),
+                                    !Lines.VECTORS));
                 }
             }
         }

@@ -1,7 +1,6 @@
 package dev.hone.tensor.prepacked;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import module java.base;
@@ -10,17 +9,13 @@ import dev.hone.tensor.Device;
 import dev.hone.tensor.RandomKey;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
-import dev.hone.tensor.Tensors;
-import dev.hone.tensor.gguf.GgmlType;
 import dev.hone.tensor.kernel.Kernels;
-import dev.hone.tensor.quantised.BlockMatrix;
 import dev.hone.tensor.quantised.Int8Matrix;
-import dev.hone.tensor.quantised.QuantisedMatrix;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PrepackedMatrixTest {
     /** The copy that a GPU gets of quantised weights. */
@@ -108,100 +103,20 @@ class PrepackedMatrixTest {
         }
     }
 
-    /** Query, key and value of a file may be of different types. */
+    /** Weights in 8 bits are off by about 0.75 / 127, and results in bfloat16 by up to 1 / 256. */
     @ParameterizedTest
-    @CsvSource({"1, Q8_0, Q8_0", "5, Q4_0, Q5_1", "7, Q4_K, Q6_K", "16, Q5_K, Q4_1", "9, Q5_0, Q8_0", "70, Q8_0, Q4_1"})
-    void ofCodesItIsTheProductWithWhatTheyStandFor(int rows, GgmlType first, GgmlType second) {
+    @ValueSource(ints = {96, 13})
+    void roundedWeightsTakeViewsAndBfloat16(int inputs) {
         try (Scope scope = Scope.open()) {
-            Tensor x = RandomKey.of(1).normal(1, DType.FLOAT32, Device.CPU, rows, 512);
-            List<BlockMatrix> parts = List.of(blocks(first, 40, 512), blocks(second, 23, 512));
-            isTheProduct(x, parts);
-            parts.forEach(BlockMatrix::close);
-        }
-    }
-
-    @ParameterizedTest
-    @CsvSource({"1, 64", "6, 576", "16, 200"})
-    void ofEightBitsItIsTheProduct(int rows, int inputs) {
-        try (Scope scope = Scope.open()) {
-            Tensor x = RandomKey.of(1).normal(1, DType.FLOAT32, Device.CPU, rows, inputs);
-            Tensor weight = RandomKey.of(2).normal(1, DType.FLOAT32, Device.CPU, 70, inputs);
-            try (Int8Matrix matrix = Int8Matrix.quantise(weight, Device.CPU)) {
-                isTheProduct(x, List.of(matrix));
+            Tensor weight = normal(1, inputs, 37).t();
+            Tensor x = normal(2, inputs, 6).t();
+            Tensor expected = x.to(DType.FLOAT32).matmul(weight.to(DType.FLOAT32).t());
+            try (PrepackedMatrix matrix = PrepackedMatrix.rounded(weight).orElseThrow()) {
+                Tensor found = matrix.product(x, Optional.empty());
+                assertThat(found.dtype()).isEqualTo(DType.BFLOAT16);
+                assertThat(expected.sub(found).abs().max().item() / expected.abs().max().item()).isBetween(1e-4, 0.02);
             }
         }
-    }
-
-    /** A vocabulary is dense, whatever a file has it in. */
-    @ParameterizedTest
-    @EnumSource(value = GgmlType.class, names = {"Q4_0", "Q5_0", "Q8_0", "Q6_K"})
-    void codesAreFoundAgainInWhatTheyBecame(GgmlType type) {
-        try (Scope scope = Scope.open(); BlockMatrix blocks = blocks(type, 40, 512)) {
-            Tensor weight = blocks.dense(0, 40);
-            Tensor x = RandomKey.of(1).normal(1, DType.FLOAT32, Device.CPU, 3, 512);
-            Tensor expected = x.matmul(weight.t());
-            try (PrepackedMatrix matrix = present(weight, 1)) {
-                assertThat(matrix).isInstanceOf(CodedVectorMatrix.class);
-                double size = expected.abs().max().item();
-                assertThat(matrix.product(x, Optional.empty()).sub(expected).abs().max().item())
-                        .isLessThan(1e-4 * size);
-            }
-            weight.narrow(0, 39, 1).narrow(1, 500, 1).fill(0.1234567);
-            try (PrepackedMatrix matrix = present(weight, 1)) {
-                assertThat(matrix).isInstanceOf(VectorMatrix.class);
-            }
-        }
-    }
-
-    /** Inner loops read memory without checks. */
-    @Test
-    void addressesOutsideOfAMatrixAreRefused() {
-        try (LaneProducts.Numbers numbers = LaneProducts.Numbers.empty(DType.INT32, 4, 8)) {
-            assertThat(numbers.address(96, 32)).isEqualTo(numbers.memory().address() + 96);
-            assertThatThrownBy(() -> numbers.address(96, 33)).isInstanceOf(IndexOutOfBoundsException.class);
-            assertThatThrownBy(() -> numbers.address(-4, 4)).isInstanceOf(IndexOutOfBoundsException.class);
-        }
-    }
-
-    /** Threads take the shares one after the other, so the last ones are small. */
-    @Test
-    void sharesCoverAllTilesAndGetSmaller() {
-        for (int units = 1; units < 200; units += 7) {
-            int[] starts = LaneProducts.shares(units, 2);
-            assertThat(starts[0]).isZero();
-            assertThat(starts[starts.length - 1]).isEqualTo(units);
-            int[] sizes = IntStream.range(1, starts.length).map(i -> starts[i] - starts[i - 1]).toArray();
-            assertThat(sizes[sizes.length - 1]).isOne();
-            for (int i = 1; i < sizes.length; i++) { assertThat(sizes[i]).isBetween(1, sizes[i - 1]); }
-        }
-        assertThat(LaneProducts.shares(9, 1)).containsExactly(0, 9);
-    }
-
-    private static void isTheProduct(Tensor x, List<? extends QuantisedMatrix> parts) {
-        Tensor weight = Tensors.cat(parts.stream().map(part -> part.dense(0, part.rows())).toList(), 0);
-        Tensor bias = weight.select(1, 0).contiguous();
-        Tensor expected = x.matmul(weight.t());
-        expected.addInPlace(bias);
-        try (PrepackedMatrix matrix = present(PrepackedMatrix.of(parts))) {
-            Tensor found = matrix.product(x, Optional.of(bias));
-            double size = expected.abs().max().item();
-            assertThat(found.sub(expected).abs().max().item()).isLessThan(1e-4 * size);
-        }
-    }
-
-    /** Bits drawn at random, with scales that are small numbers. */
-    static BlockMatrix blocks(GgmlType type, int rows, int columns) {
-        byte[] bytes = new byte[rows * columns / type.count() * type.bytes()];
-        new Random(3).nextBytes(bytes);
-        int last = type == GgmlType.Q6_K ? type.bytes() - 2 : 0;
-        boolean least = Set.of(GgmlType.Q4_1, GgmlType.Q5_1, GgmlType.Q4_K, GgmlType.Q5_K).contains(type);
-        for (int at = last; at < bytes.length; at += type.bytes()) {
-            bytes[at + 1] = 0x20;
-            if (least) { bytes[at + 3] = 0x24; }
-        }
-        Tensor codes = Scope.owned(() -> Tensors.copyOf(MemorySegment.ofArray(bytes), DType.UINT8, rows,
-                bytes.length / rows));
-        return new BlockMatrix(type, codes);
     }
 
     private static PrepackedMatrix present(Tensor weight, long rows) {

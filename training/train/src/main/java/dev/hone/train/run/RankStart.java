@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigWriter;
 import dev.hone.config.Problem;
+import dev.hone.tensor.Scope;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.tensor.kernel.Kernels;
@@ -35,9 +36,9 @@ record RankStart(RunIdentity identity, Map<String, Object> more) {
         Kernels kernels = Kernels.of(weights.getFirst().value().device());
         double squares = 0;
         for (Parameter weight : weights) {
-            weight.value().unshard();
-            squares += kernels.sumOfSquares(List.of(weight.value()));
-            weight.value().reshard();
+            try (Scope scope = Scope.open()) {
+                squares += kernels.sumOfSquares(List.of(weight.value().here()));
+            }
         }
         return Math.sqrt(squares);
     }

@@ -121,8 +121,10 @@ class NlpoTest {
     void whatTheSamplerSawIsWhatTheTrainerReads(String line) {
         OnlineRuns runs = OnlineRuns.in(folder);
         runs.run("nlpo", "run", (line + " --min_tokens_to_keep 1 --max_steps 1 --max_completion_length 12").split(" "));
+        // Integer products round the levels of NF4 to multiples of 1 / 4095, which adds relative noise of 0.75 / 4095
+        // (see PackedMatrixTest). Eight products add √8 times that, and logits of up to 2 turn it into 1e-3 nats.
         assertThat(metric(runs, "run", "sampling/sampling_logp_difference/max")[0])
-                .isLessThan(line.contains("qlora") ? 1e-3 : 2e-4); // integer products round the levels of NF4
+                .isLessThan(line.contains("qlora") ? 1e-3 : 2e-4);
         assertThat(Math.abs(metric(runs, "run", "objective/kl")[0])).isLessThan(1e-4);
         assertThat(metric(runs, "run", "val/ratio")[0]).isCloseTo(1, within(1e-6));
         assertThat(metric(runs, "run", "mask/size")[0]).isBetween(2.0, line.contains("top_k") ? 40.0 : 400.0);

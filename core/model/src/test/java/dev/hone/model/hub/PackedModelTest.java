@@ -1,0 +1,235 @@
+package dev.hone.model.hub;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import module java.base;
+import dev.hone.model.GgufFolder;
+import dev.hone.model.HubConfig;
+import dev.hone.model.HubFolder;
+import dev.hone.model.ModelException;
+import dev.hone.model.TokenBatch;
+import dev.hone.model.adapter.Adapter;
+import dev.hone.model.adapter.LoraSpec;
+import dev.hone.model.adapter.NewTokens;
+import dev.hone.model.backbone.Decoder;
+import dev.hone.model.backbone.PrepackedWeights;
+import dev.hone.model.layer.CheckpointSource;
+import dev.hone.model.layer.ParameterSource;
+import dev.hone.model.layer.Quantisation;
+import dev.hone.tensor.DType;
+import dev.hone.tensor.Device;
+import dev.hone.tensor.Machine;
+import dev.hone.tensor.Scope;
+import dev.hone.tensor.Tensor;
+import dev.hone.tensor.Tensors;
+import dev.hone.tensor.autograd.Tape;
+import dev.hone.tensor.kernel.DecodeCache;
+import dev.hone.tensor.quantised.PackedMatrix;
+import dev.hone.tensor.quantised.PackedWeight;
+import dev.hone.tensor.safetensors.SafetensorsEntry;
+import dev.hone.tensor.safetensors.SafetensorsFile;
+import dev.hone.tensor.safetensors.SafetensorsWriter;
+import dev.hone.testkit.Golden;
+import dev.hone.text.encode.Packed;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Models on a CPU use their quantised and frozen weights in place. */
+class PackedModelTest {
+    private static final String CONFIG = """
+            {"model_type": "llama", "hidden_size": 256, "num_hidden_layers": 1, "num_attention_heads": 4,
+             "intermediate_size": 256, "vocab_size": 256, "tie_word_embeddings": true, "attention_bias": true}""";
+    private static final int[] IDS = {1, 5, 9, 2, 7};
+
+    @TempDir
+    Path folder;
+
+    @ParameterizedTest
+    @MethodSource("dev.hone.model.hub.QuantisedFolderTest#folders")
+    void aQuantisedFolderDecodesInPlace(Path stored) { requireDecodingInPlace(stored, Quantisation.NONE); }
+
+    @Test
+    void nf4AndInt8DecodeInPlace() {
+        save(DType.BFLOAT16);
+        requireDecodingInPlace(folder, Quantisation.NF4);
+        requireDecodingInPlace(folder, Quantisation.INT8);
+    }
+
+    /** PackedMatrixTest has all types of GGUF. */
+    @Test
+    void aGgufFileDecodesInPlaceWithItsEmbedding() {
+        Path file = folder.resolve("model.gguf");
+        GgufExport.write(Golden.path("runs", "init"), file, GgufExport.Kind.Q8_0);
+        Path opened = GgufFolder.of(file);
+        requireDecodingInPlace(opened, Quantisation.STORED);
+        try (Decoder model = Decoder.load(opened, DType.BFLOAT16, Device.CPU, Quantisation.STORED)) {
+            Tensor table = model.head().weight().value();
+            assertThat((double) table.residentBytes()).isLessThan(1.2 * table.count());
+        }
+    }
+
+    /** No byte is free for copies. */
+    private static void requireDecodingInPlace(Path stored, Quantisation quantisation) {
+        try (Decoder model = Decoder.load(stored, DType.FLOAT32, Device.CPU, quantisation);
+                DecodeCache cache = model.cache(1, 16);
+                Scope scope = Scope.open()) {
+            long bytes = bytes(model);
+            model.prefill(List.of(IDS), cache);
+            Tensor exact = model.decodeLogits(new int[]{3}, cache);
+            cache.truncate(0, IDS.length);
+            long before = dequantisedRows(model);
+            try (PrepackedWeights _ = PrepackedWeights.of(model, 1, 0)) {
+                assertThat(model.modules().linears()).filteredOn(linear -> linear.dense().isEmpty()).isNotEmpty()
+                        .allMatch(linear -> linear.isLaidOut() && linear.layoutBytes() == 0);
+                // each of up to 16 products in a row adds noise of at most 0.75 / 4095
+                assertThat(error(model.decodeLogits(new int[]{3}, cache), exact)).isLessThan(16 * 0.75 / 4095);
+            }
+            assertThat(dequantisedRows(model) - before).as("only the token's embedding").isLessThanOrEqualTo(1);
+            assertThat(bytes(model)).isEqualTo(bytes);
+        }
+    }
+
+    private static long dequantisedRows(Decoder model) {
+        Stream<PackedWeight> dense = model.modules().own().stream()
+                .flatMap(parameter -> parameter.value().withCompact(PackedWeight.class::cast).stream());
+        return Stream
+                .concat(dense,
+                        model.quantised().stream().map(weight -> PackedWeight.of(weight.matrices()).orElseThrow()))
+                .flatMap(weight -> weight.parts().stream()).mapToLong(PackedMatrix::dequantisedRows).sum();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"BFLOAT16, true", "FLOAT16, true", "BFLOAT16, false"})
+    void frozenWeightsKeepTheirStoredTypeAndGiveTheSameGradients(DType stored, boolean adapts) {
+        assumeTrue(CheckpointSource.keepsStoredType(DType.FLOAT32, Device.CPU), "no C kernels");
+        save(stored);
+        try (Decoder packed = Decoder.load(folder, DType.FLOAT32, Device.CPU);
+                Decoder wide = CheckpointSource.dequantising(() -> Decoder.load(folder, DType.FLOAT32, Device.CPU));
+                Scope scope = Scope.open()) {
+            assertThat(error(gradients(packed, adapts), gradients(wide, adapts))).isLessThan(1e-5);
+            if (adapts) {
+                ModelFolder.save(packed, folder.resolve("merged"), ModelFolder.Format.of(stored));
+                assertThat((double) bytes(packed) / bytes(wide)).isBetween(0.5, 0.51);
+            }
+        }
+    }
+
+    private static Tensor gradients(Decoder model, boolean adapts) {
+        if (adapts) {
+            Adapter.fresh(model, NewTokens.with(LoraSpec.allLinear(2, 4), model, IntStream.of(IDS)), "base", 1);
+        }
+        Tape tape = Tape.gradients();
+        TokenBatch rows = TokenBatch.of(new Packed(IDS, new int[]{0, IDS.length}, new float[]{0, 1, 1, 1, 1}),
+                model.vocabulary(), Device.CPU);
+        Tensor logProbs = model.head().logProbs(tape, model.hidden(tape, rows), rows);
+        tape.backward(logProbs, logProbs.copy());
+        return Tensors.cat(
+                model.trainableParameters().stream().map(each -> each.gradient().orElseThrow().reshape(-1)).toList(),
+                0);
+    }
+
+    @Test
+    void aPackedWeightThatIsNotFiniteIsRefused() throws IOException {
+        save(DType.FLOAT16);
+        rewrite(folder,
+                Map.of("model.layers.0.mlp.up_proj.weight", () -> Tensors.full(Double.NaN, DType.FLOAT16, 256, 256)));
+        assertThatThrownBy(() -> Decoder.load(folder.resolve("changed"), DType.FLOAT32, Device.CPU))
+                .isInstanceOf(ModelException.class).hasMessageContainingAll("NaN", "up_proj");
+    }
+
+    /** The file has a hole in the place of its values. */
+    @Test
+    void aModelLargerThanTheMemoryIsRefused() throws IOException {
+        long rows = 2 * (Machine.memoryLeft() / 1024);
+        assumeTrue(rows < 1 << 30, "the free memory is unknown or huge");
+        byte[] header = """
+                {"table": {"dtype": "F32", "shape": [%d, 256], "data_offsets": [0, %d]}}""".formatted(rows, rows * 1024)
+                .getBytes(StandardCharsets.UTF_8);
+        Path path = folder.resolve("model.safetensors");
+        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
+            file.writeLong(Long.reverseBytes(header.length));
+            file.write(header);
+            file.setLength(Long.BYTES + header.length + rows * 1024);
+        }
+        try (CheckpointSource source = CheckpointSource.ofFile(path, List.of(), DType.FLOAT32, Device.CPU)) {
+            assertThatThrownBy(() -> source.make("table", ParameterSource.Start.constant(0), rows, 256))
+                    .isInstanceOf(ModelException.class).hasMessageContainingAll("does not fit into memory", "qlora");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"gptq, self_attn.o_proj.bias, 0, true", "gptq, self_attn.o_proj.bias, 0.5, false",
+            "fp8, self_attn.kv_scale, 0.5, true"})
+    void onlyTensorsWithoutAnEffectAreIgnored(String format, String name, double value, boolean opens)
+            throws IOException {
+        Path changed = rewrite(Golden.path("quantised", format),
+                Map.of("model.layers.0." + name, () -> Tensors.full(value, DType.FLOAT16, 64)));
+        if (opens) {
+            requireDecodingInPlace(changed, Quantisation.NONE);
+        } else {
+            assertThatThrownBy(() -> Decoder.load(changed, DType.FLOAT32, Device.CPU))
+                    .hasMessageContainingAll("not part of", name);
+        }
+    }
+
+    @Test
+    void gptqModulesCanHaveOtherBitsThanTheFolder() throws IOException {
+        Path original = Golden.path("quantised", "gptq_8bit");
+        Path changed = rewrite(original, Map.of());
+        ObjectNode config = HubConfig.read(original).json();
+        config.withObjectProperty("quantization_config").put("bits", 4).putObject("dynamic").putObject("+:.*_proj")
+                .put("bits", 8);
+        HubFolder.write(changed.resolve("config.json"), config);
+        try (Decoder expected = Decoder.load(original, DType.FLOAT32, Device.CPU);
+                Decoder found = Decoder.load(changed, DType.FLOAT32, Device.CPU);
+                Scope scope = Scope.open()) {
+            assertThat(error(found.quantised().getLast().part(0, DType.FLOAT32),
+                    expected.quantised().getLast().part(0, DType.FLOAT32))).isZero();
+        }
+    }
+
+    @Test
+    void modeloptIsRefusedByNameWithoutItsWeights() throws IOException {
+        Files.writeString(folder.resolve("config.json"), CONFIG);
+        Files.writeString(folder.resolve("hf_quant_config.json"), "{\"quantization\": {\"quant_algo\": \"FP8\"}}");
+        assertThatThrownBy(() -> Decoder.load(folder, DType.FLOAT32, Device.CPU)).hasMessageContainingAll("modelopt",
+                "another release");
+    }
+
+    /** Copies a model with some new or changed tensors. */
+    private Path rewrite(Path original, Map<String, Supplier<Tensor>> changes) throws IOException {
+        Path changed = Files.createDirectory(folder.resolve("changed"));
+        Files.copy(original.resolve("config.json"), changed.resolve("config.json"));
+        try (SafetensorsFile file = SafetensorsFile.ofModel(original); Scope scope = Scope.open()) {
+            Map<String, SafetensorsEntry> entries = new TreeMap<>();
+            for (String name : file.names()) {
+                entries.put(name,
+                        SafetensorsEntry.of(name, file.info(name).dtype(), file.info(name).shape(), file.data(name)));
+            }
+            changes.forEach((name, values) -> entries.put(name,
+                    HubFolder.entry(name, DType.FLOAT16, values.get().shape(), values)));
+            SafetensorsWriter.write(changed.resolve("model.safetensors"), List.copyOf(entries.values()));
+        }
+        return changed;
+    }
+
+    private void save(DType type) {
+        try (Decoder model = Decoder.random(HubConfig.parse(CONFIG), 1, DType.FLOAT32, Device.CPU)) {
+            ModelFolder.save(model, folder, ModelFolder.Format.of(type));
+        }
+    }
+
+    private static long bytes(Decoder model) {
+        return model.modules().own().stream().mapToLong(parameter -> parameter.value().residentBytes()).sum();
+    }
+
+    private static double error(Tensor found, Tensor expected) {
+        return found.sub(expected).abs().max().item() / expected.abs().max().item();
+    }
+}

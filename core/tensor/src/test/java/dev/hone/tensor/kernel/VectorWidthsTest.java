@@ -1,0 +1,77 @@
+package dev.hone.tensor.kernel;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import module java.base;
+import dev.hone.tensor.KernelSets;
+import dev.hone.tensor.Machine;
+import dev.hone.tensor.natives.NativeKernels;
+import dev.hone.testkit.ChildJvm;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.platform.engine.discovery.DiscoverySelectors;
+import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
+import org.junit.platform.launcher.core.LauncherFactory;
+import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
+
+/**
+ * Repeats the tests of kernels in JVMs with the other vector widths and variants of the C kernels, and without the Vector
+ * API. Vectors of 16 floats are emulated, so every machine covers them.
+ */
+@Tag("slow")
+class VectorWidthsTest {
+    private static final String VECTORS = "--add-modules=jdk.incubator.vector ";
+    private static final List<String> TESTS = List.of("kernel.LinesTest", "kernel.VectorsTest",
+            "kernel.NativeKernelsTest",
+            "kernel.AttentionTest", "kernel.LogitRowsTest", "recurrent.RecurrenceTest", "quantised.PackedMatrixTest");
+
+    @TempDir
+    Path folder;
+
+    static Stream<String> options() {
+        Stream<String> variants = KernelSets.all().keySet().stream()
+                .filter(name -> !name.equals(NativeKernels.choice().text()) && !name.equals(KernelSets.EMULATED))
+                .map(name -> VECTORS + "-XX:UseAVX=" + (name.equals("avx2") ? 2 : 3) + " -Dhone.kernels=" + name);
+        return Stream.concat(variants,
+                Stream.of("-Dhone.kernels=native", VECTORS + "-XX:MaxVectorSize=16 -Dhone.kernels=java",
+                        VECTORS + "-Dhone.kernels=" + KernelSets.EMULATED));
+    }
+
+    @ParameterizedTest
+    @MethodSource("options")
+    void theKernelsPassTheirTests(String options) throws Exception {
+        List<String> command = ChildJvm.command(Child.class,
+                (options + " -Dhone.threads=1 -Dhone.shapes=6").split(" "));
+        StringJoiner path = new StringJoiner(File.pathSeparator).add(System.getProperty("java.class.path"));
+        path.add(Path.of(LauncherFactory.class.getProtectionDomain().getCodeSource().getLocation().toURI()).toString());
+        if (NativeKernels.isLoaded()) { path.add(KernelSets.emulatedFolder().toString()); }
+        command.set(command.indexOf("-cp") + 1, path.toString());
+        Path log = folder.resolve("log");
+        Process child = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+        try {
+            int code = child.waitFor();
+            assertThat(code).as(Files.readString(log)).isZero();
+        } finally {
+            child.destroyForcibly();
+        }
+        assertThat(Files.readString(log))
+                .contains("C kernels: " + (NativeKernels.isLoaded() && !options.endsWith("java")));
+    }
+
+    /** Runs the tests and prints their failures. */
+    static final class Child {
+        public static void main(String[] arguments) {
+            SummaryGeneratingListener listener = new SummaryGeneratingListener();
+            LauncherDiscoveryRequestBuilder request = LauncherDiscoveryRequestBuilder.request();
+            TESTS.forEach(name -> request.selectors(DiscoverySelectors.selectClass("dev.hone.tensor." + name)));
+            if (Machine.vectors()) { request.selectors(DiscoverySelectors.selectClass(VectorLinesTest.class)); }
+            LauncherFactory.create().execute(request.build(), listener);
+            listener.getSummary().printFailuresTo(new PrintWriter(System.out, true, StandardCharsets.UTF_8), 4);
+            System.out.println("C kernels: " + NativeKernels.isLoaded());
+            System.exit(listener.getSummary().getTotalFailureCount() == 0
+                    && listener.getSummary().getTestsSucceededCount() > 0 ? 0 : 1);
+        }
+    }
+}
