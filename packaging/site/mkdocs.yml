@@ -40,6 +40,7 @@ nav:
       - Memory: memory.md
       - Optimizers and schedules: optimizers.md
       - Checkpoints: checkpoints.md
+      - Model folders: model-folders.md
       - Pipelines: pipeline.md
       - Compare settings: sweep.md
       - Several devices: cluster.md

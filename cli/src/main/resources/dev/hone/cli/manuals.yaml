@@ -492,12 +492,15 @@ plan:
     - hone plan --model models/base --objective ppo --rows 1024 --device a100-80 --devices 8…1024 --report plan.html
 
 doctor:
-  summary: 'check this machine: Java, natives, memory, speed'
-  usage: '[--json]'
+  summary: 'check this machine: Java, natives, memory, speed; or a model'
+  usage: '[--json] [--model DIR]'
   purpose: |
     Prints the JDK, processor, memory, native libraries, BLAS, threads and GPU, and measures matrix products in
     fp32 and bf16 for about a second. Reports which number type Hone uses and why, and how to fix each problem. The
     exit code is 1 if Hone cannot run on this machine.
+
+    With --model, checks a model folder instead: its base, its prompt, and the outputs that its run has stored. The
+    exit code is 1 if it does not open or is not the trained model.
   examples:
     - hone doctor
     - hone doctor --json

@@ -138,7 +138,7 @@ public final class ServeCommand extends Command {
         try (Interrupts interrupts = Interrupts.listen(signal -> terminal.note("\n" + signal
                 + ": finishing the running replies; press again to stop at once"));
                 Jobs jobs = new Jobs(jobs(call, terminal));
-                ServedModels models = new ServedModels(opener,
+                ServedModels models = new ServedModels(opener, call.get(WeightSettings.class).quantisation(),
                         jobs.open().map(ServeCommand::offer).orElse(ServedModels.Offer.NONE))) {
             String name = settings.servedModelName().orElseGet(() -> usualName(files.model()));
             add(models, name, files.model(), call, terminal);

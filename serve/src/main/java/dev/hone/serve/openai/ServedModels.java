@@ -5,11 +5,11 @@ import dev.hone.config.Checks;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.adapter.Adapter;
 import dev.hone.model.adapter.LoraSpec;
-import dev.hone.model.hub.Models;
-import dev.hone.model.layer.Quantisation;
+import dev.hone.model.hub.WeightFormat;
 import dev.hone.rollout.chat.LocalModel;
 import dev.hone.serve.ApiException;
 import dev.hone.serve.Fields;
+import dev.hone.tensor.Device;
 
 /**
  * The models that clients can select by name. Adapters with the same base share its weights. Models from other sources,
@@ -20,6 +20,7 @@ public final class ServedModels implements AutoCloseable {
     private static final int KEPT = 3;
 
     private final Function<Path, LocalModel> opener;
+    private final WeightFormat format;
     private final Offer offered;
     private final Map<String, Served> models = new ConcurrentSkipListMap<>();
     private final Set<LocalModel> opened = ConcurrentHashMap.newKeySet();
@@ -54,6 +55,12 @@ public final class ServedModels implements AutoCloseable {
 
     /** @param opener opens a model folder */
     public ServedModels(Function<Path, LocalModel> opener, Offer offered) {
+        this(opener, WeightFormat.AUTO, offered);
+    }
+
+    /** @param format in which {@code opener} opens the weights */
+    public ServedModels(Function<Path, LocalModel> opener, WeightFormat format, Offer offered) {
+        this.format = format;
         this.opener = opener;
         this.offered = offered;
     }
@@ -90,11 +97,16 @@ public final class ServedModels implements AutoCloseable {
         own.add(name);
     }
 
+    /** Whether an adapter would open this base with the values that it already has. */
+    private boolean sharesWeights(Path adapter, Path base) {
+        return AdapterFolder.standsOn(adapter, base) && Adapter.spec(adapter) instanceof LoraSpec
+                && WeightFormat.agree(format.of(adapter, Device.CPU), format.of(base, Device.CPU));
+    }
+
     private Served open(String name, Path folder) {
         long created = Instant.now().getEpochSecond();
         Optional<LocalModel> base = opened.stream().filter(model -> !AdapterFolder.isAdapter(model.folder())
-                && Models.sharesBase(folder, model.folder(), Quantisation.NONE)
-                && Adapter.spec(folder) instanceof LoraSpec).findFirst();
+                && sharesWeights(folder, model.folder())).findFirst();
         Served served = base.map(model -> {
             model.addAdapter(name, folder);
             return new Served(name, model, Optional.of(name), folder, created);

@@ -24,7 +24,7 @@ import dev.hone.train.settings.TeacherSettings;
 public record TeacherPrompts(Map<IntBuffer, int[]> longer) implements UnaryOperator<Example> {
     /** @throws DataException if a row lacks the {@code privileged_context} column */
     static TeacherPrompts read(JobSettings settings, TeacherSettings named) {
-        PromptText text = PromptText.load(settings.model().text(), settings.data());
+        PromptText text = PromptText.load(settings.text(), settings.data());
         ExampleEncoder encoder = ExampleEncoder.of(text.tokenizer(), text.template(),
                 EncodeOptions.of(Integer.MAX_VALUE));
         Map<IntBuffer, int[]> longer = new HashMap<>();

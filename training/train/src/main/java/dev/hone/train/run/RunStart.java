@@ -2,15 +2,15 @@ package dev.hone.train.run;
 
 import module java.base;
 import dev.hone.config.Checks;
-import dev.hone.model.AdapterFolder;
-import dev.hone.model.HubFolder;
 import dev.hone.model.adapter.Adapter;
+import dev.hone.model.backbone.Backbone;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.head.RewardModel;
+import dev.hone.model.head.ScoreConfig;
+import dev.hone.model.hub.Models;
 import dev.hone.model.layer.StoredTensors;
 import dev.hone.tensor.Engine;
-import dev.hone.model.backbone.Backbone;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.train.checkpoint.CheckpointException;
 import dev.hone.train.checkpoint.CheckpointFolder;
@@ -21,7 +21,6 @@ import dev.hone.train.offline.ModelOpening;
 import dev.hone.train.report.RunManifest;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.JobSettings;
-import dev.hone.train.settings.ModelSettings;
 import dev.hone.train.settings.RolloutSettings;
 import dev.hone.train.settings.RunSettings;
 import dev.hone.train.settings.TrainingSettings;
@@ -141,22 +140,19 @@ final class RunStart {
 
     private static String megabytes(long bytes) { return String.format(Locale.ROOT, "%,.1f MB", bytes / 1e6); }
 
-    /** Returns the small files that make a checkpoint a complete model or adapter folder. */
-    static Map<String, byte[]> companions(ModelSettings settings, Model model, RunIdentity identity) {
-        Map<String, byte[]> files = new LinkedHashMap<>();
-        Model policy = model.parts().getFirst().model();
-        Adapter.of(policy).ifPresent(adapter -> files.put(AdapterFolder.CONFIG, adapter.configFile()));
-        if (policy.adapter().isPresent() && policy instanceof RewardModel) {
-            files.put("config.json", HubFolder.json(policy.savedConfig()));
+    /** Returns warnings about the adapter to continue from, and about programs that cannot open the result. */
+    static List<String> warnings(JobSettings settings, Model policy) {
+        Model model = policy.parts().getFirst().model();
+        List<String> warnings = new ArrayList<>(settings.ignoredAdapterSettings());
+        settings.formerAdapter().ifPresent(former -> warnings.addAll(
+                Models.warnings(former, ModelOpening.of(settings).weights(), settings.adapter().codes())));
+        if (!settings.adapter().mergeAdapter()) {
+            Adapter.of(model).flatMap(Adapter::peftWarning).ifPresent(warnings::add);
         }
-        List<String> names = Stream.concat(policy.adapter().isPresent() ? Stream.empty() : Stream.of("config.json"),
-                HubFolder.companions().stream()).toList();
-        for (String name : names) {
-            Path file = settings.text().resolve(name);
-            if (Files.isRegularFile(file)) { files.put(name, RunFiles.read(file)); }
+        if (model instanceof RewardModel) {
+            ScoreConfig.transformersWarning(model.backbone().config()).ifPresent(warnings::add);
         }
-        files.put(RunIdentity.FILE, identity.json());
-        return files;
+        return warnings;
     }
 
     static Map<String, String> versions() {

@@ -3,10 +3,11 @@ package dev.hone.train.run;
 import module java.base;
 import dev.hone.environment.EpisodeSource;
 import dev.hone.model.HubConfig;
+import dev.hone.model.adapter.Adapter;
+import dev.hone.model.adapter.LoraSpec;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.hub.GpuWeights;
-import dev.hone.model.vision.ProcessorConfig;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Engine;
@@ -231,6 +232,10 @@ public final class TrainingJob<M extends Model> {
         double length = ranks.size() > 1 ? RankStart.length(policy.parameters()) : 0;
         models.spread(shards, policy);
         RunManifest manifest = manifest(recipe.reading().schema());
+        ModelFiles files = new ModelFiles(settings, recipe.reading(), policy);
+        Adapter.of(policy).filter(adapter -> adapter.spec() instanceof LoraSpec).map(Adapter::coverage)
+                .ifPresent(listener::message);
+        RunStart.warnings(settings, policy).forEach(warning -> listener.message("warning: " + warning));
         try (Resources resources = new Resources()) {
             Optimizer optimizer = resources
                     .add(settings.learning().optimizer(chosen.trainees(optimizerMemory(), shards)));
@@ -246,13 +251,17 @@ public final class TrainingJob<M extends Model> {
             long total = run.identity().totalSteps();
             List<String> before = ranks.isFirst() ? prepared.samples().completions().get() : List.of();
 
-            Checkpointing checkpointing = resources.add(new Checkpointing(policy, optimizer, store,
-                    companions(policy, run),
-                    Map.of("pass", prepared, "source", prepared.batches()),
-                    done -> draws.ifPresent(each -> each.after(done, optimizer))));
+            CheckpointLayout layout = resources.add(new CheckpointLayout(policy));
+            store.layout(layout);
+            Checkpointing checkpointing = resources
+                    .add(new Checkpointing(policy, optimizer, store, companions(layout, files, run),
+                            Map.of("pass", prepared, "source", prepared.batches()),
+                            done -> draws.ifPresent(each -> each.after(done, optimizer))));
             Optional<CheckpointState> resumed = restore(recipe, policy, models, resumption, checkpointing, optimizer);
             double bytes = shards.split() ? ranks.sum(checkpointing.bytes())[0] : checkpointing.bytes();
-            if (ranks.isFirst()) { openFiles(policy, resumed, (long) bytes, total - resumption.step()); }
+            if (ranks.isFirst()) {
+                openFiles(policy, resumed, (long) bytes + layout.bytes(), total - resumption.step());
+            }
 
             Trainer trainer = new Trainer(policy.parameters(), prepared.step(), prepared.callbacks(), optimizer,
                     plan(total, gradients), inBackward, draws, run.routerLoss());
@@ -263,15 +272,16 @@ public final class TrainingJob<M extends Model> {
             optimizer.finished(true);
             resources.add(shards::meet); // the first rank reads the parts of the other ranks until it has finished
             return ranks.isFirst()
-                    ? finish(recipe, policy, optimizer, steps, prepared, before, manifest)
+                    ? finish(recipe, () -> save(files, policy, optimizer, steps), steps, prepared, before, manifest)
                     : followed(steps);
         }
     }
 
-    private Map<String, byte[]> companions(M policy, JobRun run) {
-        Map<String, byte[]> files = RunStart.companions(settings.model(), policy, run.identity().at(date));
-        files.putAll(ProcessorConfig.changedFiles(settings.model().text(), settings.data().imageProcessor()));
-        return files;
+    private Map<String, byte[]> companions(CheckpointLayout layout, ModelFiles files, JobRun run) {
+        if (!context.ranks().isFirst()) { return Map.of(); }
+        Map<String, byte[]> companions = layout.companions(files, folder);
+        companions.put(RunIdentity.FILE, run.identity().at(date).json());
+        return companions;
     }
 
     /** Changes the folder for the first time: the data and all models have been read, and the run fits the memory. */
@@ -386,7 +396,7 @@ public final class TrainingJob<M extends Model> {
                 List.of());
     }
 
-    private RunSummary finish(Recipe<M> recipe, M policy, Optimizer optimizer, Steps steps, Training prepared,
+    private RunSummary finish(Recipe<M> recipe, Runnable save, Steps steps, Training prepared,
             List<String> before, RunManifest manifest) {
         Path model = folder.root().resolve("model");
         Training.FinalMetrics measured = steps.end() == RunLoop.End.INTERRUPTED
@@ -395,7 +405,7 @@ public final class TrainingJob<M extends Model> {
         if (!steps.phases().isEmpty()) { listener.message("time: " + Phases.line(steps.phases())); }
         measured.lines().forEach(listener::message);
         measured.warnings().forEach(warning -> listener.message("warning: " + warning));
-        if (steps.saves()) { save(recipe, policy, optimizer, steps); }
+        if (steps.saves()) { save.run(); }
         List<String> after = prepared.samples().completions().get();
         List<BeforeAfter> samples = new ArrayList<>();
         for (int i = 0; i < after.size(); i++) {
@@ -423,13 +433,13 @@ public final class TrainingJob<M extends Model> {
         return new RunSummary(steps.end(), steps.done(), changed, model, folder.report(), last, samples);
     }
 
-    private void save(Recipe<M> recipe, M policy, Optimizer optimizer, Steps steps) {
+    private void save(ModelFiles files, M policy, Optimizer optimizer, Steps steps) {
         String lost = steps.unsaved().map(reason -> reason.getMessage() + " ").orElse("");
         try {
-            SavedModel.of(settings, optimizer).write(policy, folder, recipe.reading().template());
+            SavedModel.of(settings, files, optimizer).write(policy, folder);
             if (optimizer.averages()) {
-                SavedModel.averaged(settings, optimizer, steps.kept()).writeAs(RunFolder.AVERAGED, policy, folder,
-                        recipe.reading().template());
+                SavedModel.averaged(settings, files, optimizer, steps.kept()).writeAs(RunFolder.AVERAGED, policy,
+                        folder);
                 listener.message("averaged weights: " + folder.root().resolve(RunFolder.AVERAGED));
             }
         } catch (RuntimeException e) {
