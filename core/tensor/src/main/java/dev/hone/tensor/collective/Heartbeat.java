@@ -13,6 +13,8 @@ final class Heartbeat implements AutoCloseable {
     private final String own;
     private final String next;
     private final Duration interval;
+    private final int watched;
+    private final List<Progress> groups = new CopyOnWriteArrayList<>();
     private final Thread thread;
     private volatile long received;
 
@@ -20,7 +22,8 @@ final class Heartbeat implements AutoCloseable {
     Heartbeat(Store store, Rank rank, Duration interval) {
         this.store = store;
         this.own = "heartbeat/" + rank.rank();
-        this.next = "heartbeat/" + (rank.rank() + 1) % rank.size();
+        this.watched = (rank.rank() + 1) % rank.size();
+        this.next = "heartbeat/" + watched;
         this.interval = interval;
         this.thread = Thread.ofPlatform().daemon().name("hone-heartbeat-" + rank.rank()).start(this::beat);
     }
@@ -33,6 +36,7 @@ final class Heartbeat implements AutoCloseable {
                 long beats = store.add(next, 0);
                 if (beats != last) { received = beats; }
                 last = beats;
+                groups.forEach(group -> group.exchange(store));
                 Thread.sleep(interval);
             }
         } catch (InterruptedException closed) {
@@ -47,6 +51,12 @@ final class Heartbeat implements AutoCloseable {
      * suspend all ranks for hours.
      */
     long received() { return received; }
+
+    /** The ranks that can be the cause if no heartbeat arrives. */
+    String suspects() { return "rank " + watched + (watched > 1 ? " through the store of rank 0" : ""); }
+
+    /** Exchanges the counts of a group with every beat. */
+    void carry(Progress group) { groups.add(group); }
 
     @Override public void close() {
         thread.interrupt();

@@ -28,6 +28,11 @@ import org.jspecify.annotations.Nullable;
 public final class ProcessGroup implements Collective {
     /** Longest wait for ranks that do other work, such as evaluating, saving or generating samples. */
     private static final Duration PATIENCE = Duration.ofHours(2);
+    /** System property that replaces this wait, in seconds. */
+    static final String TIMEOUT = "hone.collective.timeout";
+    /** Timeout of libtorch's backends. This class gives up earlier, because their messages name no rank. */
+    private static final Duration BACKEND_TIMEOUT = Duration.ofDays(14);
+    private static final Duration POLL = Duration.ofNanos(20_000);
     /**
      * Time without a heartbeat after which a rank counts as lost. A full disk or low memory delays a process for less
      * time.
@@ -48,6 +53,8 @@ public final class ProcessGroup implements Collective {
     private final Heartbeat heartbeat;
     private final Duration arrival;
     private final Duration silence;
+    private final Duration patience = patience();
+    private final Progress progress;
     private final List<ProcessGroup> parts = new ArrayList<>();
     private Collective context = ALONE;
     private boolean gpus;
@@ -55,13 +62,15 @@ public final class ProcessGroup implements Collective {
     private Optional<Transport> gpu = Optional.empty();
     private int splits;
     private volatile boolean lost;
+    private volatile boolean stalled;
+    private boolean serves;
     private volatile boolean closed;
     private volatile boolean gone;
     private long sent;
     private long waited;
 
     private ProcessGroup(Rank rank, InetAddress address, TCPStore store, Transport host, Heartbeat heartbeat,
-            Duration arrival, Duration silence) {
+            Duration arrival, Duration silence, Progress progress) {
         this.rank = rank;
         this.address = address;
         this.store = store;
@@ -69,6 +78,26 @@ public final class ProcessGroup implements Collective {
         this.heartbeat = heartbeat;
         this.arrival = arrival;
         this.silence = silence;
+        this.progress = progress;
+        heartbeat.carry(progress);
+    }
+
+    /** The longest wait for a rank that is alive. */
+    static Duration patience() {
+        String seconds = System.getProperty(TIMEOUT, Long.toString(PATIENCE.toSeconds()));
+        if (!seconds.matches("[1-9]\\d{0,5}")) {
+            throw new LostPeerException("found -D" + TIMEOUT + "=" + seconds + ", expected 1 to 999999 seconds", null);
+        }
+        return Duration.ofSeconds(Long.parseLong(seconds));
+    }
+
+    /**
+     * Notes that a {@link TensorServer} copies from this rank's GPU. Its stream must then never wait for an unfinished
+     * operation: a slower rank may need a copy before it can join that operation.
+     */
+    void serveTensors() {
+        serves = true;
+        parts.forEach(ProcessGroup::serveTensors);
     }
 
     /**
@@ -90,6 +119,7 @@ public final class ProcessGroup implements Collective {
 
     /** @param silence time without a heartbeat after which a rank counts as lost */
     static ProcessGroup join(Rank rank, Duration arrival, Duration silence, int contextSize) {
+        patience(); // reports a wrong value before the ranks meet
         Engine.start();
         Loader.load(torch_gloo.class);
         try {
@@ -98,7 +128,8 @@ public final class ProcessGroup implements Collective {
             Transport group = group(rank, address, store, arrival);
             Heartbeat heartbeat = new Heartbeat(store, rank,
                     silence.compareTo(SILENCE) < 0 ? silence.dividedBy(10) : BEAT);
-            ProcessGroup all = new ProcessGroup(rank, address, store, group, heartbeat, arrival, silence);
+            ProcessGroup all = new ProcessGroup(rank, address, store, group, heartbeat, arrival, silence,
+                    new Progress("progress/", IntStream.range(0, rank.size()).boxed().toList(), rank.rank()));
             all.compare(rank.localRank());
             if (contextSize > 1) { all.context = all.split(rank.rank() / contextSize); }
             return all;
@@ -122,7 +153,8 @@ public final class ProcessGroup implements Collective {
         Rank among = rank.among(members);
         TCPStore own = store(key, among);
         ProcessGroup group = new ProcessGroup(among, address, own, group(among, address, own, arrival), heartbeat,
-                arrival, silence);
+                arrival, silence, progress.among(key, members));
+        group.serves = serves;
         group.gpus = gpus;
         group.sharers = sharers;
         parts.add(group);
@@ -144,7 +176,7 @@ public final class ProcessGroup implements Collective {
 
     static Transport group(Rank rank, InetAddress address, TCPStore store, Duration arrival) {
         try (Milliseconds meeting = new Milliseconds(arrival.toMillis());
-                Milliseconds patience = new Milliseconds(PATIENCE.toMillis());
+                Milliseconds patience = new Milliseconds(BACKEND_TIMEOUT.toMillis());
                 ProcessGroupGloo.Options options = new ProcessGroupGloo.Options(meeting);
                 Device device = ProcessGroupGloo.createDeviceForHostname(address.getHostAddress());
                 GlooDeviceVector devices = new GlooDeviceVector(device)) {
@@ -209,7 +241,7 @@ public final class ProcessGroup implements Collective {
         dev.hone.tensor.Device.Kind kind = tensor.device().kind();
         if (gpus && kind == dev.hone.tensor.Device.Kind.CUDA) {
             gpus = false; // connects once
-            Nccl.connect(this, rank, tensor.device(), PATIENCE).ifPresent(this::connected);
+            Nccl.connect(this, rank, tensor.device(), BACKEND_TIMEOUT).ifPresent(this::connected);
         }
         return gpu.filter(way -> way.kind() == kind).orElse(host);
     }
@@ -221,22 +253,32 @@ public final class ProcessGroup implements Collective {
     }
 
     /**
-     * Ends operations between GPUs if another rank is lost. The host does not wait for these operations, so only this
-     * thread notices.
+     * Ends operations between GPUs if another rank is lost or does not join them. The host may be waiting inside
+     * CUDA, so only this thread notices.
      */
     private void guard() {
         long lastReceived = heartbeat.received();
+        long lastBegun = 0;
+        long waits = 0;
         for (int silent = 0; !closed && !lost;) {
             LockSupport.parkNanos(silence.dividedBy(CHECKS).toNanos());
             long now = heartbeat.received();
             silent = now == lastReceived ? silent + 1 : 0;
             lastReceived = now;
-            if (silent == CHECKS && !closed) {
+            waits = progress.begun() == lastBegun && !progress.missing().isEmpty() ? waits + 1 : 0;
+            lastBegun = progress.begun();
+            if (isTooLong(waits)) { stalled = true; }
+            if ((silent == CHECKS || lost || stalled) && !closed) {
                 lost = true;
                 gone = true;
                 gpu.ifPresent(Transport::abort);
             }
         }
+    }
+
+    /** Checks are counted instead of time, because a scheduler may suspend all ranks for hours. */
+    private boolean isTooLong(long checks) {
+        return silence.dividedBy(CHECKS).multipliedBy(checks).compareTo(patience) >= 0;
     }
 
     @Override public Pending beginAllReduce(Tensor sum) {
@@ -371,7 +413,8 @@ public final class ProcessGroup implements Collective {
     }
 
     private Work begin(Supplier<Work> call, long bytes) {
-        if (lost) { throw lost("no heartbeat for " + silence.toSeconds() + " s", null); }
+        if (lost) { throw abandoned(); }
+        progress.begin();
         try {
             sent += bytes;
             return call.get();
@@ -398,21 +441,8 @@ public final class ProcessGroup implements Collective {
 
     private void await(Transport way, Work work) {
         try {
-            if (way != host) {
-                work._wait(); // later ops on the GPU wait for the result, the host does not
-                work.close();
-                return;
-            }
-            long lastReceived = heartbeat.received();
-            for (int silent = 0; !arrived(work);) {
-                long now = heartbeat.received();
-                silent = now == lastReceived ? silent + 1 : 0;
-                lastReceived = now;
-                if (silent == CHECKS) {
-                    lost = true;
-                    throw lost("no heartbeat for " + silence.toSeconds() + " s", null);
-                }
-            }
+            if (way == host || serves) { awaitOnHost(way, work); }
+            if (way != host) { way.order().accept(work); }
             work.close();
         } catch (LostPeerException e) {
             throw e;
@@ -421,11 +451,36 @@ public final class ProcessGroup implements Collective {
         }
     }
 
+    private void awaitOnHost(Transport way, Work work) {
+        long lastReceived = heartbeat.received();
+        int silent = 0;
+        for (long checks = 1; !arrived(way, work); checks++) {
+            long now = heartbeat.received();
+            silent = now == lastReceived ? silent + 1 : 0;
+            lastReceived = now;
+            if (isTooLong(checks)) { stalled = true; }
+            if (silent == CHECKS || lost || stalled) { throw abandoned(); }
+        }
+    }
+
+    /** Gives up the group after a silence or a wait that was too long. */
+    private LostPeerException abandoned() {
+        lost = true;
+        return lost("no heartbeat for " + silence.toSeconds() + " s from " + heartbeat.suspects(), null);
+    }
+
     /** Whether the operation completes within one check interval. */
-    private boolean arrived(Work work) {
+    private boolean arrived(Transport way, Work work) {
         long begun = System.nanoTime();
-        try (Milliseconds patience = new Milliseconds(silence.dividedBy(CHECKS).toMillis())) {
-            return work._wait(patience);
+        Duration interval = silence.dividedBy(CHECKS);
+        try (Milliseconds longest = new Milliseconds(interval.toMillis())) {
+            if (way == host) { return work._wait(longest); }
+            // NCCL's own wait would block the GPU's stream first.
+            while (!work.isCompleted()) {
+                if (System.nanoTime() - begun > interval.toNanos()) { return false; }
+                LockSupport.parkNanos(POLL.toNanos());
+            }
+            return true;
         } catch (RuntimeException timeIsUp) {
             return work.isCompleted() && work._wait(); // throws the original error again
         } finally {
@@ -435,6 +490,7 @@ public final class ProcessGroup implements Collective {
 
     private LostPeerException lost(String reason, @Nullable Throwable cause) {
         gone = true;
+        if (stalled) { return new LostPeerException(progress.stalled(patience), cause); }
         return new LostPeerException("rank " + rank.rank() + " of " + rank.size() + " lost another rank (" + reason
                 + "): it ended or cannot be reached. Check its output for the cause. Restart all ranks with --resume to"
                 + " continue from the last checkpoint", cause);

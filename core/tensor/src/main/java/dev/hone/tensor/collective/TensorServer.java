@@ -23,8 +23,12 @@ public final class TensorServer implements AutoCloseable {
     private final List<Peer> peers;
     private final Map<String, Supplier<Tensor>> lent = new ConcurrentHashMap<>();
     private final Map<Integer, SocketChannel> ways = new HashMap<>();
-    private final Set<SocketChannel> guests = ConcurrentHashMap.newKeySet();
+    private final Set<SocketChannel> clients = ConcurrentHashMap.newKeySet();
     private final AtomicLong sent = new AtomicLong();
+    private final Duration patience = ProcessGroup.patience();
+    /** Seconds since the current read began or last got bytes. */
+    private final AtomicLong silent = new AtomicLong();
+    private volatile Optional<SocketChannel> reading = Optional.empty();
 
     /** The address of a rank and the secret that it expects first, so that other programs cannot read weights. */
     private record Peer(InetSocketAddress place, byte[] secret) {}
@@ -32,6 +36,7 @@ public final class TensorServer implements AutoCloseable {
     /** Must be called by all ranks together. */
     public TensorServer(Collective ranks) {
         this.ranks = ranks;
+        if (ranks instanceof ProcessGroup group) { group.serveTensors(); }
         try {
             server = ServerSocketChannel.open().bind(new InetSocketAddress(ranks.address(), 0));
             new SecureRandom().nextBytes(secret);
@@ -45,7 +50,21 @@ public final class TensorServer implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        Thread.ofPlatform().daemon().name("hone-tensors-" + ranks.rank()).start(this::welcome);
+        Thread.ofPlatform().daemon().name("hone-tensors-" + ranks.rank()).start(this::accept);
+        Thread.ofPlatform().daemon().name("hone-tensor-reads-" + ranks.rank()).start(this::watchReads);
+    }
+
+    /** Ends a read that gets no bytes, because a channel has no timeout. */
+    private void watchReads() {
+        try {
+            while (server.isOpen()) {
+                Thread.sleep(Duration.ofSeconds(1));
+                Optional<SocketChannel> channel = reading;
+                if (channel.isPresent() && silent.incrementAndGet() > patience.toSeconds()) { channel.get().close(); }
+            }
+        } catch (IOException | InterruptedException ended) {
+            // the reading thread reports the failure
+        }
     }
 
     /** Makes a tensor readable under a name. */
@@ -54,25 +73,25 @@ public final class TensorServer implements AutoCloseable {
     /** Bytes that others have read. */
     public long sentBytes() { return sent.get(); }
 
-    private void welcome() {
+    private void accept() {
         try {
             while (true) {
-                SocketChannel guest = server.accept();
-                guests.add(guest);
-                Thread.ofPlatform().daemon().name("hone-tensors-of-" + ranks.rank()).start(() -> serve(guest));
+                SocketChannel client = server.accept();
+                clients.add(client);
+                Thread.ofPlatform().daemon().name("hone-tensors-of-" + ranks.rank()).start(() -> serve(client));
             }
         } catch (IOException closed) {
             // the server was closed
         }
     }
 
-    private void serve(SocketChannel guest) {
-        try (guest) {
-            if (!MessageDigest.isEqual(secret, bytes(guest, SECRET))) { return; }
+    private void serve(SocketChannel client) {
+        try (client) {
+            if (!MessageDigest.isEqual(secret, bytes(client, SECRET))) { return; }
             while (true) {
-                int length = ByteBuffer.wrap(bytes(guest, Integer.BYTES)).getInt();
-                String name = new String(bytes(guest, length), StandardCharsets.UTF_8);
-                ByteBuffer part = ByteBuffer.wrap(bytes(guest, PART));
+                int length = ByteBuffer.wrap(bytes(client, Integer.BYTES)).getInt();
+                String name = new String(bytes(client, length), StandardCharsets.UTF_8);
+                ByteBuffer part = ByteBuffer.wrap(bytes(client, PART));
                 try (Scope scope = Scope.open()) {
                     Tensor whole = Objects.requireNonNull(lent.get(name), name).get();
                     int axis = part.getInt();
@@ -81,14 +100,14 @@ public final class TensorServer implements AutoCloseable {
                     sent.addAndGet(tensor.count() * tensor.dtype().bytes());
                     throughHost(tensor, (piece, near) -> {
                         if (near != piece) { near.copyFrom(piece); }
-                        move(near.memory(), guest::write);
+                        move(near.memory(), client::write);
                     });
                 }
             }
         } catch (IOException ended) {
             // the other rank closed the connection or ended
         } finally {
-            guests.remove(guest);
+            clients.remove(client);
         }
     }
 
@@ -148,7 +167,9 @@ public final class TensorServer implements AutoCloseable {
      */
     public synchronized void read(int rank, String name, Tensor place, int axis, long start, long length) {
         try (Scope scope = Scope.open()) {
+            silent.set(0);
             SocketChannel way = way(rank);
+            reading = Optional.of(way);
             byte[] asked = name.getBytes(StandardCharsets.UTF_8);
             ByteBuffer request = ByteBuffer.allocate(Integer.BYTES + asked.length + PART).putInt(asked.length)
                     .put(asked).putInt(axis).putLong(start).putLong(length);
@@ -157,14 +178,23 @@ public final class TensorServer implements AutoCloseable {
                     ? place
                     : Tensors.empty(place.dtype(), place.device(), place.shape());
             throughHost(whole, (piece, near) -> {
-                move(near.memory(), way::read);
+                move(near.memory(), buffer -> {
+                    silent.set(0);
+                    return way.read(buffer);
+                });
                 if (near != piece) { piece.copyFrom(near); }
             });
             if (whole != place) { place.copyFrom(whole); }
         } catch (IOException e) {
+            String reason = silent.get() > patience.toSeconds()
+                    ? "no answer for " + patience.toSeconds() + " s"
+                    : e.toString();
             throw new LostPeerException("rank " + ranks.rank() + " of " + ranks.size() + " cannot read " + name
-                    + " from rank " + rank + " (" + e + "): it ended or cannot be reached. Check its output for the"
+                    + " from rank " + rank + " (" + reason
+                    + "): it ended or cannot be reached. Check its output for the"
                     + " cause", e);
+        } finally {
+            reading = Optional.empty();
         }
     }
 
@@ -183,7 +213,7 @@ public final class TensorServer implements AutoCloseable {
         try {
             server.close();
             for (SocketChannel each : ways.values()) { each.close(); }
-            for (SocketChannel each : guests) { each.close(); }
+            for (SocketChannel each : clients) { each.close(); }
         } catch (IOException ended) {
             // the connections are being closed anyway
         }

@@ -3,14 +3,19 @@ package dev.hone.tensor.collective;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
+import java.util.function.Consumer;
 import org.bytedeco.pytorch.Backend;
+import org.bytedeco.pytorch.Work;
 
 /**
  * A backend of libtorch's c10d.
  *
  * @param kind the kind of device whose memory the backend reads and writes
+ * @param order makes later ops on the device wait for an operation; the host does not wait
  */
-record Transport(Backend backend, Device.Kind kind) implements AutoCloseable {
+record Transport(Backend backend, Device.Kind kind, Consumer<Work> order) implements AutoCloseable {
+    Transport(Backend backend, Device.Kind kind) { this(backend, kind, Work::_wait); }
+
     /** Returns the device on which the backend expects a tensor. */
     Device device(Tensor tensor) { return kind == Device.Kind.CPU ? Device.CPU : tensor.device(); }
 
