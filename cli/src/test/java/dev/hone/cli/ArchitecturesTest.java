@@ -50,6 +50,7 @@ class ArchitecturesTest {
                 "--max_new_tokens", "5")).isEqualTo(
                         run("generate", adapter, "--prompt", "Say 3", "--temperature", "0", "--max_new_tokens", "5"));
         train("dpo", model, data);
+        if (family.equals("t5")) { train("orpo", model, data); } // its loss on the prompt needs a decoder there
         train("reward", model, data);
         for (String method : List.of("grpo", "ppo")) {
             train(method, model, rows, "--reward", "length(target=200,unit=characters)", "--max_completion_length", "6",

@@ -4,13 +4,15 @@ import module java.base;
 import dev.hone.cli.Command;
 import dev.hone.cli.StageCommand;
 import dev.hone.cli.Terminal;
-import dev.hone.cli.pipeline.PipelineCommand.Settings.Part;
 import dev.hone.cli.pipeline.PipelineCommand.Settings;
+import dev.hone.cli.pipeline.PipelineCommand.Settings.Part;
 import dev.hone.cli.pipeline.PipelineState.Entry;
 import dev.hone.config.ConfigException;
 import dev.hone.config.Problem;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.text.DataException;
+import dev.hone.train.checkpoint.CheckpointException;
+import dev.hone.train.checkpoint.CheckpointLock;
 import dev.hone.train.report.Interrupts;
 import dev.hone.train.run.TrainingJob;
 
@@ -130,7 +132,12 @@ public final class Pipeline {
     }
 
     public int run(Listener listener) {
-        try (Interrupts interrupts = terminal.listen()) {
+        try (CheckpointLock _ = CheckpointLock.ofRuns(plan.out(), terminal::note);
+                Interrupts interrupts = terminal.listen()) {
+            if (!state.equals(PipelineState.read(plan.out()))) {
+                throw new CheckpointException("Another pipeline has changed " + plan.out() + " while this one was"
+                        + " starting. No stage has run: start the command again.");
+            }
             for (PipelineStage stage : plan.stages()) {
                 if (interrupts.requested() || !pass(stage, listener, interrupts)) {
                     listener.finished(Optional.of(stage));

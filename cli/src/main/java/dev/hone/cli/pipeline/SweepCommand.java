@@ -5,6 +5,7 @@ import dev.hone.cli.Command;
 import dev.hone.cli.Terminal;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
+import dev.hone.train.checkpoint.CheckpointLock;
 
 /** {@code hone sweep}: finds the best settings of a training run. */
 public final class SweepCommand extends Command {
@@ -42,6 +43,10 @@ public final class SweepCommand extends Command {
     @Override public List<String> own(List<String> words) { return List.of(); }
 
     @Override public int run(Call call, Terminal terminal) {
-        return new Sweep(SweepPlan.read(call, terminal), terminal, call.words()).run();
+        SweepPlan plan = SweepPlan.read(call, terminal);
+        plan.stages(); // reports mistakes before the folder is created
+        try (CheckpointLock _ = CheckpointLock.ofRuns(plan.run().out(), terminal::note)) {
+            return new Sweep(plan, terminal, call.words()).run();
+        }
     }
 }

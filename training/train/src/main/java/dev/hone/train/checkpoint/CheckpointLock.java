@@ -6,7 +6,7 @@ import module java.base;
  * Locks a run folder against a second writer in any process. The operating system releases the lock if the process
  * dies.
  */
-final class CheckpointLock implements AutoCloseable {
+public final class CheckpointLock implements AutoCloseable {
     static final String FILE = ".checkpoints.lock";
 
     // Static because POSIX releases a file's lock as soon as the same process closes any channel to that file. A second
@@ -22,8 +22,20 @@ final class CheckpointLock implements AutoCloseable {
     }
 
     /** @throws CheckpointException if another writer has locked the folder, or if the folder is not writable */
-    static CheckpointLock of(Path folder, Consumer<String> warnings) {
-        Path file = folder.resolve(FILE);
+    static CheckpointLock of(Path folder, Consumer<String> warnings) { return of(folder, FILE, warnings); }
+
+    /**
+     * Locks the folder of a pipeline or a sweep, whose runs are in folders below it. Creates the folder if necessary.
+     *
+     * @throws CheckpointException if another writer has locked the folder, or if the folder is not writable
+     */
+    public static CheckpointLock ofRuns(Path folder, Consumer<String> warnings) {
+        RunFiles.createFolder(folder);
+        return of(folder, ".runs.lock", warnings);
+    }
+
+    private static CheckpointLock of(Path folder, String name, Consumer<String> warnings) {
+        Path file = folder.resolve(name);
         try {
             Path real = folder.toRealPath();
             if (!HELD_HERE.add(real)) { throw taken(folder, "this process"); }
