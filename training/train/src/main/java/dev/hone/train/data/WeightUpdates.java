@@ -53,7 +53,8 @@ public final class WeightUpdates implements Stateful {
         double rate = metrics.getOrDefault("learning_rate", 0.0);
         if (!Double.isFinite(metrics.getOrDefault("loss", 0.0) + norm)) { return Optional.of(Cause.NOT_FINITE); }
         if (metrics.getOrDefault("policy/step_taken", 0.0) > 0) { return Optional.empty(); } // a trust region
-        if (norm > 0) { return rate > 0 ? Optional.empty() : Optional.of(Cause.NO_RATE); }
+        if (rate == 0) { return Optional.of(Cause.NO_RATE); }
+        if (norm > 0) { return Optional.empty(); }
         boolean truncated = metrics.getOrDefault("completions/clipped_ratio", 0.0) == 1;
         if (truncated && batch.microbatches().stream().flatMap(List::stream).allMatch(WeightUpdates::isMasked)) {
             return Optional.of(Cause.MASKED);
@@ -75,11 +76,18 @@ public final class WeightUpdates implements Stateful {
         return causes.stream().map(cause -> cause.text).collect(Collectors.joining(". In other steps "));
     }
 
-    /** @throws NoUpdateException if no step has changed a weight */
-    public void require() {
-        if (changed || !Gpu.compares()) { return; } // a simulated GPU returns 0 for every gradient
-        throw new NoUpdateException("no weight has changed in " + idle + (idle == 1 ? " step" : " steps")
-                + ", so no model was saved: " + reasons() + ". Then start again with --overwrite true.");
+    /**
+     * Checks that a step has changed a weight.
+     *
+     * @return a warning if the learning rate was always 0, as in a trial of one step with a warmup
+     * @throws NoUpdateException if no weight has changed for another reason
+     */
+    public Optional<String> require() {
+        if (changed || !Gpu.compares()) { return Optional.empty(); } // a simulated GPU returns 0 for every gradient
+        String unchanged = "no weight has changed in " + idle + (idle == 1 ? " step" : " steps");
+        if (causes.equals(Set.of(Cause.NO_RATE))) { return Optional.of(unchanged + ": " + reasons() + "."); }
+        throw new NoUpdateException(
+                unchanged + ", so no model was saved: " + reasons() + ". Then start again with --overwrite true.");
     }
 
     @Override public StateDict stateDict() {

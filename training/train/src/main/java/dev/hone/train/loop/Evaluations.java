@@ -35,6 +35,8 @@ public record Evaluations(Optional<ModelEvaluation> heldOut, List<ModelEvaluatio
         return new Result(ranks.size() == 1 ? own : ranks.sum(own)[0], metrics);
     }
 
+    @Override public String data() { return heldOut.map(ModelEvaluation::data).orElse(""); }
+
     private double named(String name, Map<String, Double> metrics) {
         Optional<Double> value = Stream.of(name, "eval_" + name).filter(metrics::containsKey).map(metrics::get)
                 .findFirst();

@@ -12,4 +12,7 @@ public interface ModelEvaluation {
     record Result(double loss, Map<String, Double> metrics) {}
 
     Result evaluate();
+
+    /** Identifies the data, because results on other data cannot be compared; empty if it is unknown. */
+    default String data() { return ""; }
 }

@@ -1,11 +1,16 @@
 package dev.hone.train.loop;
 
 import module java.base;
+import dev.hone.tensor.collective.Collective;
+import dev.hone.tensor.collective.LostPeerException;
+import dev.hone.text.DataException;
 import dev.hone.train.checkpoint.CheckpointException;
 import dev.hone.train.checkpoint.CheckpointState;
+import dev.hone.train.checkpoint.DiskSpace;
 import dev.hone.train.checkpoint.StateDict;
 import dev.hone.train.data.Batch;
 import dev.hone.train.data.BatchSource;
+import dev.hone.train.data.BestMetric;
 import dev.hone.train.data.UnavailableException;
 import dev.hone.train.data.WeightUpdates;
 import dev.hone.train.optim.NoUpdateException;
@@ -18,15 +23,19 @@ import dev.hone.train.settings.RunSettings;
 public final class RunLoop {
     private static final String PHASES = "phases";
     private static final String SECONDS = "seconds";
-    private static final String PATIENCE_USED = "evaluations_without_gain";
+    private static final String EVALUATION_DUE = "evaluation_due";
+    /** Longest wait for the other ranks to report the same error. */
+    private static final Duration AGREEMENT = Duration.ofSeconds(10);
 
     private final Trainer trainer;
     private final BatchSource source;
     private final Watch watch;
     private final RunSettings settings;
-    private OptionalDouble best = OptionalDouble.empty();
-    private long bestStep = -1;
-    private long withoutGain;
+    private final BestMetric best;
+    /** Whether the current weights still need their evaluation. */
+    private boolean evaluationDue;
+    /** Whether a step or a roll-back is changing the weights. */
+    private boolean updating;
     private Optional<CheckpointException> unsaved = Optional.empty();
     private final List<String> warnings = new ArrayList<>();
     private final Phases phases = new Phases();
@@ -58,14 +67,17 @@ public final class RunLoop {
         this.source = source;
         this.watch = watch;
         this.settings = settings;
+        this.best = new BestMetric(settings, watch.evaluation().map(ModelEvaluation::data).orElse(""));
     }
 
     /** Resumes from a checkpoint. */
     public void resume(CheckpointState state) {
         trainer.resumeAt(state);
-        best = state.bestMetric();
+        savedAt = state.step();
         StateDict own = state.dict();
-        withoutGain = own.whole(PATIENCE_USED);
+        Optional<String> changed = best.resume(state);
+        changed.ifPresent(this::warn);
+        evaluationDue = changed.isPresent() || own.has(EVALUATION_DUE);
         epoch = state.epoch();
         begun = System.nanoTime() - Math.round(1e9 * own.number(SECONDS));
         window.loadStateDict(own.part(MetricWindow.KEY));
@@ -91,7 +103,9 @@ public final class RunLoop {
     /**
      * Returns whether a checkpoint contains the best weights. If not, the run ends with the weights of the last step.
      */
-    public boolean keepsBest() { return best.isPresent() && (unsaved.isEmpty() || bestStep != trainer.stepsDone()); }
+    public boolean keepsBest() {
+        return best.value().isPresent() && (unsaved.isEmpty() || best.step() != trainer.stepsDone());
+    }
 
     /**
      * Waits for the last checkpoint. If saving fails, for example because the disk is full, the run can still save its
@@ -107,24 +121,30 @@ public final class RunLoop {
 
     /**
      * Runs steps until {@code total} or until the run is stopped, and saves a final checkpoint. If that fails,
-     * {@link #unsaved} returns the error.
+     * {@link #unsaved} returns the error. An error between two steps also saves a checkpoint.
      *
      * @throws NoUpdateException if the run is complete, but no step has changed a weight
      */
     public End run(long total) {
+        End end;
         try {
-            End end = steps(total);
-            if (end == End.FINISHED || end == End.EARLY_STOPPED) { updates.require(); }
-            return end;
-        } catch (UnavailableException away) {
-            throw kept(away);
+            end = steps(total);
+        } catch (RuntimeException failure) {
+            throw advised(failure);
+        } catch (OutOfMemoryError failure) {
+            saveAfter(failure).ifPresent(watch.listener()::message);
+            throw failure;
         } finally {
             row();
         }
+        if (end == End.FINISHED || end == End.EARLY_STOPPED) { updates.require().ifPresent(this::warn); }
+        return end;
     }
 
     private End steps(long total) {
         long started = System.nanoTime();
+        best.unusedSetting(evaluates()).ifPresent(this::warn);
+        if (evaluationDue && evaluates()) { save(trainer.stepsDone(), evaluate(trainer.stepsDone()), false); }
         if (trainer.canRollBack() && trainer.stepsDone() == 0) { save(0, OptionalDouble.empty(), false); }
         // Evaluating first also reports an unknown metric early.
         boolean evaluatesFirst = settings.evalOnStart() || settings.metricForBestModel().isPresent();
@@ -135,12 +155,12 @@ public final class RunLoop {
         while (trainer.stepsDone() < until) {
             Batch batch = source.batch(trainer.stepsDone());
             Optional<StepCallback.RollBack> rollBack = trainer.rollBack(batch);
+            updating = true;
             if (rollBack.isPresent()) {
                 rollBack(rollBack.get());
                 return End.ROLLED_BACK;
             }
-            Trainer.Outcome outcome = trainer.step(batch);
-            epoch = outcome.report().epoch();
+            Trainer.Outcome outcome = step(batch);
             reportStep(outcome);
             updates.add(outcome.report().metrics(trainer.tokensSeen()), batch).ifPresent(this::warn);
             long step = trainer.stepsDone();
@@ -150,13 +170,16 @@ public final class RunLoop {
                         + " continues it.");
             }
             OptionalDouble evaluated = evaluatesAt(step, late ? step : total) ? evaluate(step) : OptionalDouble.empty();
-            boolean exhausted = late
-                    || settings.earlyStoppingPatience() > 0 && withoutGain >= settings.earlyStoppingPatience();
+            boolean exhausted = late || best.isPatienceUsed();
+            if (best.isPatienceUsed() && step < total) {
+                warn("the run stops early after step " + step + " of " + total + ": early_stopping_patience is "
+                        + settings.earlyStoppingPatience() + ", and so many evaluations showed no gain.");
+            }
             boolean ends = step == until && until < total;
             // This evaluation is only reported and does not affect the best checkpoint.
             if (ends && evaluated.isEmpty() && evaluates()) { measure(step); }
             boolean stopped = watch.stop().getAsBoolean() || ends && !exhausted;
-            boolean isBest = evaluated.isPresent() && evaluated.equals(best);
+            boolean isBest = evaluated.isPresent() && evaluated.equals(best.value());
             if (step % savesEvery == 0 || isBest || exhausted || stopped || step == total) {
                 save(step, evaluated, stopped || exhausted || step == total);
             }
@@ -167,6 +190,18 @@ public final class RunLoop {
         }
         settle();
         return trainer.stepsDone() < total ? End.INTERRUPTED : End.FINISHED;
+    }
+
+    private Trainer.Outcome step(Batch batch) {
+        long before = trainer.stepsDone();
+        try {
+            return trainer.step(batch);
+        } finally {
+            if (trainer.stepsDone() > before) {
+                updating = false;
+                epoch = batch.epoch();
+            }
+        }
     }
 
     /** Whether {@code max_time} has passed on any rank. */
@@ -181,17 +216,69 @@ public final class RunLoop {
         watch.listener().message("warning: " + warning);
     }
 
-    /** Saves a checkpoint before the run ends because a service is unavailable. */
-    private UnavailableException kept(UnavailableException away) {
-        if (trainer.stepsDone() == 0) { return away; }
-        if (savedAt != trainer.stepsDone()) { save(trainer.stepsDone(), OptionalDouble.empty(), true); }
-        settle();
-        watch.checkpointing().meet();
-        if (unsaved.isPresent()) {
-            return new UnavailableException(away.getMessage() + ". " + unsaved.get().getMessage());
+    /** Saves a checkpoint and tells the user. The error keeps its class, because programs catch it. */
+    private RuntimeException advised(RuntimeException failure) {
+        Optional<String> advice = saveAfter(failure);
+        boolean unavailable = failure instanceof UnavailableException;
+        if (advice.isEmpty() || !unavailable && failure.getClass() != DataException.class) {
+            advice.ifPresent(watch.listener()::message);
+            return failure;
         }
-        return new UnavailableException(away.getMessage() + ". The progress of " + trainer.stepsDone()
-                + " steps is saved: continue with --resume true");
+        String message = String.valueOf(failure.getMessage()).replaceFirst("\\.$", "") + ". " + advice.get();
+        return unavailable ? new UnavailableException(message) : new DataException(message, failure);
+    }
+
+    /**
+     * Saves the completed steps before an error ends the run. Within a step, only an error of the data is known to
+     * leave the weights unchanged.
+     *
+     * @return what is saved, for the user
+     */
+    private Optional<String> saveAfter(Throwable failure) {
+        long step = trainer.stepsDone();
+        if (step == 0 || failure instanceof CheckpointException || failure instanceof LostPeerException) {
+            return Optional.empty();
+        }
+        try {
+            settle();
+            boolean intact = !updating || failure instanceof DataException;
+            boolean together = intact && (failure instanceof UnavailableException || allRanksFailed());
+            // With rows from files and no sharding, the first rank has the whole state.
+            if (together || intact && source.readsAhead() && watch.checkpointing().savesAlone()) {
+                if (savedAt != step || unsaved.isPresent() && watch.checkpointing().savesAlone()) { saveNow(step); }
+                if (together) { watch.checkpointing().meet(); }
+            }
+        } catch (RuntimeException further) {
+            failure.addSuppressed(further);
+            return Optional.of("The checkpoint of step " + step + " was not saved: " + further.getMessage());
+        }
+        return unsaved.map(CheckpointException::getMessage).or(() -> Optional.of(savedAt).filter(saved -> saved > 0)
+                .map(saved -> "The progress of " + saved + " steps is saved: continue with --resume true"));
+    }
+
+    private void saveNow(long step) {
+        do {
+            unsaved = Optional.empty();
+            save(step, best.step() == step ? best.value() : OptionalDouble.empty(), true);
+            settle();
+        } while (unsaved.isPresent() && trainer.ranks().size() == 1
+                && new DiskSpace(settings.out(), watch.stop(), watch.listener()::message)
+                        .await(watch.checkpointing().bytes()));
+    }
+
+    /** Asks through the store, because a rank without an error may be in any collective operation. */
+    private boolean allRanksFailed() {
+        Collective ranks = trainer.ranks();
+        String key = "failed/" + trainer.stepsDone() + "/";
+        ranks.publish(key + ranks.rank(), new byte[1]);
+        long started = System.nanoTime();
+        for (int rank = 0; rank < ranks.size(); rank++) {
+            while (rank != ranks.rank() && ranks.published(key + rank).isEmpty()) {
+                if (System.nanoTime() - started > AGREEMENT.toNanos()) { return false; }
+                LockSupport.parkNanos(AGREEMENT.toNanos() / 100);
+            }
+        }
+        return true;
     }
 
     private void rollBack(StepCallback.RollBack wanted) {
@@ -247,28 +334,27 @@ public final class RunLoop {
     }
 
     private OptionalDouble evaluate(long step) {
+        evaluationDue = true;
         double loss = measure(step);
-        boolean better = best.isEmpty() || loss < best.getAsDouble() - settings.earlyStoppingThreshold();
-        withoutGain = better ? 0 : withoutGain + 1;
-        if (better && Double.isFinite(loss)) {
-            best = OptionalDouble.of(loss);
-            bestStep = step;
-        }
+        evaluationDue = false;
+        best.add(step, loss);
         return OptionalDouble.of(loss);
     }
 
     private void save(long step, OptionalDouble evaluated, boolean last) {
         source.beforeCheckpoint();
-        StateDict own = StateDict.ofValues(Map.of(PATIENCE_USED, withoutGain, SECONDS, time().toMillis() / 1e3))
+        StateDict own = StateDict.ofValues(Map.of(SECONDS, time().toMillis() / 1e3)).and(best.stateDict())
+                .and(evaluationDue ? StateDict.ofValues(Map.of(EVALUATION_DUE, true)) : StateDict.NONE)
                 .with(PHASES, phases.stateDict()).with(MetricWindow.KEY, window.stateDict()).and(updates.stateDict());
-        CheckpointState state = new CheckpointState(step, trainer.tokensSeen(), epoch, evaluated, best, own.values());
+        CheckpointState state = new CheckpointState(step, trainer.tokensSeen(), epoch, evaluated, best.value(),
+                own.values());
         try {
             watch.checkpointing().save(state, last);
-            savedAt = step;
         } catch (CheckpointException lastOneFailed) {
             // Try again, because the disk may have free space now.
             watch.listener().message("warning: " + lastOneFailed.getMessage() + " Training continues.");
             watch.checkpointing().save(state, last);
         }
+        savedAt = step;
     }
 }

@@ -84,9 +84,13 @@ public record KeyMetrics(List<Figure> watched, List<String> secondary) {
                     .ifPresent(parts::add);
         }
         String text = String.join("; ", parts);
-        return text.isEmpty()
-                ? "Nothing was learned"
-                : text.substring(0, 1).toUpperCase(Locale.ROOT) + text.substring(1);
+        if (text.isEmpty()) {
+            return step == 0
+                    ? "Nothing was learned"
+                    : "The change up to step " + step
+                            + " is unknown: its values in metrics.jsonl are missing or not finite";
+        }
+        return text.substring(0, 1).toUpperCase(Locale.ROOT) + text.substring(1);
     }
 
     /**

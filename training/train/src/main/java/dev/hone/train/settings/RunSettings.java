@@ -61,7 +61,7 @@ public record RunSettings(
         @Setting(value = "0", min = 0, doc = "Stop after this many evaluations without a better"
                 + " metric_for_best_model; 0 = never.")
         int earlyStoppingPatience,
-        @Setting(value = "0", min = 0, doc = "Minimum improvement that counts as better.")
+        @Setting(value = "0", min = 0, doc = "Minimum gain over the best value that resets early_stopping_patience.")
         double earlyStoppingThreshold,
         @Setting(value = "true", doc = "Save the weights of the best evaluation, if any, instead of the last weights.")
         boolean loadBestModelAtEnd,

@@ -156,6 +156,6 @@ class KeyMetricsTest {
     void aRunWithoutAStepSaysSo() {
         assertThat(told(0)).isEqualTo("Nothing was learned");
         row(1, Map.of("loss", Double.NaN));
-        assertThat(told(1)).isEqualTo("Nothing was learned");
+        assertThat(told(1)).contains("is unknown", "missing or not finite");
     }
 }
