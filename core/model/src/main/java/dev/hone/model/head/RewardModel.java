@@ -1,6 +1,7 @@
 package dev.hone.model.head;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.model.HubConfig;
 import dev.hone.model.ModelException;
 import dev.hone.model.TokenBatch;
@@ -18,10 +19,11 @@ import dev.hone.model.layer.Quantisation;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Tensor;
+import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
-import tools.jackson.databind.node.ObjectNode;
 import dev.hone.text.encode.Packed;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A backbone with a head that predicts scores: rewards, costs, values or classes. Its folder has the format of Hugging
@@ -252,6 +254,10 @@ public final class RewardModel implements Model {
         return pooling == Pooling.LAST && backbone.sharesPrefixes(dropout);
     }
 
+    /** Whether unrelated rows can share a prefix too. With role embeddings, equal tokens can have different roles. */
+    @Internal
+    public boolean sharesAcrossRows(boolean dropout) { return roles.isEmpty() && sharesPrefixes(dropout); }
+
     /** The raw scores of all sequences, [N, labels] float32. */
     public Tensor scores(Tape tape, TokenBatch rows) {
         return scores(tape, rows, ForwardOptions.PLAIN, rows.sequences());
@@ -267,13 +273,25 @@ public final class RewardModel implements Model {
         if (pooling != Pooling.LAST) {
             rows.requireSeparate("pooling at " + pooling + " needs the hidden states of the whole sequence");
         }
-        return head.scores(tape, pooling.pool(tape, hidden(tape, rows, options),
-                Arrays.copyOf(rows.starts(), sequences + 1)));
+        int[] starts = Arrays.copyOf(rows.starts(), sequences + 1);
+        int[] last = IntStream.of(starts).map(start -> start - 1).filter(row -> row >= 0).distinct().toArray();
+        // Fewer rows would change the dropout masks of a stored run.
+        boolean readsAll = pooling != Pooling.LAST || tape.drops() && options.dropout();
+        return head.scores(tape,
+                pooling.pool(tape, hidden(tape, rows, readsAll ? options : options.reading(last)), starts));
     }
 
-    /** The raw scores at every token, [T, labels] float32, for values, step rewards and token-level losses. */
+    /** The raw scores at every given token, [T, labels] float32, for values, step rewards and token-level losses. */
     public Tensor tokenScores(Tape tape, TokenBatch rows, ForwardOptions options) {
-        return head.scores(tape, hidden(tape, rows, options));
+        Tensor scores = head.scores(tape, hidden(tape, rows, options));
+        int[] ofTokens = rows.rowMap().ofTokens();
+        if (ofTokens.length == rows.starts()[rows.given()]) { return scores; }
+        Tensor index = TokenBatch.index(ofTokens, scores.device());
+        return tape.record(scores.indexSelect(0, index), scores, gradient -> {
+            Tensor sum = Tensors.zerosLike(scores);
+            sum.indexAddInPlace(0, index, gradient);
+            tape.addGradient(scores, sum);
+        });
     }
 
     private Tensor hidden(Tape tape, TokenBatch rows, ForwardOptions options) {

@@ -35,8 +35,8 @@ public record RewardScorer(RewardModel model, int microbatchTokens) {
                         + " scored");
             }
         }
-        return LengthBatches.read(rows, microbatchTokens,
-                batch -> read(batch, all -> model.scores(Tape.inference(), all)));
+        return sharing().read(rows, microbatchTokens,
+                batch -> read(batch, all -> model.scores(Tape.inference(), all, ForwardOptions.PLAIN, all.given())));
     }
 
     /**
@@ -47,10 +47,14 @@ public record RewardScorer(RewardModel model, int microbatchTokens) {
      * @throws ModelException like {@link #score}
      */
     public List<double[]> steps(List<Example> rows) {
-        List<List<double[]>> tokens = LengthBatches.read(rows.stream().map(row -> row.sequence(0)).toList(),
+        List<List<double[]>> tokens = sharing().read(rows.stream().map(row -> row.sequence(0)).toList(),
                 microbatchTokens, this::tokens);
         return IntStream.range(0, rows.size()).mapToObj(row -> rows.get(row).numbers(Label.END).stream()
                 .mapToDouble(end -> ScoreMeaning.expected(tokens.get(row).get(end.intValue()))).toArray()).toList();
+    }
+
+    private PrefixSharing sharing() {
+        return model.sharesAcrossRows(false) ? PrefixSharing.inference(model.backbone()) : PrefixSharing.NONE;
     }
 
     private List<List<double[]>> tokens(List<Encoded> batch) {
@@ -66,8 +70,7 @@ public record RewardScorer(RewardModel model, int microbatchTokens) {
 
     private List<double[]> read(List<Encoded> batch, Function<TokenBatch, Tensor> forward) {
         try (Scope scope = Scope.open()) {
-            double[] flat = forward.apply(TokenBatch.of(Packer.batch(batch), model.backbone().vocabulary(),
-                    model.backbone().device())).toDoubles();
+            double[] flat = forward.apply(sharing().input(Packer.batch(batch), model.backbone())).toDoubles();
             int labels = model.labels();
             return IntStream.range(0, flat.length / labels)
                     .mapToObj(row -> Arrays.copyOfRange(flat, row * labels, (row + 1) * labels))

@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.model.ModelException;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.backbone.Decoder;
+import dev.hone.model.backbone.ForwardOptions;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.text.encode.Encoded;
@@ -44,7 +45,7 @@ public record Scorer(Decoder model, int microbatchTokens) {
      * @throws ModelException if a row contains a token outside the vocabulary or is longer than the learned positions
      */
     public List<Score> score(List<Encoded> rows) {
-        return LengthBatches.read(rows, microbatchTokens, batch -> {
+        return PrefixSharing.inference(model).read(rows, microbatchTokens, batch -> {
             float[] logProbs = logProbs(batch);
             int[] from = {0};
             return batch.stream().map(row -> {
@@ -58,9 +59,10 @@ public record Scorer(Decoder model, int microbatchTokens) {
     private float[] logProbs(List<Encoded> batch) {
         if (batch.stream().allMatch(row -> scored(row).length == 0)) { return new float[0]; }
         try (Scope scope = Scope.open()) {
-            TokenBatch rows = TokenBatch.rounded(Packer.batch(batch), model.vocabulary(), model.device());
+            TokenBatch rows = PrefixSharing.inference(model).input(Packer.batch(batch), model);
             Tape tape = Tape.inference();
-            return model.head().logProbs(tape, model.hidden(tape, rows), rows).toFloats();
+            ForwardOptions options = ForwardOptions.PLAIN.reading(rows.rowMap().predicting());
+            return model.head().logProbs(tape, model.hidden(tape, rows, options), rows).toFloats();
         }
     }
 

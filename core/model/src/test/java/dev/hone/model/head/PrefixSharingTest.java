@@ -9,8 +9,9 @@ import dev.hone.model.TokenBatch;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.DecoderGoldenTest;
 import dev.hone.model.backbone.ForwardOptions;
-import dev.hone.model.backbone.TokenHead;
+import dev.hone.model.backbone.RouterLoss;
 import dev.hone.tensor.DType;
+import dev.hone.tensor.Device;
 import dev.hone.tensor.RandomKey;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
@@ -81,7 +82,89 @@ public class PrefixSharingTest {
         }
     }
 
+    /** Rows with three levels of common beginnings, a repeated row, and a loss on shared tokens. */
+    private static Packed alike(int vocabulary) {
+        int[] base = new Random(1).ints(30, 0, vocabulary).toArray();
+        List<Encoded> rows = new ArrayList<>();
+        for (int common : new int[]{30, 9, 20, 30, 14}) {
+            base = base.clone();
+            for (int i = common; i < base.length; i++) { base[i] = (base[i] + 1) % vocabulary; }
+            float[] weight = new float[base.length];
+            Arrays.fill(weight, common == 20 ? 3 : 24, base.length, 1);
+            rows.add(new Encoded(base, weight));
+        }
+        return Packer.batch(rows);
+    }
+
+    private static void rowsThatBeginAlikeAgree(Decoder model, int vocabulary) {
+        Packed rows = alike(vocabulary);
+        TokenBatch shared = PrefixSharing.training(model).input(rows, model);
+        assertThat(shared.packed().parents()).startsWith(-1, 0, 1, 2, 1);
+        near(outcome(model, shared, 0), outcome(model, TokenBatch.of(rows, model.vocabulary(), TestDevice.HERE), 0),
+                3e-5f);
+    }
+
+    @Test
+    void sharedTokensCountForEachRowInTheBalanceOfExperts() {
+        String experts = PLAIN.replace("\"llama\"",
+                "\"mixtral\", \"num_local_experts\": 4, \"num_experts_per_tok\": 2");
+        try (Decoder model = model(experts, DType.FLOAT32); Scope scope = Scope.open()) {
+            List<Outcome> outcomes = new ArrayList<>();
+            for (PrefixSharing sharing : List.of(PrefixSharing.training(model), PrefixSharing.NONE)) {
+                RouterLoss loss = new RouterLoss(1);
+                loss.begin(150);
+                Tape tape = Tape.gradients();
+                Tensor hidden = model.hidden(tape, sharing.input(alike(60), model), ForwardOptions.PLAIN.with(loss));
+                tape.backward(hidden, Tensors.zerosLike(hidden));
+                outcomes.add(new Outcome(new float[]{(float) loss.value()}, gradients(model.parameters())));
+            }
+            near(outcomes.getFirst(), outcomes.getLast(), 3e-5f);
+        }
+    }
+
+    @Test
+    void aRewardModelScoresEachTokenOfRowsThatBeginAlike() {
+        try (RewardModel model = RewardModel.random(HubConfig.parse(PLAIN), HeadOptions.reward(5), DType.FLOAT32,
+                TestDevice.HERE); Scope scope = Scope.open()) {
+            List<TokenBatch> both = List.of(PrefixSharing.training(model.backbone()).input(alike(60), model.backbone()),
+                    TokenBatch.of(alike(60), 60, TestDevice.HERE));
+            near(scored(model, both.getFirst(), 5), scored(model, both.getLast(), 5), 3e-5f);
+            List<Outcome> outcomes = new ArrayList<>();
+            for (TokenBatch rows : both) {
+                Tape tape = Tape.gradients();
+                Tensor scores = model.tokenScores(tape, rows, ForwardOptions.PLAIN);
+                float[] values = scores.toFloats();
+                tape.backward(scores, scores.mul(2));
+                outcomes.add(new Outcome(values, gradients(model.parameters())));
+            }
+            near(outcomes.getFirst(), outcomes.getLast(), 3e-5f);
+        }
+    }
+
+    @Test
+    void rowsWithOneSystemPromptComeIntoOneMicrobatchWithoutPadding() {
+        List<Packed> rows = new ArrayList<>();
+        for (int row = 0; row < 16; row++) {
+            int[] ids = new int[430];
+            Arrays.fill(ids, 0, 400, row % 2);
+            Arrays.fill(ids, 400, ids.length, 2 + row);
+            rows.add(Packer.batch(List.of(new Encoded(ids, new float[ids.length]))));
+        }
+        try (Decoder model = Decoder.random(HubConfig.parse(DROPPING), 5, DType.FLOAT32, Device.CPU);
+                Scope scope = Scope.open()) {
+            PrefixSharing sharing = PrefixSharing.training(model);
+            assertThat(sharing.cut(rows, row -> row, 1024))
+                    .extracting(part -> sharing.input(Packer.join(part), model).tokens())
+                    .containsExactly(400 + 8 * 30, 400 + 8 * 30);
+            assertThat(sharing.input(rows.getFirst(), model).tokens()).isEqualTo(430);
+            assertThat(PrefixSharing.NONE.cut(rows, row -> row, 1024)).hasSize(8);
+        }
+    }
+
     public static void agree(Decoder model, Packed packed) {
+        if (model.sharesPrefixes(false)) {
+            rowsThatBeginAlikeAgree(model, IntStream.of(packed.ids()).max().orElseThrow());
+        }
         Outcome apart = outcome(model, TokenBatch.of(packed.separate(), model.vocabulary(), TestDevice.HERE), 0);
         near(outcome(model, TokenBatch.of(packed, model.vocabulary(), TestDevice.HERE), 0), apart, 3e-5f);
         near(outcome(model, TokenBatch.rounded(packed, model.vocabulary(), TestDevice.HERE), 0), apart, 3e-5f);

@@ -3,11 +3,14 @@ package dev.hone.eval.benchmark;
 import module java.base;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.backbone.Decoder;
+import dev.hone.model.backbone.ForwardOptions;
+import dev.hone.model.head.PrefixSharing;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.text.encode.Packed;
+import dev.hone.text.encode.Packer;
 import dev.hone.text.tokenizer.Tokenizer;
 
 /**
@@ -104,13 +107,15 @@ public final class Likelihood {
         }
         double[][] logProbs = cut.stream().map(request -> new double[request.ids().length]).toArray(double[][]::new);
         BitSet notGreedy = new BitSet();
-        for (List<PrefixGroup> batch : batches(List.copyOf(byInput.keySet()))) {
-            Rows rows = new Rows(cut, byInput);
-            batch.forEach(rows::add);
+        PrefixSharing sharing = PrefixSharing.inference(model);
+        for (List<int[]> inputs : batches(List.copyOf(byInput.keySet()), sharing)) {
             try (Scope scope = Scope.open()) {
-                Tensor hidden = model.hidden(Tape.inference(),
-                        TokenBatch.of(rows.packed(), model.vocabulary(), model.device()));
-                rows.targets.values().stream().gather(Gatherers.windowFixed(ROWS))
+                TokenBatch rows = sharing.input(Packer.join(inputs.stream().map(Likelihood::packed).toList()), model);
+                SortedMap<Integer, List<Target>> byRow = targets(rows.packed(),
+                        inputs.stream().map(byInput::get).toList(), cut);
+                Tensor hidden = model.hidden(Tape.inference(), rows,
+                        ForwardOptions.PLAIN.reading(byRow.keySet().stream().mapToInt(row -> row).toArray()));
+                byRow.values().stream().gather(Gatherers.windowFixed(ROWS))
                         .forEach(targets -> predict(hidden, targets, cut, logProbs, notGreedy));
             }
         }
@@ -118,22 +123,17 @@ public final class Likelihood {
     }
 
     /** The longest sequences come first, so that a lack of memory shows at once. */
-    private List<List<PrefixGroup>> batches(List<int[]> inputs) {
-        List<PrefixGroup> groups = new ArrayList<>(
-                PrefixGroup.split(inputs, model.sharesPrefixes(false) ? BATCH_TOKENS : 0));
-        groups.sort(Comparator.comparingInt(group -> -group.sequences().getFirst().length));
-        List<List<PrefixGroup>> batches = new ArrayList<>();
-        int tokens = 0;
-        for (PrefixGroup group : groups) {
-            if (batches.isEmpty() || tokens + group.tokens() > BATCH_TOKENS) {
-                batches.add(new ArrayList<>());
-                tokens = 0;
-            }
-            batches.getLast().add(group);
-            tokens += group.tokens();
-        }
-        return batches;
+    private static List<List<int[]>> batches(List<int[]> inputs, PrefixSharing sharing) {
+        int most = BATCH_TOKENS + (sharing.isOn() ? longest(inputs) : 0); // room for branches after a long prefix
+        return sharing.cut(inputs, Likelihood::packed, most).stream()
+                .sorted(Comparator.comparingInt(batch -> -longest(batch))).toList();
     }
+
+    private static int longest(List<int[]> inputs) {
+        return inputs.stream().mapToInt(ids -> ids.length).max().orElse(0);
+    }
+
+    private static Packed packed(int[] ids) { return new Packed(ids, new int[]{0, ids.length}, new float[ids.length]); }
 
     /** Whether the model reads a request without truncation. */
     boolean fits(Request request) { return tokens(request).input().length <= longest; }
@@ -182,51 +182,23 @@ public final class Likelihood {
                 vocabulary);
     }
 
-    /** Collects the sequences of a batch, and their targets by row. */
-    private static final class Rows {
-        private final SortedMap<Integer, List<Target>> targets = new TreeMap<>();
-        private final List<Integer> ids = new ArrayList<>();
-        private final List<Integer> starts = new ArrayList<>(List.of(0));
-        private final List<Integer> parents = new ArrayList<>();
-        private final List<Integer> shared = new ArrayList<>();
-        private final List<Tokens> requests;
-        private final SortedMap<int[], List<Integer>> byInput;
-
-        Rows(List<Tokens> requests, SortedMap<int[], List<Integer>> byInput) {
-            this.requests = requests;
-            this.byInput = byInput;
-        }
-
-        void add(PrefixGroup group) {
-            int parent = parents.size();
-            int parentStart = ids.size();
-            for (int member = 0; member < group.sequences().size(); member++) {
-                int[] input = group.sequences().get(member);
-                int common = group.shared(member);
-                int start = ids.size();
-                Arrays.stream(input, common, input.length).forEach(ids::add);
-                starts.add(ids.size());
-                parents.add(member == 0 ? -1 : parent);
-                shared.add(common);
-                for (int request : Objects.requireNonNull(byInput.get(input))) {
-                    addTargets(request, at -> at < common ? parentStart + at : start + at - common);
+    /**
+     * The targets of a batch, by the row that predicts them.
+     *
+     * @param bySequence the requests that each sequence answers
+     */
+    private static SortedMap<Integer, List<Target>> targets(Packed rows, List<List<Integer>> bySequence,
+            List<Tokens> requests) {
+        SortedMap<Integer, List<Target>> targets = new TreeMap<>();
+        for (int sequence = 0; sequence < bySequence.size(); sequence++) {
+            for (int request : bySequence.get(sequence)) {
+                Tokens tokens = requests.get(request);
+                for (int index = 0; index < tokens.ids().length; index++) {
+                    int row = rows.index(sequence, tokens.context().length - 1 + index);
+                    targets.computeIfAbsent(row, key -> new ArrayList<>()).add(new Target(request, index, row));
                 }
             }
         }
-
-        /** @param rows maps a position in the request to its row */
-        private void addTargets(int request, IntUnaryOperator rows) {
-            Tokens tokens = requests.get(request);
-            for (int index = 0; index < tokens.ids().length; index++) {
-                int row = rows.applyAsInt(tokens.context().length - 1 + index);
-                targets.computeIfAbsent(row, key -> new ArrayList<>()).add(new Target(request, index, row));
-            }
-        }
-
-        Packed packed() {
-            return new Packed(array(ids), array(starts), new float[ids.size()], array(parents), array(shared));
-        }
-
-        private static int[] array(List<Integer> values) { return values.stream().mapToInt(value -> value).toArray(); }
+        return targets;
     }
 }

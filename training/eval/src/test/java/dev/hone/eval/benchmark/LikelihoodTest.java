@@ -84,18 +84,6 @@ class LikelihoodTest {
         }
     }
 
-    @Test
-    void groupsHaveTheFewestTokensWithinTheLimit() {
-        List<int[]> questionsAfterExamples = List.of(new int[]{1, 1, 1, 2}, new int[]{1, 1, 1, 3},
-                new int[]{1, 1, 1, 4});
-        assertThat(PrefixGroup.split(questionsAfterExamples, 9)).extracting(PrefixGroup::tokens).containsExactly(6);
-        assertThat(PrefixGroup.split(questionsAfterExamples, 1)).extracting(PrefixGroup::tokens)
-                .containsExactlyInAnyOrder(4, 5);
-        List<int[]> choicesOfTwoQuestions = List.of(new int[]{1, 2, 2, 5}, new int[]{1, 2, 2, 6},
-                new int[]{1, 3, 3, 5}, new int[]{1, 3, 3, 6});
-        assertThat(PrefixGroup.split(choicesOfTwoQuestions, 9)).extracting(PrefixGroup::tokens).containsExactly(5, 5);
-    }
-
     private static void positions(UsedJson expected, Likelihood likelihood) {
         PositionLoss positions = new PositionLoss();
         for (UsedJson row : expected.get("rows")) {

@@ -3,6 +3,7 @@ package dev.hone.train.data;
 import module java.base;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.backbone.Backbone;
+import dev.hone.model.head.PrefixSharing;
 import dev.hone.tensor.RandomKey;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.text.encode.Example;
@@ -20,9 +21,16 @@ import dev.hone.train.optim.GradientSum;
  * @param ranks that train on this batch
  * @param context ranks that process the same rows as this one, each a part of the tokens
  * @param gradients sums the gradients of the ranks
+ * @param sharing of common beginnings, for which the micro-batches were cut
  */
 public record Batch(List<List<Example>> microbatches, double epoch, List<String> names, Map<String, Double> metrics,
-        Collective ranks, Collective context, GradientSum gradients) {
+        Collective ranks, Collective context, GradientSum gradients, PrefixSharing sharing) {
+    /** A batch whose rows are computed separately. */
+    public Batch(List<List<Example>> microbatches, double epoch, List<String> names, Map<String, Double> metrics,
+            Collective ranks, Collective context, GradientSum gradients) {
+        this(microbatches, epoch, names, metrics, ranks, context, gradients, PrefixSharing.NONE);
+    }
+
     /** A batch without metrics, for one rank. */
     public Batch(List<List<Example>> microbatches, double epoch, List<String> names) {
         this(microbatches, epoch, names, Map.of());
@@ -49,10 +57,19 @@ public record Batch(List<List<Example>> microbatches, double epoch, List<String>
         return rows.stream().mapToLong(row -> row.packed().tokens()).sum();
     }
 
-    /** The input of a model for a micro-batch, with {@linkplain TokenBatch#rounded padding}. The open scope owns it. */
+    /** The input of a model for a micro-batch, with a row for each stored token. The open scope owns it. */
     public static TokenBatch input(List<Example> microbatch, Backbone model) {
-        return TokenBatch.rounded(Packer.join(microbatch.stream().map(Example::packed).toList()), model.vocabulary(),
-                model.device());
+        return input(microbatch, model, PrefixSharing.NONE);
+    }
+
+    /** The input of a model for a micro-batch. The open scope owns it. */
+    public static TokenBatch input(List<Example> microbatch, Backbone model, PrefixSharing sharing) {
+        return sharing.input(Packer.join(microbatch.stream().map(Example::packed).toList()), model);
+    }
+
+    /** The memory of a micro-batch, counted in computed tokens. */
+    public long load(List<Example> microbatch) {
+        return sharing.load(microbatch.stream().map(Example::packed).toList());
     }
 
     /** The indexes of the micro-batches of this rank; empty if there are fewer rows than ranks. */
@@ -97,7 +114,7 @@ public record Batch(List<List<Example>> microbatches, double epoch, List<String>
                 .filter(rows -> !rows.isEmpty()).toList();
         Example shortest = Collections.min(rows(), Comparator.comparingInt(row -> row.packed().tokens()));
         return new Batch(kept.isEmpty() ? List.of(List.of(shortest)) : kept, epoch, names, metrics, ranks, context,
-                gradients).among(ranks, context, gradients);
+                gradients, sharing).among(ranks, context, gradients);
     }
 
     /** As {@link #among(Collective, GradientSum)}, for batches without gradients. */
@@ -112,7 +129,7 @@ public record Batch(List<List<Example>> microbatches, double epoch, List<String>
     /** @param context ranks that process the same rows as this one */
     public Batch among(Collective others, Collective context, GradientSum together) {
         if (others.size() == 1) { return this; }
-        int longest = Math.toIntExact(microbatches.stream().mapToLong(Batch::tokens).max().orElse(1));
+        int longest = Math.toIntExact(microbatches.stream().mapToLong(this::load).max().orElse(1));
         List<List<Example>> shares = new ArrayList<>();
         for (int share = 0; share < shares(others, context); share++) { shares.add(new ArrayList<>()); }
         long[] loads = new long[shares.size()];
@@ -122,13 +139,14 @@ public record Batch(List<List<Example>> microbatches, double epoch, List<String>
             shares.get(least).add(row);
             loads[least] += row.packed().tokens();
         }
-        List<List<List<Example>>> cut = shares.stream().map(rows -> EpochBatches.inOrder(rows, longest)).toList();
+        List<List<List<Example>>> cut = shares.stream().map(rows -> sharing.cut(rows, Example::packed, longest))
+                .toList();
         int most = cut.stream().mapToInt(List::size).max().orElseThrow();
         List<List<Example>> whole = new ArrayList<>();
         for (List<List<Example>> share : cut) {
             whole.addAll(share);
             whole.addAll(Collections.nCopies(most - share.size(), List.of()));
         }
-        return new Batch(whole, epoch, names, metrics, others, context, together);
+        return new Batch(whole, epoch, names, metrics, others, context, together, sharing);
     }
 }

@@ -2,12 +2,16 @@ package dev.hone.train.data;
 
 import module java.base;
 import dev.hone.config.io.RowList;
+import dev.hone.model.head.PrefixSharing;
+import dev.hone.tensor.collective.Collective;
+import dev.hone.text.DataException;
 import dev.hone.text.encode.Example;
+import dev.hone.train.optim.GradientSum;
 
 /**
  * Batches of rows from files. The order of each epoch depends only on the seed. All steps have the same number of rows,
  * but the last one of an epoch can have fewer, or more if the remaining rows are too few for a separate step. Rows are
- * sorted by length and divided into micro-batches.
+ * sorted by length, or by their tokens if they share beginnings, and divided into micro-batches.
  */
 public final class EpochBatches implements BatchSource {
     /** Number of steps whose columns are computed together, because a model processes many rows faster. */
@@ -34,8 +38,14 @@ public final class EpochBatches implements BatchSource {
      * @param microbatchTokens maximum tokens per forward pass; a longer row has a separate one
      * @param shuffle whether to shuffle the rows in each epoch
      * @param seed of the order
+     * @param start from which the steps have this size
      */
-    public record Plan(int rowsPerStep, int leastRows, int microbatchTokens, boolean shuffle, long seed) {
+    public record Plan(int rowsPerStep, int leastRows, int microbatchTokens, boolean shuffle, long seed,
+            PrefixSharing sharing, DataPosition start) {
+        public Plan(int rowsPerStep, int leastRows, int microbatchTokens, boolean shuffle, long seed) {
+            this(rowsPerStep, leastRows, microbatchTokens, shuffle, seed, PrefixSharing.NONE, DataPosition.START);
+        }
+
         public Plan {
             if (leastRows < 1 || rowsPerStep < leastRows || microbatchTokens < 1) {
                 throw new IllegalArgumentException("a step of " + rowsPerStep + " rows in micro-batches of "
@@ -67,10 +77,9 @@ public final class EpochBatches implements BatchSource {
         this.end = end;
     }
 
-    @Override public long stepsPerEpoch() {
-        int left = samples.size() % plan.rowsPerStep();
-        return Math.max(1, samples.size() / plan.rowsPerStep() + (left >= plan.leastRows() ? 1 : 0));
-    }
+    public EpochSteps steps() { return new EpochSteps(samples.size(), plan.rowsPerStep(), plan.leastRows()); }
+
+    @Override public long stepsPerEpoch() { return steps().perEpoch(); }
 
     @Override public boolean readsAhead() { return true; }
 
@@ -83,27 +92,28 @@ public final class EpochBatches implements BatchSource {
 
     @Override public Batch unprepared(long step) {
         int[] chosen = chosen(step).toArray();
-        double seen = step / stepsPerEpoch() + last(step) / (double) samples.size();
-        return new Batch(inOrder(IntStream.of(chosen).mapToObj(this::row).toList(), plan.microbatchTokens()),
-                seen, IntStream.of(chosen).mapToObj(row -> "row " + (samples.places()[row] + 1)).toList());
-    }
-
-    /** The position in the epoch after a step's last row. */
-    private int last(long step) {
-        return (step + 1) % stepsPerEpoch() == 0
-                ? samples.size()
-                : (Math.toIntExact(step % stepsPerEpoch()) + 1) * plan.rowsPerStep();
+        DataPosition at = steps().position(plan.start(), step);
+        double seen = at.epoch() + steps().end(at.row()) / (double) samples.size();
+        List<Example> examples = IntStream.of(chosen).mapToObj(this::row).toList();
+        return new Batch(plan.sharing().cut(examples, Example::packed, plan.microbatchTokens()), seen,
+                IntStream.of(chosen).mapToObj(row -> "row " + (samples.places()[row] + 1)).toList(), Map.of(),
+                Collective.ALONE, Collective.ALONE, GradientSum.NONE, plan.sharing());
     }
 
     /** The rows of a step, the longest first. */
     private IntStream chosen(long step) {
-        long epoch = step / stepsPerEpoch();
+        DataPosition at = steps().position(plan.start(), step);
+        long epoch = at.epoch();
         if (epoch != orderedEpoch) {
             order = samples.rows(plan.shuffle(), plan.seed(), epoch);
             orderedEpoch = epoch;
         }
-        int first = Math.toIntExact(step % stepsPerEpoch()) * plan.rowsPerStep();
-        return IntStream.range(first, last(step)).map(place -> order[place]).boxed()
+        int last = steps().end(at.row());
+        if (last > order.length) {
+            throw new DataException("step " + (step + 1) + " needs more rows than were read for max_steps, because"
+                    + " earlier steps were larger: add --resume_anyway true, which reads all rows");
+        }
+        return IntStream.range(at.row(), last).map(place -> order[place]).boxed()
                 .sorted(Comparator.comparingInt((Integer row) -> -tokens[row]).thenComparing(row -> row))
                 .mapToInt(row -> row);
     }
@@ -139,26 +149,14 @@ public final class EpochBatches implements BatchSource {
 
     /** Divides rows into micro-batches without changing their order. */
     public static List<List<Example>> inOrder(List<Example> rows, int microbatchTokens) {
-        List<List<Example>> microbatches = new ArrayList<>();
-        List<Example> open = new ArrayList<>();
-        int tokens = 0;
-        for (Example row : rows) {
-            if (!open.isEmpty() && tokens + tokens(row) > microbatchTokens) {
-                microbatches.add(open);
-                open = new ArrayList<>();
-                tokens = 0;
-            }
-            open.add(row);
-            tokens += tokens(row);
-        }
-        if (!open.isEmpty()) { microbatches.add(open); }
-        return microbatches;
+        return PrefixSharing.NONE.cut(rows, Example::packed, microbatchTokens);
     }
 
-    /** One batch of all rows for an evaluation, sorted by length. */
-    public static EpochBatches whole(List<Example> rows, int microbatchTokens, RowColumns columns) {
+    /** One batch of all rows for an evaluation. */
+    public static EpochBatches whole(List<Example> rows, int microbatchTokens, PrefixSharing sharing,
+            RowColumns columns) {
         return new EpochBatches(rows, SampleOrder.of(rows.size()),
-                new Plan(rows.size(), 1, microbatchTokens, false, 0), columns, 1);
+                new Plan(rows.size(), 1, microbatchTokens, false, 0, sharing, DataPosition.START), columns, 1);
     }
 
     private Example row(int index) { return slots[index] < 0 ? rows.get(index) : changed.get(slots[index]); }

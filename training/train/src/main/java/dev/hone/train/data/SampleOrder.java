@@ -41,6 +41,7 @@ public record SampleOrder(int samples, int[] places, boolean whole, Optional<Mix
         public static final Reads ALL = new Reads(0, false, 0);
 
         public static Reads of(JobSettings settings) {
+            if (settings.run().resumeAnyway()) { return ALL; } // earlier steps may have had another size
             TrainingSettings training = settings.training();
             return new Reads(Math.max(0, training.maxSteps()) * training.rowsPerStep(),
                     settings.data().shuffleDataset(), training.seed());

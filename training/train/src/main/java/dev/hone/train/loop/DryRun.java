@@ -1,8 +1,8 @@
 package dev.hone.train.loop;
 
 import module java.base;
-import dev.hone.text.encode.Example;
 import dev.hone.tensor.collective.Collective;
+import dev.hone.text.encode.Example;
 import dev.hone.train.data.Batch;
 import dev.hone.train.data.BatchSource;
 import dev.hone.train.optim.GradientSum;
@@ -47,14 +47,14 @@ public record DryRun(Batch batch, long tokens) {
      */
     private static Batch cut(Batch batch, boolean whole) {
         if (whole) { return batch; }
-        List<Example> longest = batch.microbatches().stream().max(Comparator.comparingLong(Batch::tokens))
+        List<Example> longest = batch.microbatches().stream().max(Comparator.comparingLong(batch::load))
                 .orElseThrow();
         return new Batch(Collections.nCopies(batch.ranks().size() / batch.context().size(), longest), batch.epoch(),
-                batch.names(), Map.of(), batch.ranks(), batch.context(), batch.gradients());
+                batch.names(), Map.of(), batch.ranks(), batch.context(), batch.gradients(), batch.sharing());
     }
 
     private static long longest(Batch batch) {
-        return batch.microbatches().stream().mapToLong(Batch::tokens).max().orElse(0);
+        return batch.microbatches().stream().mapToLong(batch::load).max().orElse(0);
     }
 
     /** Runs forward and backward without updating the weights. */

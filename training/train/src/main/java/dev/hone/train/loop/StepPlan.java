@@ -2,6 +2,7 @@ package dev.hone.train.loop;
 
 import dev.hone.model.backbone.ForwardOptions;
 import dev.hone.train.checkpoint.FolderDigests;
+import dev.hone.train.data.DataPosition;
 import dev.hone.train.data.Microbatches;
 
 /**
@@ -11,5 +12,8 @@ import dev.hone.train.data.Microbatches;
  * @param from first step, counted from 0
  * @param to end of the run (exclusive)
  * @param weights digests of model folders
+ * @param start in rows from files, from which the steps have their current size
+ * @param sharesPrefixes false if a version that computed all rows separately began the run
  */
-public record StepPlan(Microbatches microbatches, ForwardOptions options, long from, long to, FolderDigests weights) {}
+public record StepPlan(Microbatches microbatches, ForwardOptions options, long from, long to, FolderDigests weights,
+        DataPosition start, boolean sharesPrefixes) {}

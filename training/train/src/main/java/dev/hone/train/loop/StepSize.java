@@ -1,6 +1,7 @@
 package dev.hone.train.loop;
 
 import module java.base;
+import dev.hone.train.data.EpochSteps;
 
 /**
  * Maximum size of a run's steps.
@@ -10,9 +11,15 @@ import module java.base;
  * @param largestStep tokens of a step with the longest rows
  * @param stepsPerEpoch optimizer steps per pass over the data
  * @param content digests of the data, compared on resume
+ * @param epochs present if each step reads the next rows of files
  */
 public record StepSize(int longestRow, int longestSequence, long largestStep, long stepsPerEpoch,
-        Map<String, Object> content) {
+        Map<String, Object> content, Optional<EpochSteps> epochs) {
+    public StepSize(int longestRow, int longestSequence, long largestStep, long stepsPerEpoch,
+            Map<String, Object> content) {
+        this(longestRow, longestSequence, largestStep, stepsPerEpoch, content, Optional.empty());
+    }
+
     /**
      * Returns the size for a method that generates completions.
      *
@@ -22,6 +29,7 @@ public record StepSize(int longestRow, int longestSequence, long largestStep, lo
      */
     public StepSize withCompletions(int tokens, int rows, int steps) {
         return new StepSize(Math.max(longestRow, tokens), Math.max(longestSequence, tokens),
-                Math.max(largestStep, (long) tokens * rows), stepsPerEpoch * steps, content);
+                Math.max(largestStep, (long) tokens * rows), stepsPerEpoch * steps, content,
+                steps == 1 ? epochs : Optional.empty());
     }
 }

@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.ForwardOptions;
+import dev.hone.model.head.PrefixSharing;
 import dev.hone.objective.LossDivisors;
 import dev.hone.objective.MetricTotals;
 import dev.hone.objective.Objective;
@@ -38,7 +39,8 @@ public record TokenStep(Decoder policy, TokenLoss loss, ForwardOptions options) 
         LossDivisors step = loss.divisors(batch.rows());
         double[] sums = new double[3];
         IntConsumer pass = i -> {
-            double[] more = run(tapes.apply(i).across(batch.context()), batch.microbatches().get(i), step);
+            double[] more = run(tapes.apply(i).across(batch.context()), batch.microbatches().get(i), batch.sharing(),
+                    step);
             Arrays.setAll(sums, n -> sums[n] + more[n]);
         };
         if (learns) {
@@ -55,11 +57,13 @@ public record TokenStep(Decoder policy, TokenLoss loss, ForwardOptions options) 
      * Returns the loss divided by the tokens of the step, the sum of entropies in nats, and the number of tokens that
      * were the most probable ones.
      */
-    private double[] run(Tape tape, List<Example> microbatch, LossDivisors step) {
+    private double[] run(Tape tape, List<Example> microbatch, PrefixSharing sharing, LossDivisors step) {
         try (Scope scope = Scope.open()) {
-            TokenBatch rows = Batch.input(microbatch, policy);
+            TokenBatch rows = Batch.input(microbatch, policy, sharing);
             TokenLoss.Chunks chunks = loss.over(microbatch, rows, step);
-            Tensor hidden = policy.hidden(tape, rows, options);
+            // Runs of versions without sharing drew the last layer's dropout masks for all rows.
+            boolean readsAll = !sharing.isOn() && tape.drops() && options.dropout();
+            Tensor hidden = policy.hidden(tape, rows, readsAll ? options : options.reading(rows.rowMap().predicting()));
             Tensor sums = Tensors.zeros(DType.FLOAT64, policy.device(), 3);
             policy.head().sweep(tape, hidden, rows, chunks::together, (scores, first) -> {
                 FusedCrossEntropy.Readings readings = scores.readings();

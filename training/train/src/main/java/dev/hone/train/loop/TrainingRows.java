@@ -2,8 +2,10 @@ package dev.hone.train.loop;
 
 import module java.base;
 import dev.hone.config.io.RowList;
+import dev.hone.model.head.PrefixSharing;
 import dev.hone.text.encode.Example;
 import dev.hone.train.data.Batch;
+import dev.hone.train.data.DataPosition;
 import dev.hone.train.data.EpochBatches;
 import dev.hone.train.data.RowColumns;
 import dev.hone.train.data.RowsDigest;
@@ -14,8 +16,10 @@ import dev.hone.train.settings.JobSettings;
  * Training and evaluation rows in the format of an objective.
  *
  * @param order order of the training rows in each epoch
+ * @param sharing of common beginnings in a micro-batch
  */
-public record TrainingRows(JobSettings settings, List<Example> training, SampleOrder order, List<Example> heldOut) {
+public record TrainingRows(JobSettings settings, List<Example> training, SampleOrder order, List<Example> heldOut,
+        PrefixSharing sharing) {
     /** Name of the digest of all rows in {@link StepSize#content}; names for partial digests begin with it. */
     public static final String ROWS = "training rows";
     private static final String FIRST_ROWS = "first training rows";
@@ -27,10 +31,19 @@ public record TrainingRows(JobSettings settings, List<Example> training, SampleO
         heldOut = List.copyOf(heldOut);
     }
 
+    public TrainingRows(JobSettings settings, List<Example> training, SampleOrder order, List<Example> heldOut) {
+        this(settings, training, order, heldOut, PrefixSharing.NONE);
+    }
+
+    /** The same rows for a step that shares their common beginnings. */
+    public TrainingRows with(PrefixSharing other) {
+        return new TrainingRows(settings, training, order, heldOut, other);
+    }
+
     /** Applies a change to the training rows and to the held-out rows. */
     public TrainingRows map(UnaryOperator<List<Example>> change) {
         return new TrainingRows(settings, change.apply(training), order,
-                heldOut.isEmpty() ? heldOut : change.apply(heldOut));
+                heldOut.isEmpty() ? heldOut : change.apply(heldOut), sharing);
     }
 
     /**
@@ -38,7 +51,7 @@ public record TrainingRows(JobSettings settings, List<Example> training, SampleO
      *     dropout
      */
     public StepSize size(boolean separate) {
-        EpochBatches batches = batches(1, RowColumns.NONE, 0);
+        EpochBatches batches = batches(1, RowColumns.NONE, DataPosition.START, 0);
         Map<String, Object> content = new LinkedHashMap<>();
         content.put(FIRST_ROWS, digest(batches.first(DIGESTED), separate));
         content.put(order.whole() ? ROWS : ROWS + " of " + settings.training().maxSteps() + " steps",
@@ -47,7 +60,7 @@ public record TrainingRows(JobSettings settings, List<Example> training, SampleO
         content.put("evaluation rows", heldOut.isEmpty() ? "none" : digest(heldOut, separate));
         return new StepSize(tokens().max().orElse(1), training.stream().map(Example::packed)
                 .flatMapToInt(packed -> IntStream.range(0, packed.sequences()).map(packed::length)).max().orElse(1),
-                largestStep(), batches.stepsPerEpoch(), content);
+                largestStep(), batches.stepsPerEpoch(), content, Optional.of(batches.steps()));
     }
 
     private IntStream tokens() { return training.stream().mapToInt(row -> row.packed().tokens()); }
@@ -61,9 +74,10 @@ public record TrainingRows(JobSettings settings, List<Example> training, SampleO
         return RowsDigest.of(separate ? RowList.map(rows, row -> row.shared(false)) : rows);
     }
 
-    private EpochBatches batches(int microbatchTokens, RowColumns columns, long end) {
+    private EpochBatches batches(int microbatchTokens, RowColumns columns, DataPosition start, long end) {
         return new EpochBatches(training, order, new EpochBatches.Plan(settings.training().rowsPerStep(),
-                settings.leastRows(), microbatchTokens, settings.data().shuffleDataset(), settings.training().seed()),
+                settings.leastRows(), microbatchTokens, settings.data().shuffleDataset(), settings.training().seed(),
+                sharing, start),
                 columns, end);
     }
 
@@ -74,7 +88,7 @@ public record TrainingRows(JobSettings settings, List<Example> training, SampleO
 
     /** Creates the batches of a run. Columns that cannot be computed later are added now. */
     public EpochBatches batches(StepPlan plan, RowColumns columns) {
-        EpochBatches batches = batches(plan.microbatches().tokens(), columns, plan.to());
+        EpochBatches batches = batches(plan.microbatches().tokens(), columns, plan.start(), plan.to());
         if (!columns.canWait()) { batches.fillFrom(plan.from()); }
         return batches;
     }
@@ -84,9 +98,14 @@ public record TrainingRows(JobSettings settings, List<Example> training, SampleO
      */
     public Optional<ModelEvaluation> evaluation(TrainStep step, StepPlan plan, RowColumns columns) {
         if (heldOut.isEmpty()) { return Optional.empty(); }
-        EpochBatches rows = EpochBatches.whole(heldOut, plan.microbatches().tokens(), columns);
+        EpochBatches rows = EpochBatches.whole(heldOut, plan.microbatches().tokens(), sharing, columns);
         if (!columns.canWait()) { rows.fillFrom(0); }
-        return Optional.of(() -> evaluated(step, rows.batch(0).among(plan.microbatches().ranks())));
+        return Optional.of(new ModelEvaluation() {
+            @Override
+            public Result evaluate() { return evaluated(step, rows.batch(0).among(plan.microbatches().ranks())); }
+
+            @Override public String data() { return digest(heldOut, true); }
+        });
     }
 
     private static ModelEvaluation.Result evaluated(TrainStep step, Batch rows) {

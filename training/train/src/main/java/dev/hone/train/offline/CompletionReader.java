@@ -53,7 +53,9 @@ public record CompletionReader(Decoder policy, ForwardOptions options, Optional<
     Outputs outputs(Tape tape, List<Example> examples) {
         long read = new ReadTokens(examples).total();
         TokenBatch rows = Batch.input(examples, policy);
-        FusedCrossEntropy.Readings readings = policy.head().readings(tape, policy.hidden(tape, rows, options), rows,
+        // Fewer rows would change the dropout masks of a stored run.
+        ForwardOptions pass = tape.drops() && options.dropout() ? options : options.reading(rows.rowMap().predicting());
+        FusedCrossEntropy.Readings readings = policy.head().readings(tape, policy.hidden(tape, rows, pass), rows,
                 new TokenHead.Reading(temperature, false).only(statistics));
         Outputs outputs = Outputs.NONE.recorded(Signal.LOG_PROBS, readings.logProbs(), read)
                 .observed(Signal.ENTROPY, readings.entropy(), read).observed(Signal.CORRECT, readings.correct(), read)
@@ -66,7 +68,8 @@ public record CompletionReader(Decoder policy, ForwardOptions options, Optional<
     /** [P] log-probs of the reference. */
     private static Tensor logProbs(Decoder reference, TokenBatch rows) {
         Tape tape = Tape.inference();
-        return reference.head().logProbs(tape, reference.hidden(tape, rows, ForwardOptions.PLAIN), rows);
+        return reference.head().logProbs(tape,
+                reference.hidden(tape, rows, ForwardOptions.PLAIN.reading(rows.rowMap().predicting())), rows);
     }
 
     /** Adds the log-probs of the trained tokens as the reference column. */

@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.model.backbone.Backbone;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.Model;
+import dev.hone.model.head.PrefixSharing;
 import dev.hone.rollout.sampling.LogitsProcessor;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.encode.EncodedDataset;
@@ -11,6 +12,7 @@ import dev.hone.text.encode.Example;
 import dev.hone.train.data.SampleOrder;
 import dev.hone.train.data.TrainingData;
 import dev.hone.train.loop.Recipe;
+import dev.hone.train.loop.StepPlan;
 import dev.hone.train.loop.Training;
 import dev.hone.train.loop.TrainingRows;
 import dev.hone.train.settings.JobSettings;
@@ -38,6 +40,8 @@ public abstract class OfflineRecipe<M extends Model> implements Recipe<M> {
                 data.report().warnings());
     }
 
+    public boolean hasImages() { return data.hasImages(); }
+
     @Override public int heldOut() { return data.evaluation().map(EncodedDataset::size).orElse(0); }
 
     /**
@@ -58,6 +62,11 @@ public abstract class OfflineRecipe<M extends Model> implements Recipe<M> {
      * Whether completions share the forward pass of their prompt. They cannot if each sequence draws separate noise.
      */
     final boolean sharesPrompt(boolean possible) { return possible && settings.training().neftuneNoiseAlpha() == 0; }
+
+    /** How different rows share their common beginning. */
+    final PrefixSharing sharing(StepPlan plan, Backbone model) {
+        return sharesPrompt(plan.sharesPrefixes()) ? PrefixSharing.training(model) : PrefixSharing.NONE;
+    }
 
     /**
      * Whether row digests repeat the prompt for each completion. Models with dropout need this to match the digests of

@@ -6,6 +6,7 @@ import dev.hone.config.io.RowList;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.backbone.ForwardOptions;
 import dev.hone.model.head.HeadOptions;
+import dev.hone.model.head.PrefixSharing;
 import dev.hone.model.head.RewardModel;
 import dev.hone.model.head.RewardScorer;
 import dev.hone.model.head.ScoreMeaning;
@@ -98,8 +99,12 @@ public final class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe
         boolean shared = sharesPrompt(model.sharesPrefixes(run.dropout()));
         TrainingRows rows = rows(examples -> RowList.map(examples, row -> kind.row(row, shared)));
         StepPlan plan = run.plan(rows.size(digestsSeparate(model.backbone())));
-        TrainStep step = new SequenceStep<>(new ScoreInputBuilder<>(model, plan.options(), kind), objective);
-        return rows.trainedBy(step, plan, RowColumns.NONE, samples(model)).endingWith(() -> quality(model));
+        PrefixSharing sharing = model.sharesAcrossRows(run.dropout())
+                ? sharing(plan, model.backbone())
+                : PrefixSharing.NONE;
+        TrainStep step = new SequenceStep<>(new ScoreInputBuilder<>(model, plan.options(), kind, sharing), objective);
+        return rows.with(sharing).trainedBy(step, plan, RowColumns.NONE, samples(model))
+                .endingWith(() -> quality(model));
     }
 
     /**
@@ -143,9 +148,9 @@ public final class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe
 
     /** Computes the scores of completions, at their ends or at every token. */
     record ScoreInputBuilder<S extends LossInputs>(RewardModel model, ForwardOptions options,
-            ScoreKind<S> kind) implements LossInputBuilder<S> {
+            ScoreKind<S> kind, PrefixSharing sharing) implements LossInputBuilder<S> {
         @Override public Outputs outputs(Tape tape, List<Example> microbatch) {
-            TokenBatch rows = Batch.input(microbatch, model.backbone());
+            TokenBatch rows = Batch.input(microbatch, model.backbone(), sharing);
             return kind.everyToken()
                     ? Outputs.NONE.recorded(Signal.SCORES, model.tokenScores(tape, rows, options),
                             Batch.tokens(microbatch))

@@ -40,6 +40,7 @@ public final class SftRecipe extends OfflineRecipe<Decoder> {
     @Override public Training prepare(Run run, Decoder policy) {
         TrainingRows rows = rows(examples -> examples);
         StepPlan plan = run.plan(rows.size(false));
-        return rows.trainedBy(new TokenStep(policy, objective, plan.options()), plan, RowColumns.NONE, samples(policy));
+        return rows.with(sharing(plan, policy))
+                .trainedBy(new TokenStep(policy, objective, plan.options()), plan, RowColumns.NONE, samples(policy));
     }
 }

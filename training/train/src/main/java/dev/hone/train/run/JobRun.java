@@ -9,6 +9,7 @@ import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.train.checkpoint.FolderDigests;
 import dev.hone.train.checkpoint.RunFolder;
+import dev.hone.train.data.DataPosition;
 import dev.hone.train.data.Microbatches;
 import dev.hone.train.data.ModelPlacement;
 import dev.hone.train.loop.FrozenModels;
@@ -94,6 +95,7 @@ final class JobRun implements Run, AutoCloseable {
         FolderDigests weights = new FolderDigests();
         RunIdentity own = RunIdentity.of(settings, RunIdentity.content(settings, size.content(), weights),
                 settings.training().totalSteps(size.stepsPerEpoch()), memory.microbatchTokens());
+        own = resumption.continued(own, size, listener::message);
         settings.learning().requireAveraging(own.totalSteps());
         resumption.requireSame(own, settings.learning()::schedule, listener::message);
         if (ranks.size() > 1) {
@@ -107,7 +109,8 @@ final class JobRun implements Run, AutoCloseable {
         listener.message(memory.describe(learner.policy().backbone().load().layers()));
         warnings.forEach(warning -> listener.message("warning: " + warning));
         return new StepPlan(new Microbatches(memory.microbatchTokens(), ranks), options(memory), resumption.step(),
-                own.totalSteps(), weights);
+                own.totalSteps(), weights, size.epochs().isPresent() ? own.start() : DataPosition.START,
+                own.sharesPrefixes().orElse(false));
     }
 
     /** Plans the memory of this rank. A resumed run keeps its micro-batch size. */

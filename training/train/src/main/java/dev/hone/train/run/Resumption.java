@@ -6,9 +6,13 @@ import dev.hone.train.checkpoint.CheckpointException;
 import dev.hone.train.checkpoint.CheckpointFolder;
 import dev.hone.train.checkpoint.CheckpointState;
 import dev.hone.train.checkpoint.CheckpointStore;
+import dev.hone.train.data.DataPosition;
+import dev.hone.train.data.EpochSteps;
 import dev.hone.train.loop.Checkpointing;
+import dev.hone.train.loop.StepSize;
 import dev.hone.train.optim.Schedule;
 import dev.hone.train.settings.JobSettings;
+import dev.hone.train.settings.RolloutSettings;
 import dev.hone.train.settings.RunSettings;
 
 /**
@@ -18,12 +22,14 @@ import dev.hone.train.settings.RunSettings;
 final class Resumption implements AutoCloseable {
     private final JobSettings job;
     private final RunSettings settings;
+    private final long step;
     private Optional<Checkpoint> checkpoint;
 
     private Resumption(JobSettings job, Optional<Checkpoint> checkpoint) {
         this.job = job;
         this.settings = job.run();
         this.checkpoint = checkpoint;
+        this.step = checkpoint.map(each -> each.state().step()).orElse(0L);
     }
 
     /**
@@ -55,7 +61,33 @@ final class Resumption implements AutoCloseable {
     }
 
     /** Returns the number of completed steps. */
-    long step() { return checkpoint.map(each -> each.state().step()).orElse(0L); }
+    long step() { return step; }
+
+    /**
+     * Adds what a run takes over from the resumed one. If the size of the steps has changed, the run keeps its place in
+     * the data, and a run by epochs gets the steps that the remaining rows need.
+     */
+    RunIdentity continued(RunIdentity now, StepSize size, Consumer<String> warned) {
+        if (former().isEmpty()) { return now; }
+        RunIdentity former = former().orElseThrow();
+        EpochSteps steps = size.epochs().orElseGet(() -> new EpochSteps(Math.toIntExact(size.stepsPerEpoch()), 1, 1));
+        DataPosition start = former.start();
+        if (settings.resumeAnyway() && now.hasOtherSteps(former)) {
+            double epoch = checkpoint.orElseThrow().state().epoch();
+            // The first epoch's fraction is not exact if the run has read only a part of the data.
+            long read = epoch < 1 && size.epochs().isPresent()
+                    ? start.row() + (step() - start.step()) * former.rowsPerStep()
+                    : Math.round(epoch % 1 * steps.rows());
+            start = steps.after(step(), (long) epoch, read);
+            if (size.epochs().isEmpty() && job.find(RolloutSettings.class).isEmpty()) {
+                warned.accept(String.format(Locale.ROOT, "warning: with num_iterations above 1, the run continues at"
+                        + " epoch %.2f instead of %.2f: the rows between are skipped or repeated",
+                        (double) step() / size.stepsPerEpoch(), epoch));
+            }
+        }
+        long surplus = job.training().maxSteps() > 0 ? 0 : steps.surplus(start);
+        return now.continuing(former, start, Math.max(1, now.totalSteps() + surplus));
+    }
 
     /**
      * Checks that the settings and data match the resumed run.

@@ -6,12 +6,13 @@ import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.ConfigWriter;
 import dev.hone.model.AdapterFolder;
-import dev.hone.train.checkpoint.FileDigest;
-import dev.hone.train.checkpoint.FolderDigests;
-import dev.hone.train.loop.TrainingRows;
 import dev.hone.train.checkpoint.Checkpoint;
 import dev.hone.train.checkpoint.CheckpointJson;
 import dev.hone.train.checkpoint.CheckpointState;
+import dev.hone.train.checkpoint.FileDigest;
+import dev.hone.train.checkpoint.FolderDigests;
+import dev.hone.train.data.DataPosition;
+import dev.hone.train.loop.TrainingRows;
 import dev.hone.train.offline.ModelOpening;
 import dev.hone.train.settings.FrozenReference;
 import dev.hone.train.settings.JobSettings;
@@ -31,10 +32,13 @@ import org.jspecify.annotations.Nullable;
  * @param totalSteps steps of the whole run, which affect most learning rate schedules
  * @param microbatchTokens micro-batch size, reused on resume so that sums are rounded in the same way
  * @param date date and time with offset for chat templates; empty for runs of older versions
+ * @param sharesPrefixes whether rows share their beginnings, which changes dropout masks; empty for older versions
+ * @param position in the data from which the steps have their current size; empty if that never changed
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 record RunIdentity(Map<String, Object> settings, Map<String, Object> data, Map<String, Object> content,
-        Map<String, Object> arithmetic, long totalSteps, long microbatchTokens, Optional<String> date) {
+        Map<String, Object> arithmetic, long totalSteps, long microbatchTokens, Optional<String> date,
+        Optional<Boolean> sharesPrefixes, Optional<DataPosition> position) {
     static final String FILE = Checkpoint.RUN;
     private static final Set<String> FREE_WHILE_TRAINING = Set.of("per_device_train_batch_size",
             "gradient_accumulation_steps", "num_train_epochs", "max_steps", "microbatch_tokens",
@@ -44,6 +48,8 @@ record RunIdentity(Map<String, Object> settings, Map<String, Object> data, Map<S
             "sampler_request_timeout", "sampler_concurrency", "sampler_tolerance");
     private static final String ROWS_PER_STEP = "per_device_train_batch_size x gradient_accumulation_steps";
     private static final String ORDER = "shuffle_dataset";
+    private static final List<String> STEP_SIZE = List.of(ROWS_PER_STEP, "num_generations", "num_iterations",
+            "num_mini_batches");
 
     RunIdentity {
         settings = CheckpointState.asRead(settings);
@@ -64,7 +70,7 @@ record RunIdentity(Map<String, Object> settings, Map<String, Object> data, Map<S
         Map<String, Object> data = new LinkedHashMap<>(ConfigWriter.toMap(run.data()));
         data.remove(ORDER);
         return new RunIdentity(settings, data, content, RunArithmetic.identity(run.model()), totalSteps,
-                microbatchTokens, Optional.empty());
+                microbatchTokens, Optional.empty(), Optional.of(true), Optional.empty());
     }
 
     /** Adds the digests of the model files to the digests of the rows. */
@@ -108,7 +114,8 @@ record RunIdentity(Map<String, Object> settings, Map<String, Object> data, Map<S
         for (String key : List.of(ROWS_PER_STEP, ORDER)) {
             Optional.ofNullable(settings.get(key)).ifPresent(value -> own.put(key, value));
         }
-        return new RunIdentity(own, same.data, content, arithmetic, totalSteps, microbatchTokens, date);
+        return new RunIdentity(own, same.data, content, arithmetic, totalSteps, microbatchTokens, date, sharesPrefixes,
+                position);
     }
 
     /**
@@ -125,12 +132,29 @@ record RunIdentity(Map<String, Object> settings, Map<String, Object> data, Map<S
     }
 
     RunIdentity with(long tokens) {
-        return new RunIdentity(settings, data, content, arithmetic, totalSteps, tokens, date);
+        return new RunIdentity(settings, data, content, arithmetic, totalSteps, tokens, date, sharesPrefixes, position);
     }
 
     RunIdentity at(RunDate began) {
         return new RunIdentity(settings, data, content, arithmetic, totalSteps, microbatchTokens,
-                Optional.of(began.text()));
+                Optional.of(began.text()), sharesPrefixes, position);
+    }
+
+    /** This identity for a run that continues another one, with a number of steps in total. */
+    RunIdentity continuing(RunIdentity former, DataPosition start, long total) {
+        return new RunIdentity(settings, data, content, arithmetic, total, microbatchTokens, date,
+                former.sharesPrefixes,
+                Optional.of(start).filter(place -> !place.equals(DataPosition.START)));
+    }
+
+    DataPosition start() { return position.orElse(DataPosition.START); }
+
+    long rowsPerStep() { return settings.get(ROWS_PER_STEP) instanceof Number rows ? rows.longValue() : 0; }
+
+    /** Whether a step covers another part of an epoch than in the former run. */
+    boolean hasOtherSteps(RunIdentity former) {
+        return STEP_SIZE.stream().anyMatch(key -> !Objects.equals(settings.get(key), former.settings.get(key)))
+                || !differences(comparable(former), former.comparable(this)).isEmpty();
     }
 
     byte[] json() { return CheckpointJson.bytes(this); }

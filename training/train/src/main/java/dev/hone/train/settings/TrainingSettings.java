@@ -32,7 +32,7 @@ public record TrainingSettings(
         @Setting(value = "42", doc = "Seed of row order, dropout and noise.")
         long seed,
         @Setting(value = "0", min = 0, doc = "Tokens per forward pass; 0 = chosen to fit the memory. Changes memory and"
-                + " speed, not the result.")
+                + " speed, not the result, except for dropout masks and the load-balancing loss of experts.")
         int microbatchTokens,
         @Setting(value = "auto", aliases = "activation_checkpointing", doc = "Recompute layers in the backward pass"
                 + " to save memory; feed_forward recomputes only the feed-forward blocks.")

@@ -4,12 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import module java.base;
-import dev.hone.tensor.TestDevice;
-import dev.hone.train.data.Microbatches;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.ForwardOptions;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.head.HeadOptions;
+import dev.hone.model.head.PrefixSharing;
 import dev.hone.model.head.RewardModel;
 import dev.hone.model.hub.Models;
 import dev.hone.objective.PreferenceObjective;
@@ -18,6 +17,7 @@ import dev.hone.objective.UnpairedObjective;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Scope;
+import dev.hone.tensor.TestDevice;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.safetensors.Fixture;
 import dev.hone.testkit.Golden;
@@ -26,6 +26,7 @@ import dev.hone.text.encode.Encoded;
 import dev.hone.text.encode.Example;
 import dev.hone.text.encode.Packer;
 import dev.hone.train.data.Batch;
+import dev.hone.train.data.Microbatches;
 import dev.hone.train.loop.SequenceStep;
 import dev.hone.train.loop.StepReport;
 import dev.hone.train.loop.TrainStep;
@@ -91,7 +92,8 @@ class PreferenceGoldenTest {
                     Fixture batches = Fixture.open(run.resolve("batches.safetensors"))) {
                 ScoreKind<ScorePairInputs> kind = ScoreKind.of(objective);
                 replay(run, model,
-                        new SequenceStep<>(new RewardModelRecipe.ScoreInputBuilder<>(model, ForwardOptions.PLAIN, kind),
+                        new SequenceStep<>(new RewardModelRecipe.ScoreInputBuilder<>(model, ForwardOptions.PLAIN, kind,
+                                PrefixSharing.training(model.backbone())),
                                 objective),
                         prefix -> encodedPairs(batches, prefix).stream().map(pair -> kind.row(pair, sharesPrompt))
                                 .toList());
