@@ -27,6 +27,8 @@ import dev.hone.train.loop.StepPlan;
 import dev.hone.train.loop.TrainStep;
 import dev.hone.train.loop.Training;
 import dev.hone.train.loop.TrainingRows;
+import dev.hone.train.plan.RunPlan;
+import dev.hone.train.settings.ForecastSettings;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.ReferenceSettings;
 
@@ -35,10 +37,13 @@ public final class PreferenceRecipe extends OfflineRecipe<Decoder> {
     private final Objective<?> objective;
     private final ModelOpening opening;
     private final ReferenceSettings named;
-    private final ReferenceSync sync;
+    private final Optional<ReferenceSync> sync;
+
+    public PreferenceRecipe(JobSettings settings, Objective<?> objective) { this(RunPlan.of(settings), objective); }
 
     /** @param objective for pairs or for single completions */
-    public PreferenceRecipe(JobSettings settings, Objective<?> objective) {
+    public PreferenceRecipe(RunPlan plan, Objective<?> objective) {
+        JobSettings settings = plan.settings();
         new Checks().require(settings.training().rowsPerStep() >= settings.leastRows(), "per_device_train_batch_size",
                 settings.training().rowsPerStep(), "at least 2", "The objective compares the rows of a step.").done();
         super(settings, objective instanceof PreferenceObjective
@@ -49,7 +54,7 @@ public final class PreferenceRecipe extends OfflineRecipe<Decoder> {
         data.evaluation().ifPresent(held -> requireRows("held-out rows", held));
         this.opening = ModelOpening.of(settings);
         this.named = settings.own(ReferenceSettings.class);
-        this.sync = settings.find(ReferenceSync.class).orElse(new ReferenceSync(false, 1, 1));
+        this.sync = plan.referenceSync();
     }
 
     private void requireRows(String label, EncodedDataset rows) {
@@ -76,13 +81,12 @@ public final class PreferenceRecipe extends OfflineRecipe<Decoder> {
             needs.remove(Need.PROMPT_TOKENS); // the encoder reads the prompt, and nothing predicts it
         }
         TrainingRows encoded = rows(examples -> rows(examples, needs, shared));
-        boolean moves = needs(Need.REFERENCE) && sync.syncRefModel();
-        Optional<FollowingCopy> moving = moves ? Optional.of(run.own(moving(policy))) : Optional.empty();
+        Optional<FollowingCopy> moving = sync.map(each -> run.own(moving(policy, each)));
         StepPlan plan = run.plan(encoded.size(digestsSeparate(policy)));
         TrainingRows rows = needs(Need.DENSITY_RATIO)
                 ? encoded.map(part -> DensityRatios.add(policy, part, plan.microbatches()))
                 : encoded;
-        RowColumns reference = needs(Need.REFERENCE) && !moves ? columns(policy, plan, run) : RowColumns.NONE;
+        RowColumns reference = needs(Need.REFERENCE) && moving.isEmpty() ? columns(policy, plan, run) : RowColumns.NONE;
         CompletionReader reader = new CompletionReader(policy, plan.options(), moving.map(FollowingCopy::decoder))
                 .serving(objective);
         TrainStep step = switch (objective) {
@@ -160,9 +164,17 @@ public final class PreferenceRecipe extends OfflineRecipe<Decoder> {
                         : ReferenceModel.itself(policy));
     }
 
-    private FollowingCopy moving(Decoder policy) {
-        Decoder copy = ModelOpening.fitting(
-                opening.reference(named.refModel().orElse(settings.model().model()), policy), data.tokenizer());
+    /** With an adapter, the reference is a second adapter. It shares the base, unless ranks gather and free its matrices. */
+    private FollowingCopy moving(Decoder policy, ReferenceSync sync) {
+        Decoder copy;
+        if (policy.adapter().isPresent()) {
+            copy = settings.training().sharding() == ForecastSettings.Sharding.ZERO3
+                    ? open(policy.dtype(), policy.device())
+                    : opening.copy(policy, data.tokenizer(), data.training().examples());
+        } else {
+            copy = ModelOpening.fitting(
+                    opening.reference(named.refModel().orElse(settings.model().model()), policy), data.tokenizer());
+        }
         return new FollowingCopy("reference", copy, policy, sync.refModelMixupAlpha(), sync.refModelSyncSteps());
     }
 }
