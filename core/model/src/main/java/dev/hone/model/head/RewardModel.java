@@ -54,7 +54,7 @@ public final class RewardModel implements Model {
         HubConfig config = backbone.config();
         this.family = Families.of(config);
         this.backbone = backbone;
-        this.head = ScalarHead.make(family.head().apply(config), backbone.width(), options.labels(), source,
+        this.head = ScalarHead.make(ScoreFormat.head(config), backbone.width(), options.labels(), source,
                 config.positive("initializer_range", 0.02));
         this.roles = options.roleEmbeddings() || ScoreConfig.roleEmbeddings(config)
                 ? Optional.of(new Embedding(source.make(List.of(new ParameterSource.Part(ROLES, 2, backbone.width())),
@@ -151,7 +151,7 @@ public final class RewardModel implements Model {
 
     private static CheckpointSource source(Path folder, HubConfig config, DType dtype, Device device,
             Quantisation quantisation) {
-        return CheckpointSource.open(folder, Families.of(config).names().stored(), dtype, device, quantisation);
+        return CheckpointSource.open(folder, ScoreFormat.names(config), dtype, device, quantisation);
     }
 
     private static String output(HubConfig config) {
@@ -222,6 +222,9 @@ public final class RewardModel implements Model {
         }
         if (roles.isPresent()) {
             notes.add("the model has role embeddings, which transformers ignores: it will give different scores");
+        }
+        if (ScoreFormat.addsBias(backbone.config())) {
+            notes.add("the score head has a bias, which transformers ignores: its scores will differ by a constant");
         }
         return notes;
     }

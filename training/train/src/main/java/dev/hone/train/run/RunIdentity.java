@@ -136,7 +136,7 @@ record RunIdentity(Map<String, Object> settings, Map<String, Object> data, Map<S
     }
 
     RunIdentity at(RunDate began) {
-        return new RunIdentity(settings, data, content, arithmetic, totalSteps, microbatchTokens,
+        return new RunIdentity(settings, began.withSplit(data), content, arithmetic, totalSteps, microbatchTokens,
                 Optional.of(began.text()), sharesPrefixes, position);
     }
 
