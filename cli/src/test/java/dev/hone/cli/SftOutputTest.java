@@ -8,6 +8,7 @@ import dev.hone.cli.main.Cli;
 import dev.hone.cli.main.HoneProcess;
 import dev.hone.tensor.WithReferenceKernels;
 import dev.hone.train.checkpoint.Checkpoint;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -108,6 +109,24 @@ class SftOutputTest {
                     "The model after step 120 is saved in " + out.resolve("model")).doesNotContain("    at ");
             runs.run(folder.resolve("whole"), 120);
             assertThat(Runs.weights(out.resolve("model"))).isEqualTo(Runs.weights(folder.resolve("whole/model")));
+        } finally {
+            unmount(disk);
+        }
+    }
+
+    @Test
+    void aRunWaitsForRoomIfNeitherCheckpointNorModelFits() throws Exception {
+        assumeTrue(Files.isExecutable(Path.of("/bin/mount")), "needs mount");
+        Path disk = disk("2m");
+        Path out = disk.resolve("run");
+        try (HoneProcess hone = HoneProcess.start(List.of(), folder.resolve("log"), Runs.in(folder).words(out, 120))) {
+            hone.await(() -> Files.exists(out.resolve("metrics.jsonl")));
+            Path filler = Files.write(disk.resolve("filler"),
+                    new byte[(int) Files.getFileStore(disk).getUsableSpace() - 60_000]);
+            Awaitility.await().atMost(Duration.ofMinutes(3)).until(() -> hone.log().contains("the run waits"));
+            Files.delete(filler);
+            assertThat(hone.exitCode()).as(hone.log()).isEqualTo(2); // the last checkpoint is still missing
+            assertThat(hone.log()).contains("The model after step 120 is saved");
         } finally {
             unmount(disk);
         }

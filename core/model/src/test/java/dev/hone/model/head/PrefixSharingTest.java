@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Answers that share the rows of their prompt give what they give written out: log-probabilities, scores and gradients.
@@ -102,6 +103,16 @@ public class PrefixSharingTest {
         assertThat(shared.packed().parents()).startsWith(-1, 0, 1, 2, 1);
         near(outcome(model, shared, 0), outcome(model, TokenBatch.of(rows, model.vocabulary(), TestDevice.HERE), 0),
                 3e-5f);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"gemma4", "gpt_oss", "lfm2", "nemotron_h", "qwen3_5"})
+    void mixedStacksShareBeginnings(String name) {
+        Path folder = Golden.folders("mixed_models").stream().filter(each -> each.endsWith(name)).findFirst()
+                .orElseThrow();
+        try (Decoder model = Decoder.load(folder, DType.FLOAT32, TestDevice.HERE); Scope scope = Scope.open()) {
+            rowsThatBeginAlikeAgree(model, model.vocabulary() - 4);
+        }
     }
 
     @Test

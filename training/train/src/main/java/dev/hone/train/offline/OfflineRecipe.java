@@ -40,7 +40,7 @@ public abstract class OfflineRecipe<M extends Model> implements Recipe<M> {
                 data.report().warnings());
     }
 
-    public boolean hasImages() { return data.hasImages(); }
+    @Override public boolean hasImages() { return data.hasImages(); }
 
     @Override public int heldOut() { return data.evaluation().map(EncodedDataset::size).orElse(0); }
 

@@ -77,7 +77,7 @@ final class Resumption implements AutoCloseable {
             // The first epoch's fraction is not exact if the run has read only a part of the data.
             long read = epoch < 1 && size.epochs().isPresent()
                     ? start.row() + (step() - start.step()) * former.rowsPerStep()
-                    : Math.round(epoch % 1 * steps.rows());
+                    : (long) (epoch % 1 * steps.rows() + 1e-6);
             start = steps.after(step(), (long) epoch, read);
             if (size.epochs().isEmpty() && job.find(RolloutSettings.class).isEmpty()) {
                 warned.accept(String.format(Locale.ROOT, "warning: with num_iterations above 1, the run continues at"

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import module java.base;
+import dev.hone.tensor.collective.Collective;
+import dev.hone.tensor.collective.RankThreads;
 import dev.hone.train.loop.Evaluator;
 import dev.hone.train.loop.ModelEvaluation;
 import dev.hone.train.loop.RecipeRuns;
@@ -32,11 +34,15 @@ class RunProgressTest {
     }
 
     private RunSummary run(String out, String flags, Evaluator... evaluators) throws IOException {
+        return run(Collective.ALONE, rows(), out, flags, evaluators);
+    }
+
+    private RunSummary run(Collective ranks, Path rows, String out, String flags, Evaluator... evaluators) {
         List<String> words = new ArrayList<>(
-                List.of("--model", RecipeRuns.POLICY.toString(), "--data", rows().toString(),
+                List.of("--model", RecipeRuns.POLICY.toString(), "--data", rows.toString(),
                         "--out", folder.resolve(out).toString()));
         words.addAll(List.of(("--dtype fp32 --samples 0 --tensorboard false --logging_steps 1 " + flags).split(" ")));
-        var context = new TrainingJob.RunContext(words, new PrintStream(log, true), () -> false);
+        var context = new TrainingJob.RunContext(words, new PrintStream(log, true), () -> false, ranks);
         for (Evaluator evaluator : evaluators) { context = context.with(evaluator); }
         return Recipes.job(Methods.settings("sft", words), context).run();
     }
@@ -100,6 +106,15 @@ class RunProgressTest {
         run("run", flags + " --resume", losses(4));
         run("whole", flags, losses(9, 5, 4));
         assertThat(SftJobTest.weights(folder.resolve("run"))).isEqualTo(SftJobTest.weights(folder.resolve("whole")));
+    }
+
+    @Test
+    void theFirstRankSavesIfItFailsAlone() throws IOException {
+        Path rows = rows();
+        assertThatThrownBy(
+                () -> RankThreads.run(2, ranks -> run(ranks, rows, "run", "--max_steps 4 --eval_steps 2", losses(9))))
+                .hasRootCauseInstanceOf(NoSuchElementException.class);
+        assertThat(folder.resolve("run/checkpoint-2")).isDirectory();
     }
 
     @Test
