@@ -18,6 +18,7 @@ import transformers as hf
 # Limits of the mean difference. Float32 differs in the order of its sums; Hone's quantised products round their inputs.
 EXACT = 1e-4
 ROUNDED = 0.01
+FAILURES = (AssertionError, AttributeError, LookupError, OSError, RuntimeError, TypeError, ValueError, Warning)
 
 
 def is_adapter(folder: Path) -> bool:
@@ -91,7 +92,7 @@ def main() -> int:
                 continue
             try:
                 results[check(folder, journey)] += 1
-            except (AssertionError, AttributeError, LookupError, RuntimeError, TypeError, ValueError, Warning) as error:
+            except FAILURES as error:
                 results["FAILED"] += 1
                 print(f"FAILED {folder} ({journey['journey']}): {error!r}")
     for result, count in results.most_common():

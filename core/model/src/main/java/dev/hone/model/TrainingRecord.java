@@ -153,8 +153,11 @@ public record TrainingRecord(HubConfig settings, Optional<String> baseFingerprin
      */
     public static String fingerprint(Path model) {
         MessageDigest digest = Sha256.newDigest();
+        List<Path> pickled = HubFolder.pickledWeights(model);
         List<Path> files = GgufFolder.weights(model).map(List::of).orElseGet(() -> AtomicFiles.names(model).stream()
-                .filter(name -> name.matches("config\\.json|model.*\\.safetensors")).sorted().map(model::resolve)
+                .filter(name -> name.matches("config\\.json|model.*\\.safetensors")
+                        || pickled.contains(model.resolve(name)))
+                .sorted().map(model::resolve)
                 .toList());
         for (Path file : files) {
             try (RandomAccessFile content = new RandomAccessFile(file.toFile(), "r")) {

@@ -341,9 +341,8 @@ public final class Adapter implements ModuleTree.ActiveAdapter {
     @Internal
     public Optional<String> peftWarning() {
         return layout.unsupported(config.json(), entries(DType.FLOAT32, Parameter::value))
-                .filter(_ -> spec() instanceof LoraSpec)
-                .map(reason -> "PEFT cannot use an adapter with " + reason
-                        + ". Hone can; for other programs, make a whole model with hone merge");
+                .map(reason -> "PEFT cannot use an adapter with " + reason + ". Hone can; for other programs, "
+                        + (spec() instanceof LoraSpec ? "make a whole model with hone merge" : "use hone serve"));
     }
 
     /** Describes which projections of the layers have LoRA factors, and which have none. */

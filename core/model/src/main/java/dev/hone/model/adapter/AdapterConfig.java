@@ -156,8 +156,8 @@ public record AdapterConfig(AdapterSpec spec, ObjectNode json) {
                 .put("num_transformer_submodules", 1).put(TOKENS, spec.virtualTokens()).put("peft_type", type(spec))
                 .put("peft_version", "0.21.0").putNull("revision");
         if (spec instanceof PrefixSpec prefix) {
-            int width = model.attention().keyHeads() * model.attention().headSize();
-            return json.put("token_dim", width).put("num_attention_heads", model.attention().keyHeads())
+            int width = model.widestHeads().keyHeads() * model.widestHeads().size();
+            return json.put("token_dim", width).put("num_attention_heads", model.widestHeads().keyHeads())
                     .put(PROJECTION, prefix.projection().isPresent())
                     .put(PROJECTION_WIDTH, prefix.projection().orElse(width)).putNull("init_weights");
         }

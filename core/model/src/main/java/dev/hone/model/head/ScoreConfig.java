@@ -18,6 +18,7 @@ import tools.jackson.databind.node.ObjectNode;
  *   <li>{@code score_normaliser}
  *   <li>{@code score_kind}: {@code bins} with {@code score_bins}, or {@code steps} with {@code step_separator}
  *   <li>{@code role_embeddings}
+ *   <li>{@code score_bias}, for a head that comes from Safe-RLHF
  * </ul>
  */
 public final class ScoreConfig {
@@ -57,7 +58,8 @@ public final class ScoreConfig {
 
     /** Whether the configuration belongs to a model with a score head. */
     public static boolean scores(HubConfig config) {
-        return config.texts("architectures").stream().anyMatch(name -> name.endsWith(SCORES));
+        return config.texts("architectures").stream().anyMatch(name -> name.endsWith(SCORES))
+                || ScoreFormat.of(config) != ScoreFormat.TRANSFORMERS;
     }
 
     /**
@@ -68,6 +70,7 @@ public final class ScoreConfig {
     }
 
     public static int labels(HubConfig config) {
+        if (ScoreFormat.of(config) != ScoreFormat.TRANSFORMERS) { return config.count("score_dim", 1); }
         JsonNode names = config.json().path(LABELS);
         return names.isObject() && !names.isEmpty()
                 ? names.size()
@@ -112,8 +115,10 @@ public final class ScoreConfig {
     /** The saved normaliser, if there is one for this number of labels. */
     public static Optional<ScoreNormaliser> normaliser(HubConfig config, int labels) {
         JsonNode found = config.json().path(NORMALISER);
-        if (!found.isObject()) { return Optional.empty(); }
         try {
+            if (!found.isObject()) {
+                return ScoreFormat.normaliser(config, labels).filter(stored -> stored.labels() == labels);
+            }
             return Optional.of(new ScoreNormaliser(found.path("count").asLong(), numbers(found, "mean"),
                     numbers(found, "std"))).filter(normaliser -> normaliser.labels() == labels);
         } catch (IllegalArgumentException e) {
@@ -141,6 +146,7 @@ public final class ScoreConfig {
     static ObjectNode saved(HubConfig config, int labels, Pooling pooling, OptionalInt padToken,
             ScoreMeaning meaning, Optional<ScoreNormaliser> normaliser, boolean roleEmbeddings) {
         ObjectNode json = config.json();
+        ScoreFormat.convert(config, json);
         String side = config.modelType().endsWith("_text") ? "Text" : ""; // the shorter name is the multimodal class
         json.putArray("architectures").add(Families.of(config).label() + side + SCORES);
         boolean named = json.path(LABELS).isObject() && json.get(LABELS).size() == labels;

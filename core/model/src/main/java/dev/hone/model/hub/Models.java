@@ -42,7 +42,10 @@ public final class Models {
      * folders.
      */
     public static Hub names(Consumer<String> lines) {
-        return Hub.here(lines).looking(Families::requireKnown).opening(GgufFolder::of);
+        return Hub.here(lines).looking(folder -> {
+            Families.requireKnown(folder);
+            QuantisedFormat.of(folder); // refuses an unknown format before the weights are downloaded
+        }).opening(GgufFolder::of);
     }
 
     /**

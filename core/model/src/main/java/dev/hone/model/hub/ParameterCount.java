@@ -9,6 +9,7 @@ import dev.hone.model.backbone.Encoder;
 import dev.hone.model.backbone.TokenCost;
 import dev.hone.model.family.Families;
 import dev.hone.model.layer.ParameterSource;
+import dev.hone.model.layer.ParameterSource.Start;
 import dev.hone.model.layer.QuantisedFormat;
 import dev.hone.model.layer.WeightStorage;
 import dev.hone.tensor.DType;
@@ -80,7 +81,7 @@ public record ParameterCount(long tables, long head, List<Projection> projection
                 case Decoder decoder ->
                     counting.census(decoder.load(), decoder.vocabulary(), decoder.spec().size().positions(),
                             (decoder.spec().embedding().tiedHead() ? 0 : (long) decoder.vocabulary() * decoder.width()),
-                            decoder.cachedPerToken(), decoder.splits(2) ? decoder.spec().attention().keyHeads() : 1);
+                            decoder.cachedPerToken(), decoder.tensorRanks());
                 case Encoder encoder ->
                     counting.census(encoder.load(), encoder.vocabulary(), encoder.longest(), 0, 0, 1);
             };

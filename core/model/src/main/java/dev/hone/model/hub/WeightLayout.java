@@ -38,7 +38,7 @@ public final class WeightLayout implements AutoCloseable {
     }
 
     private boolean hasWeights(Path folder) {
-        return source.isWrapped() || Stream.of("", ".index.json")
+        return source.isWrapped() || !HubFolder.pickledWeights(folder).isEmpty() || Stream.of("", ".index.json")
                 .anyMatch(ending -> Files.isRegularFile(folder.resolve("model.safetensors" + ending)));
     }
 

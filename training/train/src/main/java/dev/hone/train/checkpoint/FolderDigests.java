@@ -2,6 +2,7 @@ package dev.hone.train.checkpoint;
 
 import module java.base;
 import dev.hone.model.AdapterFolder;
+import dev.hone.model.HubFolder;
 
 /**
  * Computes digests of model and adapter folders. Two folders have the same digest if their configuration and weights
@@ -17,9 +18,10 @@ public final class FolderDigests {
 
     private static String read(Path folder) {
         MessageDigest digest = FileDigest.newSha256();
+        List<Path> pickled = HubFolder.pickledWeights(folder);
         try (Stream<Path> files = Files.list(folder)) {
             files.filter(file -> file.toString().endsWith(".safetensors") || file.endsWith("config.json")
-                    || file.endsWith(AdapterFolder.CONFIG)).sorted()
+                    || file.endsWith(AdapterFolder.CONFIG) || pickled.contains(file)).sorted()
                     .forEach(file -> digest.update(FileDigest.of(file).sha256().getBytes(StandardCharsets.UTF_8)));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot list " + folder, e);

@@ -18,6 +18,8 @@ import dev.hone.train.checkpoint.FileDigest;
 import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.offline.ModelOpening;
+import dev.hone.train.plan.OnlinePlan;
+import dev.hone.train.plan.RunPlan;
 import dev.hone.train.report.RunManifest;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.JobSettings;
@@ -30,7 +32,7 @@ final class RunStart {
     private RunStart() {}
 
     /**
-     * Checks the names and headers of the weight files. A folder without weights, or with only pickle files, is thus
+     * Checks the names and headers of the weight files. A folder without weights is thus
      * rejected before data is read and before a previous run is deleted.
      */
     static void requireWeights(JobSettings settings) {
@@ -64,9 +66,9 @@ final class RunStart {
     }
 
     /** Rejects settings that several ranks do not support, or that would make them communicate at different times. */
-    static void requireTogether(JobSettings settings, Collective ranks) {
-        TrainingSettings training = settings.training();
-        int writers = writers(settings);
+    static void requireTogether(RunPlan plan, Collective ranks) {
+        TrainingSettings training = plan.settings().training();
+        int writers = writers(plan);
         String own = training.sharding().name().toLowerCase(Locale.ROOT);
         Set<String> all = ranks.gather(own.getBytes(StandardCharsets.UTF_8)).stream()
                 .map(each -> new String(each, StandardCharsets.UTF_8)).collect(Collectors.toCollection(TreeSet::new));
@@ -84,20 +86,16 @@ final class RunStart {
     }
 
     /** Returns the number of ranks that generate the same completions together. */
-    private static int writers(JobSettings settings) {
-        return settings.find(RolloutSettings.class).map(RolloutSettings::tensorParallelSize).orElse(1);
+    private static int writers(RunPlan plan) {
+        return plan.online().map(OnlinePlan::rollouts).map(RolloutSettings::tensorParallelSize).orElse(1);
     }
 
     /** Rejects a policy that cannot be split across the ranks that generate together. */
-    static void requireSplit(Backbone policy, JobSettings settings) {
-        int writers = writers(settings);
+    static void requireSplit(Backbone policy, RunPlan plan) {
+        int writers = writers(plan);
         new Checks().require(writers == 1 || policy instanceof Decoder decoder && decoder.splits(writers),
                 "tensor_parallel_size", writers,
-                policy instanceof Decoder decoder && decoder.splits(2)
-                        ? "at most " + policy.spec().attention().keyHeads() + ", the model's number of key heads"
-                        : "1 for this model",
-                "The key heads are split among the devices. Mixed stacks, recurrent layers, encoders, mixtures of"
-                        + " experts, latent attention, norms across all heads and virtual tokens cannot be split.")
+                "at most " + policy.tensorRanks() + " for this model", policy.splitLimit())
                 .done();
     }
 
@@ -108,8 +106,7 @@ final class RunStart {
                 "the value that the ranks were started with, " + ranks.context().size())
                 .require(size <= model.contextRanks(), "context_parallel_size", size,
                         "at most " + model.contextRanks() + " for this model",
-                        "The key heads are split among the devices. Mixed stacks, recurrent layers, mixtures of"
-                                + " experts and prefix tuning cannot be split.")
+                        model.splitLimit())
                 .done();
     }
 

@@ -15,10 +15,10 @@ import dev.hone.tensor.Machine;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.text.data.file.DataFolder;
-import dev.hone.text.image.ImageTokenizer;
 import dev.hone.train.checkpoint.CheckpointException;
 import dev.hone.train.checkpoint.CheckpointState;
 import dev.hone.train.checkpoint.CheckpointStore;
+import dev.hone.train.checkpoint.DiskSpace;
 import dev.hone.train.checkpoint.ReadFiles;
 import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.data.BatchSource;
@@ -44,6 +44,8 @@ import dev.hone.train.optim.OptimizerMemory;
 import dev.hone.train.optim.ParameterPlan;
 import dev.hone.train.optim.Shards;
 import dev.hone.train.optim.StepInBackward;
+import dev.hone.train.plan.OnlinePlan;
+import dev.hone.train.plan.RunPlan;
 import dev.hone.train.report.BeforeAfter;
 import dev.hone.train.report.KeyMetrics;
 import dev.hone.train.report.Phases;
@@ -64,6 +66,7 @@ import dev.hone.train.settings.TrainingSettings;
 /** A training run from the settings to the saved model. The {@link Recipe} implements the method. */
 public final class TrainingJob<M extends Model> {
     private JobSettings settings;
+    private final RunPlan plan;
     private RunDate date;
     private final Supplier<? extends Recipe<M>> recipes;
     private final RunContext context;
@@ -145,7 +148,12 @@ public final class TrainingJob<M extends Model> {
      * @throws CheckpointException if the output folder contains another run or is not writable
      */
     public TrainingJob(JobSettings settings, Supplier<? extends Recipe<M>> recipe, RunContext context) {
-        this.settings = settings;
+        this(RunPlan.of(settings), recipe, context);
+    }
+
+    TrainingJob(RunPlan plan, Supplier<? extends Recipe<M>> recipe, RunContext context) {
+        this.plan = plan;
+        this.settings = plan.settings();
         this.recipes = recipe;
         this.progress = ProgressLine.standard(context.out());
         this.noise = new StepNoise(settings.training().rowsPerStep());
@@ -171,11 +179,11 @@ public final class TrainingJob<M extends Model> {
         ReadFiles.requireApart(settings.toMap());
         RunStart.requireEvaluation(settings, !context.evaluators().isEmpty());
         RunStart.requireWeights(settings);
-        RunStart.requireTogether(settings, context.ranks());
+        RunStart.requireTogether(plan, context.ranks());
         if (context.ranks().isFirst()) { RunStart.requireFree(settings.run(), folder); }
         ModelPlacement placement = ModelPlacement.of(settings.training().placed(), context.ranks(),
                 settings.model().place());
-        GpuFit.require(settings, context.ranks());
+        GpuFit.require(plan, context.ranks());
         Recipe<M> recipe = recipes.get();
         noise.heldOut(recipe.heldOut());
         ModelRole.requireOnly(placement.models(), recipe.models());
@@ -199,11 +207,9 @@ public final class TrainingJob<M extends Model> {
             try (M policy = models.open(
                     () -> recipe.open(settings.model().computed(), settings.model().place()))) {
                 RunStart.requireContext(policy.backbone(), settings.training(), context.ranks());
-                RunStart.requireSplit(policy.backbone(), settings);
+                RunStart.requireSplit(policy.backbone(), plan);
                 // the memory plan must count the tower
-                if (ImageTokenizer.hasEncodedImages(recipe.reading().tokenizer())) {
-                    policy.backbone().vision().load();
-                }
+                if (recipe.hasImages()) { policy.backbone().vision().load(); }
                 return train(recipe, policy, models, store, resumption);
             }
         }
@@ -294,7 +300,8 @@ public final class TrainingJob<M extends Model> {
     /** Checks that the disk has room for the run, and opens its files of metrics and completions. */
     private void openFiles(M policy, Optional<CheckpointState> resumed, long checkpointBytes, long steps) {
         RunStart.requireRoom(settings, folder, checkpointBytes, SavedModel.bytes(settings, policy), steps);
-        boolean completions = settings.find(RolloutSettings.class).filter(RolloutSettings::logCompletions).isPresent();
+        boolean completions = plan.online().map(OnlinePlan::rollouts).filter(RolloutSettings::logCompletions)
+                .isPresent();
         listener.add(RunListeners.files(folder, resumed, settings.run(), completions, listener::message));
     }
 
@@ -443,6 +450,11 @@ public final class TrainingJob<M extends Model> {
                 listener.message("averaged weights: " + folder.root().resolve(RunFolder.AVERAGED));
             }
         } catch (RuntimeException e) {
+            DiskSpace disk = new DiskSpace(folder.root(), context.stop(), listener::message);
+            if (!lost.isEmpty() && disk.await(SavedModel.bytes(settings, policy))) {
+                save(files, policy, optimizer, steps);
+                return;
+            }
             throw new CheckpointException("The model was not saved: " + e.getMessage() + " " + (lost.isEmpty()
                     ? "Nothing is lost: free some space, then run the same command with --resume to save the model"
                             + " from the last checkpoint."
