@@ -189,7 +189,7 @@ public final class Hub {
         if (data) { return dataFiles(listing, settings, download); }
         List<String> files = Selection.of(wanted, name, listing);
         if (wanted == Setting.Names.MODEL && files.contains(CONFIG) && !Files.exists(snapshot.resolve(CONFIG))) {
-            fetch(List.of(CONFIG), settings, download);
+            fetch(Stream.of(CONFIG, "hf_quant_config.json").filter(files::contains).toList(), settings, download);
             usable.accept(snapshot);
         }
         Optional<String> index = files.stream().filter(file -> file.endsWith(Selection.INDEX)).findFirst();

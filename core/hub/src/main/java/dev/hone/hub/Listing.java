@@ -59,24 +59,32 @@ record Listing(String commit, List<String> files, JsonNode card) {
             if (!front.lookingAt()) { return this; }
             Object yaml = new Load(LoadSettings.builder().setAllowDuplicateKeys(true).build())
                     .loadFromString(front.group(1));
-            return new Listing(commit, files, tree(yaml, 0));
+            return new Listing(commit, files, tree(yaml, new IdentityHashMap<>()));
         } catch (IOException | YamlEngineException | StackOverflowError broken) {
             throw new HubException(readme + " cannot be read (" + broken
                     + "), expected YAML between its lines of ---: name one file of the data set, as org/name:FILE");
         }
     }
 
-    /** Copies the levels down to the paths of a split. Aliases can make a YAML value contain itself. */
-    private static JsonNode tree(@Nullable Object yaml, int depth) {
+    /** Converts each value once, because aliases can repeat a value very often or make it contain itself. */
+    private static JsonNode tree(@Nullable Object yaml, IdentityHashMap<Object, JsonNode> converted) {
         JsonMapper json = JsonMapper.shared();
-        if (yaml == null || depth > 6) { return json.nullNode(); }
-        if (yaml instanceof Collection<?> list) {
-            return json.createArrayNode().addAll(list.stream().map(each -> tree(each, depth + 1)).toList());
-        }
-        if (!(yaml instanceof Map<?, ?> map)) { return json.stringNode(yaml.toString()); }
-        ObjectNode object = json.createObjectNode();
-        map.forEach((key, value) -> { if (key instanceof String text) { object.set(text, tree(value, depth + 1)); } });
-        return object;
+        if (yaml == null) { return json.nullNode(); }
+        JsonNode known = converted.putIfAbsent(yaml, json.nullNode());
+        if (known != null) { return known; }
+        JsonNode node = switch (yaml) {
+            case Collection<?> list ->
+                json.createArrayNode().addAll(list.stream().map(each -> tree(each, converted)).toList());
+            case Map<?, ?> map -> {
+                ObjectNode object = json.createObjectNode();
+                map.forEach((key,
+                        value) -> { if (key instanceof String text) { object.set(text, tree(value, converted)); } });
+                yield object;
+            }
+            default -> json.stringNode(yaml.toString());
+        };
+        converted.put(yaml, node);
+        return node;
     }
 
     static String requireSafe(String name) {

@@ -7,7 +7,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Selects the required files of a repository, since many hold the same weights in several formats. */
 record Selection(HubName name, List<String> files) {
-    private static final String CONFIG = "(adapter_)?config\\.json";
+    private static final String CONFIG = "(adapter_|hf_quant_)?config\\.json";
     private static final String TOKENIZER = CONFIG + "|(generation_config|tokenizer|tokenizer_config|special_tokens_map"
             + "|added_tokens|vocab|chat_template)\\.json|(merges|vocab|rwkv_vocab_v20230424)\\.txt|tokenizer\\.model"
             + "|(processor|(video_)?preprocessor)_config\\.json|(additional_chat_templates/)?[\\w.-]+\\.jinja";

@@ -386,19 +386,29 @@ class HubTest {
     void theReadmeNamesTheFilesOfAConfiguration() {
         server.put("datasets/org/rows", Access.ALL,
                 Map.of("a.csv", bytes("a"), "b.csv", bytes("b"), "README.md", bytes("""
-                        ---
+                                ---
+                        loop: &loop [*loop, *loop]
                         configs:
-                        - config_name: north
-                          data_files: a.csv
-                        - config_name: south
-                          default: true
-                          data_files:
-                          - split: train
-                            path: [b.csv]
-                        ---
-                        Text""")));
+                                - config_name: north
+                                  data_files: a.csv
+                                - config_name: south
+                                  default: true
+                                  data_files:
+                                  - split: train
+                                    path: [b.csv]
+                                ---
+                                Text""")));
         assertThat(hub().fetch(Names.DATASET, name("org/rows"))).map(file -> file.getFileName().toString())
                 .containsExactly("b.csv");
         assertThat(told).contains("org/rows is b.csv");
+    }
+
+    @Test
+    void theFormatOfQuantisedWeightsArrivesBeforeThem() {
+        server.put("models/org/model", Access.ALL, MODEL);
+        server.put("models/org/model", Access.ALL, Map.of("hf_quant_config.json", bytes("{  }")));
+        List<String> first = new ArrayList<>();
+        hub().looking(folder -> first.addAll(List.of(folder.toFile().list()))).fetch(Names.MODEL, NAME);
+        assertThat(first).containsExactlyInAnyOrder("config.json", "hf_quant_config.json");
     }
 }

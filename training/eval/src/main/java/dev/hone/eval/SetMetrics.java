@@ -10,6 +10,7 @@ import dev.hone.reward.metric.Cider;
 import dev.hone.reward.metric.Meteor;
 import dev.hone.reward.metric.MetricPlugin;
 import dev.hone.reward.metric.Rouge;
+import dev.hone.reward.metric.Scripts;
 import dev.hone.reward.metric.SetMetric;
 import dev.hone.reward.metric.Ter;
 import dev.hone.reward.metric.TerWords;
@@ -44,7 +45,12 @@ public enum SetMetrics {
     private static SetMetric bleu(BleuTokens tokens) { return new Bleu(tokens, false, Bleu.Smoothing.EXP); }
 
     /** @param references of all rows; some metrics compute weights from them */
-    SetMetric metric(List<List<String>> references) { return maker.apply(references); }
+    SetMetric metric(List<List<String>> references) {
+        return switch (this) {
+            case BLEU, BLEU_INTL, BLEU_RL4LMS, TER, METEOR, METEOR_WORDNET, CIDER -> Scripts.metric(maker, references);
+            default -> maker.apply(references);
+        };
+    }
 
     /** Whether smaller values are better. */
     boolean lowerIsBetter() { return this == TER || this == TER_ASIAN; }

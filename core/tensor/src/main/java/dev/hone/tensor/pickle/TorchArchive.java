@@ -29,7 +29,7 @@ sealed interface TorchArchive extends Closeable {
         String start = new String(start(Files.newInputStream(path), 16), StandardCharsets.ISO_8859_1);
         if (start.startsWith("version ")) {
             throw new TorchFileException("a Git LFS pointer", "the file itself", path,
-                    "Run 'git lfs pull' in its folder.");
+                    "Download the file again, or run 'git lfs pull' in its folder.");
         }
         if (start.startsWith("\u0080")) { return Sequential.of(path); }
         ZipFile zip = new ZipFile(path.toFile());

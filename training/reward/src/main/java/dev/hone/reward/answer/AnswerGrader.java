@@ -1,6 +1,7 @@
 package dev.hone.reward.answer;
 
 import module java.base;
+import dev.hone.reward.Score;
 import dev.hone.reward.answer.Answer.Parts;
 import dev.hone.reward.answer.Answer.Unknown;
 import dev.hone.reward.answer.Answer.Words;
@@ -16,6 +17,8 @@ import dev.hone.reward.answer.Scanner.Commas;
  * @param relativeTolerance maximum difference relative to the reference
  */
 public record AnswerGrader(double tolerance, double relativeTolerance) {
+    /** The score of an answer that cannot be read. Training leaves it out, and an evaluation counts it as wrong. */
+    public static final Score UNREADABLE = Score.unusable("the answer has an unknown form");
     /** Number of characters at the end of a line that are searched for an unmarked answer. */
     private static final int LONGEST = 2000;
     /** References with more words are solutions, not answers. */
@@ -26,6 +29,15 @@ public record AnswerGrader(double tolerance, double relativeTolerance) {
     /** The end of an answer in words: "Yes, because …". */
     private static final Pattern REASON = Pattern.compile("[,;(].*|(?<!\\p{L})(?:because|since|as)(?!\\p{L}).*",
             Pattern.DOTALL);
+    /** Introduces a further candidate: "12, or maybe 13". */
+    private static final Pattern HEDGE = Pattern
+            .compile("(?iu)(?:(?<![a-zа-я])(?:or|maybe|perhaps|possibly|probably|alternatively|oder"
+                    + "|или|或者?|(?:could|might|may)(?: also)? be)(?![a-zа-я])[\\s,]*+(?:(?:even|else|it is|it's) )?)++");
+    private static final Pattern EXPLANATION = Pattern
+            .compile("(?i)\\b(?:because|since|as|not|if|when|which|for|with)\\b|\\.\\s++(?!or\\b)");
+    /** A number with the word after it. */
+    private static final Pattern COUNTED = Pattern.compile("[-$]*+\\d(?:[.,/]?\\d)*+\\s*+(\\p{L}*+)");
+    private static final Pattern SAME_NOUN = Pattern.compile("(\\d++) (\\p{L}++), (?!\\1 )\\d++ \\2(?:,|\\.?$)");
     private static final Pattern COMMA = Pattern.compile("\\d,\\d");
     private static final Pattern PLAIN_WORDS = Pattern
             .compile("[\\p{L}\\p{M}\\d\\s'’.,:;()/&-]*\\p{L}{2,}[\\p{L}\\p{M}\\d\\s'’.,:;()/&%-]*");
@@ -41,14 +53,30 @@ public record AnswerGrader(double tolerance, double relativeTolerance) {
     }
 
     /** @param reference an answer, or a complete solution */
-    public Grade grade(String text, String reference) {
+    public Grade grade(String text, String reference) { return grade(text, reference, Optional.empty()); }
+
+    /** Grades only the last number in digits of a text. */
+    public Grade gradeLastNumber(String text, String reference) {
+        return LastNumber.in(text).map(number -> grade("\\boxed{" + number + "}", reference, Optional.of(text)))
+                .orElse(Grade.WRONG);
+    }
+
+    /** @param context the text that ends with this number, for its unit */
+    private Grade grade(String text, String reference, Optional<String> context) {
         String solution = FinalAnswer.afterReasoning(reference).strip();
         Optional<Marked> marked = FinalAnswer.find(solution);
         String wanted = marked.map(Marked::text).orElse(solution);
         String answer = FinalAnswer.afterReasoning(text);
         Optional<String> letter = FinalAnswer.letter(wanted);
-        if (letter.isPresent()) { return FinalAnswer.choice(answer).equals(letter) ? Grade.RIGHT : Grade.WRONG; }
-        List<Answer> expected = marked.isEmpty() && wanted.split("\\s+").length > SHORT
+        if (letter.isPresent()) { return OptionLetter.of(answer).equals(letter) ? Grade.RIGHT : Grade.WRONG; }
+        Optional<String> stated = FinalAnswer.find(answer).filter(_ -> context.isEmpty()).map(Marked::text);
+        String source = stated.or(() -> context).orElse(answer);
+        if (DigitGroups.isReference(wanted)) {
+            return DigitGroups.of(source, stated.isPresent()).equals(DigitGroups.of(wanted, true))
+                    && !hasOtherUnit(source, stated.isPresent(), wanted, true) ? Grade.RIGHT : Grade.WRONG;
+        }
+        boolean worked = marked.isEmpty() && wanted.split("\\s+").length > SHORT;
+        List<Answer> expected = worked
                 ? last(solution)
                 : read(wanted, marked.map(Marked::isMaths).orElse(!MEASURED.matcher(wanted).lookingAt()), false);
         if (expected.isEmpty()) { return Grade.UNKNOWN_REFERENCE; }
@@ -58,11 +86,44 @@ public record AnswerGrader(double tolerance, double relativeTolerance) {
         List<Answer> found = found(answer, expected);
         Verdict best = found.stream().flatMap(one -> expected.stream().map(other -> comparison.of(one, other)))
                 .min(Comparator.naturalOrder()).orElse(Verdict.DIFFERENT);
+        if (best == Verdict.SAME && expected.stream().anyMatch(each -> !(each instanceof Parts))) {
+            boolean doubtful = stated.isPresent() && (offersAnother(source, expected, comparison)
+                    || DigitGroups.beginsWithDate(source)
+                            && !DigitGroups.of(source, true).equals(DigitGroups.of(wanted, true)));
+            if (doubtful || hasOtherUnit(source, stated.isPresent(), wanted, !worked)) { return Grade.WRONG; }
+        }
         return switch (best) {
             case SAME -> Grade.RIGHT;
             case DIFFERENT -> known ? Grade.WRONG : Grade.UNKNOWN_REFERENCE;
             case UNKNOWN -> known ? Grade.UNKNOWN_ANSWER : Grade.UNKNOWN_REFERENCE;
         };
+    }
+
+    private static boolean hasOtherUnit(String answer, boolean firstOfAnswer, String reference,
+            boolean firstOfReference) {
+        return Unit.of(reference, firstOfReference)
+                .flatMap(unit -> Unit.of(answer, firstOfAnswer).filter(unit::contradicts)).isPresent();
+    }
+
+    /** Whether a marked answer also offers another value. "120 minutes, or 2 hours" only restates its value. */
+    private static boolean offersAnother(String answer, List<Answer> expected, Comparison comparison) {
+        String spelled = Spelling.of(answer).replaceAll("\\\\text\\s*+\\{([^{}]*+)}", " $1 ");
+        String[] candidates = HEDGE.split(EXPLANATION.split(spelled, 2)[0], SHORT);
+        Matcher first = COUNTED.matcher(candidates[0]);
+        String noun = first.find() ? first.group(1) : "";
+        boolean words = expected.stream().allMatch(Words.class::isInstance);
+        for (int i = 1; i < candidates.length; i++) {
+            Matcher next = COUNTED.matcher(candidates[i]);
+            boolean comparable = words
+                    ? candidates[i - 1].matches(".*[,;(]\\s*")
+                    : next.lookingAt()
+                            && (next.group(1).isEmpty() || next.group(1).equals(noun));
+            if (comparable && read(candidates[i].replaceAll("[\\s,()]+$", ""), false, true).stream()
+                    .noneMatch(one -> expected.stream().anyMatch(other -> comparison.of(one, other) == Verdict.SAME))) {
+                return true;
+            }
+        }
+        return SAME_NOUN.matcher(spelled).lookingAt();
     }
 
     /** The first number of the marked answer, otherwise the last number of a text. */
@@ -90,7 +151,7 @@ public record AnswerGrader(double tolerance, double relativeTolerance) {
 
     /** Removes a remark after a value: 42 (forty-two). */
     private static List<Answer> found(Marked marked) {
-        String text = marked.isMaths() ? marked.text() : marked.text().replaceFirst("!+$", "");
+        String text = marked.isMaths() ? marked.text() : marked.text().replaceFirst("!+$|(?<=\\S) ?—.*", "");
         List<Answer> whole = read(text, marked.isMaths(), !marked.isMaths());
         boolean remark = marked.isMaths()
                 && whole.stream().allMatch(each -> each instanceof Unknown || each instanceof Words);
@@ -125,12 +186,13 @@ public record AnswerGrader(double tolerance, double relativeTolerance) {
 
     /** The last value of a text for each interpretation of its commas; empty without a number or formula. */
     private static List<Answer> last(String text) {
-        for (String line : text.lines().filter(each -> VALUE.matcher(each).find()).toList().reversed()) {
+        for (String line : Spelling.withoutDashes(text).lines().toList().reversed()) {
+            if (!VALUE.matcher(line).find() || FinalAnswer.isNumberedHeading(line)) { continue; }
             String end = line.substring(Math.max(0, line.length() - LONGEST));
             String spelled = Spelling.of(end).replaceAll("(?<=\\d)-(?=\\d)|(?<=[\\p{L}\\d])[.!?](?=\\s|$)", " , ");
             boolean formula = end.contains("$") || end.contains("\\");
             List<Answer> found = new ArrayList<>();
-            for (Commas commas : ways(spelled)) {
+            for (Commas commas : commaReadings(spelled)) {
                 if (commas == Commas.SEPARATE) { continue; } // 1,007 does not end with 7
                 try {
                     AnswerParser.all(Scanner.scan(spelled, commas, false)).stream()
@@ -156,7 +218,7 @@ public record AnswerGrader(double tolerance, double relativeTolerance) {
         };
     }
 
-    private static List<Commas> ways(String text) {
+    private static List<Commas> commaReadings(String text) {
         return COMMA.matcher(text).find() ? List.of(Commas.values()) : List.of(Commas.GROUP);
     }
 
@@ -164,7 +226,7 @@ public record AnswerGrader(double tolerance, double relativeTolerance) {
     private static List<Answer> read(String text, boolean maths, boolean prose) {
         String spelled = Spelling.of(text);
         List<Answer> found = new ArrayList<>();
-        for (Commas commas : ways(spelled)) {
+        for (Commas commas : commaReadings(spelled)) {
             Answer answer = read(text, spelled, commas, maths, prose);
             if (!found.contains(answer)) { found.add(answer); }
         }

@@ -8,7 +8,16 @@ import dev.hone.text.template.ReplyParts;
 public final class FinalAnswer {
     private static final Pattern BOX = Pattern
             .compile("\\\\f?boxed\\s*+(?=\\{)|\\\\boxed\\s++(?<plain>[^\\s${}\\\\]++)");
-    private static final String HASHES = "####";
+    private static final Pattern HASHES = Pattern.compile("#{4,}+(?!.{0,200}####[^#\\n]*[^#\\s])(.*)");
+    /** A title with a number, such as "Step 2" or "2. Add them". */
+    private static final Pattern NUMBERED = Pattern
+            .compile("(?iu)[\\s*_]*+(?:(?:step|part|case|method|example|schritt|paso|étape"
+                    + "|шаг|步骤|第)\\s*\\d|\\d++[.):]\\s[\\s*_]*+\\p{L})");
+    private static final Pattern TITLE = Pattern.compile("[^\\p{L}\\d\\\\$]*+\\p{L}{2}");
+    private static final Pattern BULLET = Pattern.compile("[-+•–—][ \\t][ \\t*_]*+");
+    private static final Pattern NEXT_ITEM = Pattern
+            .compile("\\s++[-+*•–—] ++\\**+([A-J]\\b[).]?+|[-$]*+\\d[\\d.,/]*+)[\\p{L} *]{0,15}+(?=\\R|$)");
+    private static final Pattern WRAPPED = Pattern.compile("\\\\(?:text|textbf|mathrm)\\{([^{}]*+)}");
     private static final String ENGLISH = "(?<!\\p{L}|\\b(?:to|i|we|you|ll|will|can|me|us|let's|please|must|should) )(?:final )?answers?(?!\\p{L})(?:\\s*+\\([^)\\n]{0,40}\\)"
             + "|\\s++(?:to|for|of|in)\\s[^.:=\\d\\n]{1,60}?)?"
             + "(?:\\s++(?:is|are|was|equals|(?:would|will|should|must) be|comes? (?:out )?to)(?!\\p{L}|\\s++not\\b)[\\s*_]*+:?+"
@@ -25,19 +34,12 @@ public final class FinalAnswer {
             + "|は|은|는)[\\s*_]*+[:：]?+";
     private static final Pattern PHRASE = Pattern.compile(
             "(?:" + ENGLISH + "|(?<!\\p{L})final answer(?!\\p{L})|(?<=^|\\n)\\W{0,4}+answer"
-                    + "\\s++(?=[-$\\d\\\\(])|" + OTHERS + "|" + EASTERN + ")",
+                    + "\\s++(?=[-$\\d\\\\(])|" + OTHERS
+                    + "|(?<=# )answer(?=[ \\r]*+\\n)|" + EASTERN + ")",
             Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE);
-    private static final Pattern LETTER = Pattern
-            .compile("\\(\\s*([A-Ja-j])\\s*\\)|(?<![\\w\\\\'’-])(?:([B-HJ])(?![\\w'’-])"
-                    + "|([AI])(?=\\s*(?:[).:,]|$)))", Pattern.MULTILINE);
-    private static final Pattern FIRST_LETTER = Pattern.compile(
-            "\\W*(?:(?:option|choice|answer|is|letter|选项?)(?!\\w)\\W*)*([A-Ja-j])(?![\\w'’]|\\s*[-+*/=^]).*",
-            Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
     private static final Pattern BETWEEN = Pattern.compile("[\\s$]*(?:,|and|,\\s*and|和|、)[\\s$]*");
     /** Number of boxes at the end of a text to examine. */
     private static final int MOST_BOXES = 20;
-    private static final Pattern CHOSEN = Pattern
-            .compile("(?:[Cc]hoose|[Ss]elect|[Pp]ick|[Oo]ption|[Cc]hoice|选|選)(?:\\s++is)?\\W{0,3}([A-J])(?![\\w'’])");
     private static final Pattern ONE_LETTER = Pattern.compile("\\W*(?:\\\\?text(?:bf)?\\W*)?\\(?([A-J])\\)?\\W*");
 
     private FinalAnswer() {}
@@ -53,17 +55,49 @@ public final class FinalAnswer {
 
     /**
      * The marked answer: the last {@code \boxed{…}}, otherwise the line after the last {@code ####}, otherwise the text
-     * after the last "the answer is", "答案是", "La respuesta es" and similar phrases.
+     * after the last "the answer is", "答案是", "La respuesta es" and similar phrases. Markdown headings are not marks,
+     * and emphasis is not part of the answer.
      */
-    public static Optional<String> marked(String text) { return find(afterReasoning(text)).map(Marked::text); }
+    public static Optional<String> marked(String text) {
+        String answer = afterReasoning(text);
+        return find(answer).map(marked -> withoutEmphasis(marked, answer));
+    }
+
+    private static String withoutEmphasis(Marked marked, String text) {
+        Matcher wrapped = WRAPPED.matcher(marked.text());
+        if (marked.isMaths()) { return wrapped.matches() ? wrapped.group(1).strip() : marked.text(); }
+        int start = Math.max(0, text.lastIndexOf(marked.text()));
+        String before = text.substring(text.lastIndexOf('\n', start) + 1, start);
+        StringBuilder answer = new StringBuilder(marked.text());
+        for (int at = answer.length() - 1; at > 0 && "*_\"`.。!".indexOf(answer.charAt(at)) >= 0; at--) {
+            char mark = answer.charAt(at);
+            if ("*_\"`".indexOf(mark) >= 0 && before.indexOf(mark) >= 0) { answer.deleteCharAt(at); }
+        }
+        return answer.toString();
+    }
 
     static Optional<Marked> find(String text) {
-        return boxed(text).map(found -> new Marked(found, true)).or(() -> {
-            int hashes = text.lastIndexOf(HASHES);
-            return hashes < 0
-                    ? phrase(text)
-                    : Optional.of(line(text, hashes + HASHES.length())).filter(line -> !line.text().isEmpty());
-        });
+        return boxed(text).map(found -> new Marked(found, true)).or(() -> hashed(text)).or(() -> phrase(text));
+    }
+
+    /** The answer after the last {@code ####} that does not begin a heading. */
+    private static Optional<Marked> hashed(String text) {
+        int end = text.stripTrailing().length();
+        for (MatchResult mark : HASHES.matcher(text).results().toList().reversed()) {
+            String rest = mark.group(1);
+            boolean beginsLine = text.substring(text.lastIndexOf('\n', mark.start()) + 1, mark.start()).isBlank();
+            boolean titled = NUMBERED.matcher(rest).lookingAt() || PHRASE.matcher(rest).find()
+                    || mark.end() < end && TITLE.matcher(rest).lookingAt();
+            if (!beginsLine || !titled) {
+                return Optional.of(line(text, mark.start(1))).filter(line -> !line.text().isEmpty());
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Whether a line is a heading whose number is not a result. */
+    static boolean isNumberedHeading(String line) {
+        return line.startsWith("#") && !line.contains("=") && NUMBERED.matcher(line.replaceFirst("#+", "")).lookingAt();
     }
 
     /** The last box, including earlier ones that are separated only by a comma or "and". */
@@ -96,9 +130,21 @@ public final class FinalAnswer {
     /** The rest of a line, or the next line with text. */
     private static Marked line(String text, int from) {
         int start = from;
-        while (start < text.length() && (" \t\r\n*_:#\"".indexOf(text.charAt(start)) >= 0)) { start++; }
-        int end = text.indexOf('\n', start);
-        String line = text.substring(start, end < 0 ? text.length() : end).strip();
+        while (start < text.length() && (" \t\r\n*_:#\"`".indexOf(text.charAt(start)) >= 0)) { start++; }
+        Matcher bullet = BULLET.matcher(text).region(start, text.length());
+        boolean formula = text.startsWith("\\[", from - 2) || text.startsWith("$$", from - 2);
+        boolean item = !formula && bullet.lookingAt()
+                && (text.charAt(start) != '-' || text.substring(from, start).contains("\n"));
+        if (item) { start = bullet.end(); }
+        int lineBreak = text.indexOf('\n', start);
+        int end = lineBreak < 0 ? text.length() : lineBreak;
+        StringBuilder items = new StringBuilder(text.substring(start, end).strip());
+        Matcher next = NEXT_ITEM.matcher(text);
+        while (item && next.region(end, text.length()).lookingAt()) {
+            items.append(", ").append(next.group(1));
+            end = next.end();
+        }
+        String line = items.toString();
         if (line.equals("\\[") || line.equals("$$")) { return line(text, start + 2); }
         return new Marked(line, line.startsWith("$") && line.indexOf('$', 1) > 0 || line.startsWith("\\"));
     }
@@ -109,19 +155,4 @@ public final class FinalAnswer {
         return letter.matches() ? Optional.of(letter.group(1)) : Optional.empty();
     }
 
-    /** The selected letter: the first one of a marked answer, otherwise the last one of the text. */
-    static Optional<String> choice(String text) {
-        Optional<String> marked = find(text).map(Marked::text);
-        String read = marked.orElse(text).replaceAll("\\\\(?:text|textbf|mathrm|mathbf)\\s*|[${}*]", " ").strip();
-        Matcher first = FIRST_LETTER.matcher(read);
-        if (marked.isPresent() && first.matches()) { return Optional.of(first.group(1).toUpperCase(Locale.ROOT)); }
-        Optional<String> chosen = CHOSEN.matcher(read).results().map(found -> found.group(1)).reduce((a, b) -> b);
-        if (chosen.isPresent()) { return chosen; }
-        Stream<MatchResult> letters = LETTER.matcher(read).results();
-        return (marked.isPresent()
-                ? letters.filter(found -> found.group(1) != null).findFirst()
-                : letters.reduce((a, b) -> b))
-                .map(found -> IntStream.rangeClosed(1, 3).mapToObj(found::group).filter(Objects::nonNull).findFirst()
-                        .orElseThrow().toUpperCase(Locale.ROOT));
-    }
 }

@@ -10,6 +10,11 @@ final class Spelling {
     private static final List<String> NUMBERS = List.of("zero", "one", "two", "three", "four", "five", "six", "seven",
             "eight", "nine", "ten", "eleven", "twelve", "thirteen", "fourteen", "fifteen", "sixteen", "seventeen",
             "eighteen", "nineteen", "twenty", "thirty", "forty", "fifty", "sixty", "seventy", "eighty", "ninety");
+    private static final List<String> THOUSANDS = List.of("thousand", "million", "billion", "trillion");
+    /** A bullet, or a dash after a word. A text such as "- 5" alone is a negative number. */
+    private static final Pattern DASH = Pattern
+            .compile("(?<=\\n)(?<!\\\\\\[\\n|\\$\\$\\n)\\h*+[-–—] |^[-–—] (?=.*(?:\\p{L}{3}|\\n.))"
+                    + "|(?<=\\S)—|(?<=\\S )— |(?<=[\\p{L}:*]{3} )(?<!\\\\\\w{1,9} |abc |xyz )[-–] ");
     private static final Map<Character, String> SIGNS = signs();
     private static final List<Map.Entry<Pattern, String>> FORMS = List.of(
             form("(?<!\\\\)\\\\!", ""), form("\\{,\\}(?=\\d)", ","), form("(?<!\\\\)\\\\[,;:> ]|~", " "),
@@ -23,8 +28,10 @@ final class Spelling {
             form("(?<=[\\w)}])\\*\\*(?=[\\w({-])", "^"), form("\\*\\*|__", ""),
             form("(?<=\\d)\\s*[xX]\\s*(?=\\d)", "*"),
             form("(?i)(?<!\\p{L})(?:minus|negative)\\s++(?=[\\d$])", "-"),
-            form("(?i)(?<=\\d)\\s*+thousand(?!\\p{L})", "*10^3"),
-            form("(?i)(?<=\\d)\\s*+million(?!\\p{L})", "*10^6"), form("(?i)(?<=\\d)\\s*+billion(?!\\p{L})", "*10^9"),
+            size("hundred", 2), size("thousands?|tausend|тысяч[аи]?", 3), size("lakhs?", 5),
+            size("million(?:s|en)?|millones|млн|миллион(?:а|ов)?", 6), size("crores?", 7),
+            size("billions?|bn|milliarden?|млрд|миллиард(?:а|ов)?", 9), size("trillions?", 12),
+            form("(?<=\\d) ?[万萬](?!\\d)", "*10^4"), form("(?<=\\d) ?[亿億](?!\\d)", "*10^8"),
             form("\\{([^{}]*)\\\\choose([^{}]*)\\}", "\\\\binom{$1}{$2}"),
             form("\\\\p?mod\\s*(?:\\{[^{}]*\\}|\\d+)", ""),
             form("<=", "≤"), form(">=", "≥"), form("!=|/=", "≠"), form("==|->|=>|≈|≃", "="), form("\\+/-|\\+-", "±"),
@@ -35,6 +42,17 @@ final class Spelling {
     private static Map.Entry<Pattern, String> form(String found, String written) {
         return Map.entry(Pattern.compile(found), written);
     }
+
+    /** A word of size after a number, which can begin a text group of LaTeX. */
+    private static Map.Entry<Pattern, String> size(String words, int exponent) {
+        return form(
+                "(?iu)(?<=\\d)(?:[\\s$]|\\\\\\))*+(\\\\(?:text\\w*+|mathrm|mbox)\\s*+\\{)?\\s*+(?:" + words
+                        + ")(?!\\p{L})",
+                "*10^" + exponent + "$1");
+    }
+
+    /** Replaces the bullets and dashes of prose, so that they are not read as minus signs. */
+    static String withoutDashes(String text) { return DASH.matcher(text).replaceAll(" ; "); }
 
     static String of(String answer) {
         StringBuilder text = new StringBuilder();
@@ -64,18 +82,25 @@ final class Spelling {
         return written;
     }
 
-    /** The value of an English number of at most three words at the beginning of a text, such as "forty-two apples". */
+    /** The value of an English number at the beginning of a text, such as "forty-two apples". */
     static OptionalLong number(String words) {
+        long thousands = 0;
         long sum = 0;
         int known = 0;
         String[] all = words.split("[\\s-]+");
         while (known < all.length) {
             int place = NUMBERS.indexOf(all[known]);
-            if (place < 0 && !all[known].equals("hundred")) { break; }
-            sum = place < 0 ? Math.max(1, sum) * 100 : sum + (place <= 20 ? place : (place - 18) * 10L);
+            int size = THOUSANDS.indexOf(all[known]);
+            if (size >= 0) {
+                thousands += Math.max(1, sum) * (long) Math.pow(1000, size + 1);
+                sum = 0;
+            } else {
+                if (place < 0 && !all[known].equals("hundred")) { break; }
+                sum = place < 0 ? Math.max(1, sum) * 100 : sum + (place <= 20 ? place : (place - 18) * 10L);
+            }
             known++;
         }
-        return known == 0 || all.length - known > 2 ? OptionalLong.empty() : OptionalLong.of(sum);
+        return known == 0 || all.length - known > 2 ? OptionalLong.empty() : OptionalLong.of(thousands + sum);
     }
 
     /** The end of the bracket that opens at an index; -1 if it is not closed. */

@@ -4,13 +4,21 @@ import module java.base;
 
 /**
  * Exact match and F1 of short answers as in SQuAD, in [0, 1]. Texts are compared in lower case, without ASCII
- * punctuation and without the words a, an and the. The best of several references counts.
+ * punctuation and without the words a, an and the. The best of several references counts. Texts in other scripts
+ * than Latin lose all punctuation, and their words are those of {@link Scripts}.
  */
 public final class AnswerWords {
     private static final Pattern MARKS = Pattern.compile("[!-/:-@\\[-`{-~]");
     private static final Pattern ARTICLES = Pattern.compile("\\b(a|an|the)\\b", Pattern.UNICODE_CHARACTER_CLASS);
 
+    private static final Pattern OTHER_SCRIPT = Pattern
+            .compile("(?!\\p{IsGreek})" + Scripts.NOT_LATIN + "|\\p{IsGreek}{2}");
+
     private AnswerWords() {}
+
+    private static List<String> words(String text) {
+        return Scripts.words(normalised(OTHER_SCRIPT.matcher(text).find() ? text.replaceAll("\\p{P}", "") : text));
+    }
 
     /** Normalises a text for the comparison. */
     public static String normalised(String text) {
@@ -20,7 +28,7 @@ public final class AnswerWords {
 
     /** 1 if the answer equals a reference; an empty list of references means that the question has no answer. */
     public static double exact(String answer, List<String> references) {
-        return of(references).anyMatch(reference -> normalised(answer).equals(normalised(reference))) ? 1 : 0;
+        return of(references).anyMatch(reference -> words(answer).equals(words(reference))) ? 1 : 0;
     }
 
     /**
@@ -30,8 +38,8 @@ public final class AnswerWords {
      *     1.1
      */
     public static double f1(String answer, List<String> references, boolean unanswerable) {
-        return of(references).mapToDouble(reference -> f1(NGrams.words(normalised(answer)),
-                NGrams.words(normalised(reference)), unanswerable)).max().orElse(0);
+        return of(references).mapToDouble(reference -> f1(words(answer), words(reference), unanswerable)).max()
+                .orElse(0);
     }
 
     private static Stream<String> of(List<String> references) {

@@ -10,7 +10,7 @@ import module java.base;
 public final class Diversity {
     private static final int ORDER = 3;
     private static final int WINDOW = 100;
-    private static final String MARKS = "!\"#$%&'()*+,-./:;<=>?@[\\]^_`{|}~";
+    private static final String MARKS = "!\"#$%&'()*+,-./:;<=>?@[\\]^_`{|}~，。、；：！？（）《》「」";
 
     private Diversity() {}
 
@@ -24,7 +24,7 @@ public final class Diversity {
     }
 
     static List<List<String>> words(List<String> answers, boolean punctuation) {
-        return answers.stream().map(answer -> EnglishText.words(answer).stream()
+        return answers.stream().map(answer -> EnglishText.words(Scripts.spaced(answer)).stream()
                 .map(word -> word.toLowerCase(Locale.ROOT))
                 .filter(word -> punctuation || word.length() != 1 || !MARKS.contains(word)).toList()).toList();
     }

@@ -33,7 +33,7 @@ public record Parent(double precision, double recall) {
     /** The harmonic mean of precision and recall. */
     public double f() { return 2 * precision * recall / (precision + recall + 1e-8); }
 
-    private static List<String> words(String text) { return Bleu.words(text.toLowerCase(Locale.ROOT)); }
+    private static List<String> words(String text) { return Bleu.words(Scripts.spaced(text).toLowerCase(Locale.ROOT)); }
 
     private static Parent of(List<String> own, List<String> reference, Set<String> known, List<List<String>> values,
             double tableWeight) {

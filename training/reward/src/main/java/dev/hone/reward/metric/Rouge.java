@@ -4,13 +4,18 @@ import module java.base;
 
 /**
  * ROUGE (Lin 2004): the overlap between a text and a reference as precision, recall and F score, each in [0, 1]. Words
- * are sequences of a to z and 0 to 9 in lower case, so texts in other scripts score 0.
+ * are sequences of a to z and 0 to 9 in lower case, as in rouge-score. Unlike there, words of other scripts count too.
+ * In {@linkplain Scripts scripts without spaces}, each character is a word.
  *
  * @param precision share of the text that the reference contains
  * @param recall share of the reference that the text contains
  */
 public record Rouge(double precision, double recall) {
-    private static final Pattern WORD = Pattern.compile("[a-z0-9]+");
+    /** A single Greek letter is left out, because English texts use it as a symbol. */
+    private static final Pattern WORD = Pattern
+            .compile("[a-z0-9]+|(?!\\p{IsGreek}(?!\\p{IsGreek}))" + Scripts.NOT_LATIN + "[\\p{M}"
+                    + Scripts.NOT_LATIN + "]*+");
+    private static final Pattern WIDE_STOP = Pattern.compile("(?<=[。！？។။])");
     private static final int SHORT = 3;
     private static final int LIMIT = 100;
     private static final double WEIGHT = 1.2;
@@ -25,7 +30,7 @@ public record Rouge(double precision, double recall) {
         L,
         /** The longest common subsequence line by line, for summaries with one sentence per line. */
         LSUM,
-        /** Like {@link #LSUM}, but sentence by sentence, for English summaries without line breaks. */
+        /** Like {@link #LSUM}, but sentence by sentence, for summaries without line breaks. */
         LSUM_SENTENCES
     }
 
@@ -50,8 +55,7 @@ public record Rouge(double precision, double recall) {
                 case N2 -> n(2, words(text, stemmed), words(reference, stemmed));
                 case L -> l(words(text, stemmed), words(reference, stemmed));
                 case LSUM -> lsum(text.lines(), reference.lines(), stemmed);
-                case LSUM_SENTENCES -> lsum(EnglishText.sentences(text).stream(),
-                        EnglishText.sentences(reference).stream(), stemmed);
+                case LSUM_SENTENCES -> lsum(sentences(text), sentences(reference), stemmed);
             };
             best = found.f() > best.f() ? found : best;
         }
@@ -69,11 +73,15 @@ public record Rouge(double precision, double recall) {
                 .max().orElse(0);
     }
 
+    private static Stream<String> sentences(String text) {
+        return EnglishText.sentences(text).stream().flatMap(WIDE_STOP::splitAsStream);
+    }
+
     private static String start(String text) {
         StringBuilder start = new StringBuilder();
         int left = LIMIT;
         for (String line : text.split("\n", -1)) {
-            List<String> words = NGrams.words(line);
+            List<String> words = Scripts.words(line);
             start.append(String.join(" ", words.subList(0, Math.min(left, words.size())))).append('\n');
             left -= Math.min(left, words.size());
         }
@@ -87,13 +95,13 @@ public record Rouge(double precision, double recall) {
     }
 
     private static Rouge n(int order, List<String> text, List<String> reference) {
-        Map<List<String>, Integer> own = NGrams.count(text, order);
+        Map<List<String>, Integer> candidate = NGrams.count(text, order);
         Map<List<String>, Integer> other = NGrams.count(reference, order);
-        return of(NGrams.shared(own, other), NGrams.total(own), NGrams.total(other));
+        return of(NGrams.shared(candidate, other), NGrams.total(candidate), NGrams.total(other));
     }
 
-    private static Rouge l(List<String> own, List<String> other) {
-        return of(common(other, own)[other.size()][own.size()], own.size(), other.size());
+    private static Rouge l(List<String> candidate, List<String> other) {
+        return of(common(other, candidate)[other.size()][candidate.size()], candidate.size(), other.size());
     }
 
     private static Rouge lsum(Stream<String> text, Stream<String> reference, boolean stemmed) {
@@ -105,19 +113,19 @@ public record Rouge(double precision, double recall) {
      * both texts.
      */
     private static Rouge lsum(List<List<String>> text, List<List<String>> reference) {
-        Map<String, Integer> own = new HashMap<>();
+        Map<String, Integer> candidate = new HashMap<>();
         Map<String, Integer> other = new HashMap<>();
-        text.forEach(line -> line.forEach(word -> own.merge(word, 1, Integer::sum)));
+        text.forEach(line -> line.forEach(word -> candidate.merge(word, 1, Integer::sum)));
         reference.forEach(line -> line.forEach(word -> other.merge(word, 1, Integer::sum)));
-        int inText = NGrams.total(own);
+        int inText = NGrams.total(candidate);
         int inReference = NGrams.total(other);
         int hits = 0;
         for (List<String> line : reference) {
             BitSet matched = new BitSet();
             text.forEach(each -> match(line, each, matched));
             for (String word : matched.stream().mapToObj(line::get).toList()) {
-                if (own.getOrDefault(word, 0) > 0 && other.getOrDefault(word, 0) > 0) {
-                    own.merge(word, -1, Integer::sum);
+                if (candidate.getOrDefault(word, 0) > 0 && other.getOrDefault(word, 0) > 0) {
+                    candidate.merge(word, -1, Integer::sum);
                     other.merge(word, -1, Integer::sum);
                     hits++;
                 }
@@ -161,12 +169,12 @@ public record Rouge(double precision, double recall) {
     }
 
     private static List<String> words(String text, boolean stemmed) {
-        return WORD.matcher(text.toLowerCase(Locale.ROOT)).results().map(MatchResult::group)
+        return WORD.matcher(Scripts.spaced(text).toLowerCase(Locale.ROOT)).results().map(MatchResult::group)
                 .map(word -> stemmed && word.length() > SHORT ? PorterStemmer.stem(word) : word).toList();
     }
 
-    private static Rouge of(int shared, int own, int other) {
-        return new Rouge(own == 0 ? 0 : (double) shared / own, other == 0 ? 0 : (double) shared / other);
+    private static Rouge of(int shared, int candidate, int other) {
+        return new Rouge(candidate == 0 ? 0 : (double) shared / candidate, other == 0 ? 0 : (double) shared / other);
     }
 
     /** The harmonic mean of precision and recall. */

@@ -41,7 +41,13 @@ public record TextMetric(
     @Override public Score score(RewardInput input) {
         List<String> references = References.of(input, fact);
         if (references.isEmpty()) { return References.missing(fact); }
-        String text = input.answer();
+        boolean splits = metric != Metric.CHRF_PLUS_PLUS && references.stream().anyMatch(Scripts::occurIn);
+        return splits
+                ? score(Scripts.spaced(input.answer()), Scripts.allSpaced(references))
+                : score(input.answer(), references);
+    }
+
+    private Score score(String text, List<String> references) {
         return Score.of(switch (metric) {
             case BLEU -> Bleu.defaults().score(text, references) / PERCENT;
             case CHRF -> new Chrf(0).score(text, references) / PERCENT;

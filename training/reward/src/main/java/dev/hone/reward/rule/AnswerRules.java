@@ -13,6 +13,7 @@ import dev.hone.reward.Score;
 import dev.hone.reward.answer.AnswerGrader;
 import dev.hone.reward.answer.AnswerGrader.Grade;
 import dev.hone.reward.metric.NGrams;
+import dev.hone.reward.metric.Scripts;
 import dev.hone.text.template.ReplyFormat;
 
 /** Rewards that search a completion for a reference, an expression or words. */
@@ -63,7 +64,7 @@ public final class AnswerRules {
         }
 
         private static String withoutPeriod(String text) {
-            return text.endsWith(".") ? text.substring(0, text.length() - 1) : text;
+            return text.endsWith(".") || text.endsWith("。") ? text.substring(0, text.length() - 1) : text;
         }
     }
 
@@ -86,10 +87,6 @@ public final class AnswerRules {
             @Setting(value = "false", doc = "Read only the last number in digits. Without this, the formula 17 - 15"
                     + " equals 2, and a policy can learn to repeat its task.")
             boolean lastNumber) implements RewardFunction {
-        /** A minus is a sign only if no operand stands before it. */
-        private static final Pattern NUMBER = Pattern
-                .compile("(?:(?<![\\d)]|[\\d)] )[-−])?\\d++(?:,\\d{3}(?!\\d))*+(?:\\.\\d++)?+");
-
         public NumericMatch(String fact, double tolerance, double relativeTolerance, String tag) {
             this(fact, tolerance, relativeTolerance, tag, false);
         }
@@ -97,16 +94,17 @@ public final class AnswerRules {
         @Override public Score score(RewardInput input) {
             List<String> references = References.of(input, fact);
             if (references.isEmpty()) { return References.missing(fact); }
-            Optional<String> text = tagged(input, tag).flatMap(all -> lastNumber
-                    ? NUMBER.matcher(all).results().map(MatchResult::group).reduce((earlier, later) -> later)
-                    : Optional.of(all));
+            Optional<String> text = tagged(input, tag);
             if (text.isEmpty()) { return Score.of(0); }
             AnswerGrader grader = new AnswerGrader(tolerance, relativeTolerance);
             // [1, 2] is a list of two references, or one interval
             Set<Grade> grades = Stream.concat(references.stream(), input.fact(fact).stream()).distinct()
-                    .map(reference -> grader.grade(text.get(), reference)).collect(Collectors.toSet());
+                    .map(reference -> lastNumber
+                            ? grader.gradeLastNumber(text.get(), reference)
+                            : grader.grade(text.get(), reference))
+                    .collect(Collectors.toSet());
             if (grades.contains(Grade.RIGHT)) { return Score.of(1); }
-            if (grades.contains(Grade.UNKNOWN_ANSWER)) { return Score.unusable("the answer has an unknown form"); }
+            if (grades.contains(Grade.UNKNOWN_ANSWER)) { return AnswerGrader.UNREADABLE; }
             return grades.contains(Grade.WRONG)
                     ? Score.of(0)
                     : Score.unusable("the reference in " + fact + " is empty or has an unknown form");
@@ -158,7 +156,7 @@ public final class AnswerRules {
 
     /**
      * The share of wanted words in the completion, minus the share of unwanted words. An entry can have several words.
-     * It matches only between characters that are neither letters nor digits.
+     * It matches only between characters that are neither letters nor digits, except in scripts without spaces.
      */
     @SettingGroup("words")
     public record WordList(
@@ -182,9 +180,9 @@ public final class AnswerRules {
         @Override public Score score(RewardInput input) {
             List<String> wanted = new ArrayList<>(present);
             if (!fact.isEmpty()) {
-                List<String> own = References.of(input, fact);
-                if (own.isEmpty()) { return References.missing(fact); }
-                wanted.addAll(own);
+                List<String> listed = References.of(input, fact);
+                if (listed.isEmpty()) { return References.missing(fact); }
+                wanted.addAll(listed);
             }
             return Score.of(share(wanted, input.answer()) - share(forbidden, input.answer()));
         }
@@ -198,12 +196,18 @@ public final class AnswerRules {
             String sought = ignoreCase ? word.strip().toLowerCase(Locale.ROOT) : word.strip();
             for (int at = text.indexOf(sought); at >= 0; at = text.indexOf(sought, at + 1)) {
                 int end = at + sought.length();
-                if ((at == 0 || !Character.isLetterOrDigit(text.codePointBefore(at)))
-                        && (end == text.length() || !Character.isLetterOrDigit(text.codePointAt(end)))) {
+                if (sought.isEmpty()) { return false; }
+                if ((at == 0 || separates(text.codePointBefore(at), text.codePointAt(at)))
+                        && (end == text.length() || separates(text.codePointAt(end), text.codePointBefore(end)))) {
                     return true;
                 }
             }
             return false;
+        }
+
+        private static boolean separates(int outside, int inside) {
+            return !Character.isLetterOrDigit(outside)
+                    || Scripts.occurIn(Character.toString(outside) + Character.toString(inside));
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.hone.reward.rule;
 
 import module java.base;
+import dev.hone.reward.metric.Scripts;
 import dev.hone.reward.rule.AnswerRules.NumericMatch;
 import dev.hone.reward.rule.AnswerRules.ExactMatch;
 import dev.hone.config.Checks;
@@ -21,14 +22,14 @@ public final class LengthRules {
         TOKENS,
         /** Unicode characters. */
         CHARACTERS,
-        /** Words between blanks. */
+        /** Words between blanks. In scripts without spaces, each character is a word. */
         WORDS;
 
         int of(RewardInput input) {
             return switch (this) {
                 case TOKENS -> input.completionIds().length;
                 case CHARACTERS -> input.completion().codePointCount(0, input.completion().length());
-                case WORDS -> NGrams.words(input.completion()).size();
+                case WORDS -> Scripts.words(input.completion()).size();
             };
         }
     }
@@ -141,7 +142,7 @@ public final class LengthRules {
         @Override public Score score(RewardInput input) {
             List<?> items = unit == LengthUnit.TOKENS
                     ? Arrays.stream(input.completionIds()).boxed().toList()
-                    : NGrams.words(input.completion().toLowerCase(Locale.ROOT));
+                    : Scripts.words(input.completion().toLowerCase(Locale.ROOT));
             int all = items.size() - ngramSize + 1;
             return Score.of(all < 1 ? 0 : (1 - (double) NGrams.count(items, ngramSize).size() / all) * maxPenalty);
         }

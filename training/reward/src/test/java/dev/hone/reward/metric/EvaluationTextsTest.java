@@ -1,5 +1,6 @@
 package dev.hone.reward.metric;
 
+import static dev.hone.reward.metric.TextMetricsGoldenTest.latin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -159,11 +160,15 @@ class EvaluationTextsTest {
         });
         rouge(Rouge.Kind.LSUM_SENTENCES, true, "stemmed_split", "rougeLsum");
         for (UsedJson each : cases) {
-            near(Rouge.max(each.get("hypothesis").stringValue(), texts(each.get("references"))),
+            near(Rouge.max(latin(each.get("hypothesis").stringValue()), texts(each.get("references"))),
                     each.get("rouge_l_max_rl4lms"), "ROUGE-L max " + each.get("id").stringValue());
         }
-        near(SetMetric.mean("", Rouge::max).score(answers("hypothesis"), references(false)),
+        near(SetMetric.mean("", Rouge::max).score(latinAnswers(), references(false)),
                 text.get("corpus").get("rouge_l_max_rl4lms"), "ROUGE-L max");
+    }
+
+    private static List<String> latinAnswers() {
+        return answers("hypothesis").stream().map(TextMetricsGoldenTest::latin).toList();
     }
 
     private static void rouge(Rouge.Kind kind, boolean stemmed, String form, String name) {
@@ -171,7 +176,8 @@ class EvaluationTextsTest {
             String references = first ? "first_reference" : "best_reference";
             for (UsedJson each : cases) {
                 List<String> all = texts(each.get("references"));
-                Rouge found = Rouge.best(kind, each.get("hypothesis").stringValue(), first ? all.subList(0, 1) : all,
+                Rouge found = Rouge.best(kind, latin(each.get("hypothesis").stringValue()),
+                        first ? all.subList(0, 1) : all,
                         stemmed);
                 UsedJson expected = each.get("rouge_" + references).get(form).get(name);
                 String what = name + " " + form + " " + each.get("id").stringValue();
@@ -179,7 +185,7 @@ class EvaluationTextsTest {
                 near(found.recall(), expected.get("recall"), what);
                 near(found.f(), expected.get("f"), what);
             }
-            near(Rouge.metric(kind, stemmed).score(answers("hypothesis"), references(first)),
+            near(Rouge.metric(kind, stemmed).score(latinAnswers(), references(first)),
                     text.get("corpus").get("rouge_f_mean_" + references).get(form).get(name), name + form);
         }
     }
@@ -352,8 +358,10 @@ class EvaluationTextsTest {
             String answer = each.get("answer").stringValue();
             List<String> references = texts(each.get("references"));
             assertThat(AnswerWords.normalised(answer)).isEqualTo(each.get("normalised").stringValue());
-            Map.of("exact", AnswerWords.exact(answer, references), "exact_v2", AnswerWords.exact(answer, references),
-                    "f1", AnswerWords.f1(answer, references, false), "f1_v2", AnswerWords.f1(answer, references, true))
+            // SQuAD reads a Chinese sentence as one word and keeps its punctuation. ScriptsTest has Hone's values.
+            String scored = Scripts.occurIn(answer) ? "other" : answer;
+            Map.of("exact", AnswerWords.exact(scored, references), "exact_v2", AnswerWords.exact(scored, references),
+                    "f1", AnswerWords.f1(scored, references, false), "f1_v2", AnswerWords.f1(scored, references, true))
                     .forEach((name, found) -> {
                         near(found, each.get(name), name + " " + answer);
                         sums.merge(name, found, Double::sum);

@@ -50,9 +50,9 @@ class TextMetricsGoldenTest {
             String text = pair.get("hypothesis").stringValue();
             String reference = references(pair).getFirst();
             JsonNode expected = pair.get("rouge_first_reference");
-            rouge(Rouge.n(1, text, reference), expected.get("rouge1"));
-            rouge(Rouge.n(2, text, reference), expected.get("rouge2"));
-            rouge(Rouge.l(text, reference), expected.get("rougeL"));
+            rouge(Rouge.n(1, latin(text), latin(reference)), expected.get("rouge1"));
+            rouge(Rouge.n(2, latin(text), latin(reference)), expected.get("rouge2"));
+            rouge(Rouge.l(latin(text), latin(reference)), expected.get("rougeL"));
             assertThat(Meteor.score(text, reference)).as("%s", pair)
                     .isCloseTo(pair.get("meteor_no_wordnet_first_reference").doubleValue(), within(TOLERANCE));
         }
@@ -62,5 +62,10 @@ class TextMetricsGoldenTest {
         assertThat(found.precision()).isCloseTo(expected.get("precision").doubleValue(), within(TOLERANCE));
         assertThat(found.recall()).isCloseTo(expected.get("recall").doubleValue(), within(TOLERANCE));
         assertThat(found.f()).isCloseTo(expected.get("f").doubleValue(), within(TOLERANCE));
+    }
+
+    /** rouge-score drops Chinese characters, and Hone counts them. */
+    static String latin(String text) {
+        return text.replaceAll("\\p{IsHan}", " ");
     }
 }

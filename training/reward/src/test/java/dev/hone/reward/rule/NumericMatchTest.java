@@ -78,4 +78,14 @@ class NumericMatchTest {
         assertThat(Rule.score(rule, "17 - 15 = 2.", "2")).isEqualTo(1);
         assertThat(Rule.score(rule, "So we get -1,234.5", "Subtract.\n#### -1234.5")).isEqualTo(1);
     }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {"We owe -€12|-12|12", "\\boxed{-\\$12}|-12|12", "so 3{,}250|3250|250",
+            "so 3\\,250|3250|250",
+            "about .25|0.25|25", "it is 3/8|0.375|8", "\\frac{3}{8}|0.375|8", "1.5e3|1500|3", "6 million|6000000|6",
+            "it is 9 cm^2|9|2", "it is 9 cm|9 cm|9 km", "2,5|2.5|5", "the rest—4|4|-4"})
+    void theLastNumberIsReadWhole(String completion, String right, String wrong) {
+        assertThat(Rule.score("numeric_match(last_number=true)", completion, right)).isEqualTo(1);
+        assertThat(Rule.score("numeric_match(last_number=true)", completion, wrong)).isZero();
+    }
 }

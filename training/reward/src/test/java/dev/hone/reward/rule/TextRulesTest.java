@@ -131,4 +131,13 @@ class TextRulesTest {
             }
         }
     }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {"The answer is **Oslo**.|Oslo", "**The answer is Oslo.**|Oslo",
+            "Answer: _Oslo_|Oslo",
+            "Answer: \"Oslo\".|Oslo", "Answer: `Oslo`|Oslo", "\\boxed{\\text{Oslo}}|Oslo", "答案是**北京**。|北京",
+            "Answer: A*|A*"})
+    void aMarkedAnswerHasNoMarkup(String completion, String answer) {
+        assertThat(Rule.score("exact_match(marked=true)", completion, answer)).isEqualTo(1);
+    }
 }

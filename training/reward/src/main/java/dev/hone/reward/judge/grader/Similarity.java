@@ -5,6 +5,7 @@ import dev.hone.reward.RewardInput;
 import dev.hone.reward.metric.Bleu;
 import dev.hone.reward.metric.NGrams;
 import dev.hone.reward.metric.Rouge;
+import dev.hone.reward.metric.Scripts;
 import dev.hone.reward.metric.TextMetric;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -25,7 +26,7 @@ enum Similarity {
             case FUZZY_MATCH -> fuzzy(text, reference);
             case BLEU -> metric(TextMetric.Metric.BLEU, text, reference);
             case METEOR -> metric(TextMetric.Metric.METEOR, text, reference);
-            case GLEU -> gleu(Bleu.words(text), Bleu.words(reference));
+            case GLEU -> gleu(Bleu.words(Scripts.spaced(text)), Bleu.words(Scripts.spaced(reference)));
             case ROUGE_L -> Rouge.l(text, reference).f();
             default -> Rouge.n(name().charAt(name().length() - 1) - '0', text, reference).f();
         };
