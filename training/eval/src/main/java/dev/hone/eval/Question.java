@@ -1,6 +1,8 @@
 package dev.hone.eval;
 
 import module java.base;
+import dev.hone.reward.judge.chat.JudgePrompt;
+import dev.hone.text.Message;
 import dev.hone.text.data.ExpectedAnswer;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.Origin;
@@ -26,5 +28,13 @@ record Question(PromptRow prompt, String text, List<String> expected, Map<String
     String place() {
         Origin origin = prompt.prompt().origin();
         return origin.number() == 0 ? "question " + (prompt.index() + 1) : origin.unit() + " " + origin.number();
+    }
+
+    PromptKey key() { return PromptKey.of(prompt); }
+
+    /** The prompt with all its turns, for a judge. */
+    String dialogue() {
+        List<Message> messages = prompt.prompt().messages();
+        return messages.size() < 2 ? text : JudgePrompt.dialogue(messages);
     }
 }
