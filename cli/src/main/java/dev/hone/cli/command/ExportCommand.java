@@ -6,11 +6,10 @@ import dev.hone.cli.LoadedModel;
 import dev.hone.cli.Terminal;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
-import dev.hone.model.AdapterFolder;
+import dev.hone.model.GgufArchitecture;
+import dev.hone.model.HubConfig;
 import dev.hone.model.hub.GgufExport;
-import dev.hone.rollout.GenerationDefaults;
-import dev.hone.text.template.ChatTemplate;
-import dev.hone.text.tokenizer.Vocabulary;
+import dev.hone.rollout.ModelText;
 
 /** {@code hone export}: writes a model as a GGUF file for llama.cpp and programs based on it. */
 public final class ExportCommand extends Command {
@@ -21,8 +20,8 @@ public final class ExportCommand extends Command {
             Path model,
             @Setting(required = true, doc = "GGUF file to write; an existing file is replaced.")
             Path out,
-            @Setting(value = "q8_0", doc = "Format of the matrices: f16, q8_0 (8.5 bits per weight) or q4_k"
-                    + " (4.5 bits per weight).")
+            @Setting(value = "q8_0", doc = "Format of the matrices, from the largest to the smallest: f16, q8_0, q6_k,"
+                    + " q5_k_m, q4_k_m. q4_k has 4.5 bits per weight in all layers.")
             GgufExport.Kind type) {}
 
     public ExportCommand() { super("export", List.of(Settings.class)); }
@@ -30,21 +29,24 @@ public final class ExportCommand extends Command {
     @Override public int run(Call call, Terminal terminal) {
         Settings settings = call.get(Settings.class);
         LoadedModel.requireFolder(settings.model());
-        Path text = AdapterFolder.text(settings.model());
-        Vocabulary vocabulary = Vocabulary.read(text);
-        String modelfile = Modelfile.of(settings.out(), ChatTemplate.of(text, vocabulary, ""), vocabulary,
-                GenerationDefaults.read(text));
-        GgufExport.Written written = GgufExport.write(settings.model(), settings.out(), settings.type());
-        terminal.note(
-                String.format(Locale.ROOT, "%.1f MB; log-probs of tokens differ from the model's by %.4f on average",
-                        written.bytes() / 1e6, written.difference()));
+        GgufArchitecture architecture = GgufArchitecture.of(HubConfig.read(settings.model()));
+        ModelText text = ModelText.open(settings.model(), "");
+        GgufExport.Report report = GgufExport.write(settings.model(), settings.out(), settings.type(),
+                text.endTokens());
+        terminal.note(String.format(Locale.ROOT, "%.1f MB; log-probs of tokens differ from the %s by %.4f on average",
+                report.written().bytes() / 1e6, report.stored() ? "run's" : "model's", report.written().difference()));
+        Modelfile modelfile = Modelfile.of(settings.out(), report.projector(), text, architecture);
+        Stream.concat(report.warnings().stream(), modelfile.warnings().stream())
+                .forEach(warning -> terminal.note("warning: " + warning));
         Path modelfilePath = settings.out().resolveSibling(settings.out().getFileName() + ".Modelfile");
         try {
-            Files.writeString(modelfilePath, modelfile);
+            Files.writeString(modelfilePath, modelfile.text());
         } catch (IOException e) {
             throw new UncheckedIOException(modelfilePath + " cannot be written: " + e, e);
         }
         terminal.result("file:   " + settings.out());
+        report.projector()
+                .ifPresent(file -> terminal.result("images: llama-server -m " + settings.out() + " --mmproj " + file));
         terminal.result("ollama: ollama create NAME -f " + modelfilePath);
         return 0;
     }

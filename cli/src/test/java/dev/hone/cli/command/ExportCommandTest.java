@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
 import dev.hone.cli.main.Cli;
+import dev.hone.tensor.gguf.GgufFile;
 import dev.hone.testkit.Golden;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -53,7 +54,7 @@ class ExportCommandTest {
     void aFileTrainsWithAnAdapterThatNamesIt() throws IOException {
         Path file = folder.resolve("new/base.gguf");
         assertThat(Cli.run("export", "--model", BASE.toString(), "--out", file.toString()).code()).isZero();
-        assertThat(Cli.run("export", "--model", BASE.toString(), "--out", folder.toString()).err())
+        assertThat(Cli.run("export", "--model", BASE.toString(), "--out", folder.toString()).refusal())
                 .contains("is a folder, expected the name of a file");
         Path data = Files.writeString(folder.resolve("a.jsonl"), "{\"prompt\": \"a\", \"completion\": \" b\"}\n");
         Path run = folder.resolve("run");
@@ -64,9 +65,36 @@ class ExportCommandTest {
         assertThat(answer(run.resolve("model"))).isNotEmpty();
     }
 
+    /** The weights are large, so that rounding them to 4 bits changes the log-probs. */
+    @Test
+    void aQloraRunLeavesWithItsBaseItsPromptItsToolsAndItsTokens() throws IOException {
+        Path base = folder.resolve("base");
+        Cli.run("new", "--out", base.toString(), "--tokenizer", BASE.toString(), "--add_tokens", "<colour>",
+                "--hidden_size", "64", "--num_hidden_layers", "1", "--num_attention_heads", "2", "--config",
+                "initializer_range=0.2");
+        Path data = Files.writeString(folder.resolve("a.jsonl"), """
+                {"messages": [{"role": "user", "content": "Snow?"}, {"role": "assistant", "content": "<colour>White"}]}
+                """);
+        Cli.run("sft", "--model", base.toString(), "--data", data.toString(), "--out", folder.resolve("run").toString(),
+                "--max_steps", "2", "--learning_rate", "2e-2", "--train_mode", "qlora", "--chat_template",
+                "chatml-tools", "--system_prompt", "Name the colour.", "--samples", "0");
+        Path file = folder.resolve("colour.gguf");
+        Cli run = Cli.run("export", "--model", folder.resolve("run/model").toString(), "--out", file.toString(),
+                "--type", "f16");
+        assertThat(run.err()).contains("differ from the run's by 0.0").doesNotContain("warning");
+        assertThat(folder.resolve("colour.gguf.Modelfile")).content()
+                .contains("SYSTEM \"\"\"Name the colour.\"\"\"", "range $.Tools", "{{ if .ToolCalls }}<tool_call>");
+        try (GgufFile read = GgufFile.open(file)) {
+            int id = read.metadata().path("tokenizer.ggml.tokens").valueStream().map(token -> token.asString()).toList()
+                    .indexOf("<colour>");
+            assertThat(read.metadata().path("tokenizer.ggml.token_type").path(id).asInt()).as("user-defined")
+                    .isEqualTo(4);
+        }
+    }
+
     @Test
     void whatLlamaCppDoesNotComputeIsRefusedBeforeAnythingIsWritten() throws IOException {
-        refused("gpt2", "model_type is gpt2, expected a family that Hone exports as GGUF: llama, mistral");
+        refused("bloom", "model_type is bloom, expected a family that Hone exports as GGUF: llama, mistral");
         refused("mistral_sliding", "cannot express windows[0] 6 (in the file it is 0)");
         refused("llama_rope_dynamic", "cannot express ropes[0] RopeSpec[");
     }
@@ -80,7 +108,7 @@ class ExportCommandTest {
                 "max_position_embeddings=64,sliding_window=16");
         assertThat(made.code()).as(made.err()).isZero();
         Cli refused = Cli.run("export", "--model", model.toString(), "--out", folder.resolve("w.gguf").toString());
-        assertThat(refused.err()).contains("attends to the last 16 tokens of 64 (sliding_window)");
+        assertThat(refused.refusal()).contains("attends to the last 16 tokens of 64 (sliding_window)");
         assertThat(folder.resolve("w.gguf")).doesNotExist();
     }
 

@@ -1,6 +1,7 @@
 package dev.hone.model;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.gguf.GgufFile;
@@ -9,45 +10,66 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The GGUF architectures that Hone supports. Each constant translates keys, tensor names and values between GGUF and
- * the Hugging Face format.
+ * The GGUF architectures that Hone supports. Each constant translates keys and values between GGUF and the Hugging Face
+ * format. The names of the tensors follow from the family's description, in {@code GgufNames}.
  */
 public enum GgufArchitecture {
-    LLAMA("llama", "llama", "mistral"),
-    QWEN2("qwen2", "qwen2"),
+    LLAMA("llama", "llama mistral", Trait.ADJACENT_PAIRS, Trait.BIASES),
+    QWEN2("qwen2", "qwen2", Trait.SQUARE_QUERIES),
     QWEN3("qwen3", "qwen3"),
     GEMMA2("gemma2", "gemma2"),
     GEMMA3("gemma3", "gemma3_text"),
-    PHI3("phi3", "phi3"),
-    QWEN35("qwen35", "qwen3_5_text"),
-    LFM2("lfm2", "lfm2"),
-    GEMMA4("gemma4", "gemma4_text", "gemma4_unified_text"),
-    QWEN35MOE("qwen35moe", "qwen3_5_moe_text");
+    PHI3("phi3", "phi3", Trait.SQUARE_QUERIES),
+    QWEN35("qwen35", "qwen3_5_text", Trait.POST_ATTENTION_NORM),
+    LFM2("lfm2", "lfm2", Trait.CONVOLUTIONS),
+    GEMMA4("gemma4", "gemma4_text gemma4_unified_text", Trait.EXPERTS, Trait.JOINT_EXPERTS),
+    QWEN35MOE("qwen35moe", "qwen3_5_moe_text", Trait.POST_ATTENTION_NORM, Trait.EXPERTS),
+    GPT2("gpt2", "gpt2", Trait.BIASES),
+    SMOLLM3("smollm3", "smollm3", Trait.ADJACENT_PAIRS),
+    QWEN3MOE("qwen3moe", "qwen3_moe", Trait.EXPERTS),
+    MIXTRAL("llama", "mixtral", Trait.ADJACENT_PAIRS, Trait.EXPERTS),
+    MISTRAL3("mistral3", "ministral3", Trait.ADJACENT_PAIRS),
+    GPT_OSS("gpt-oss", "gpt_oss", Trait.POST_ATTENTION_NORM, Trait.EXPERTS, Trait.BIASES, Trait.SEPARATE_HEAD),
+    /** Qwen 2 with rotary positions for the rows and columns of images. */
+    QWEN2VL("qwen2vl", "qwen2", Trait.SQUARE_QUERIES),
+    /** Qwen 3 with rotary positions for the rows and columns of images. */
+    QWEN3VL("qwen3vl", "qwen3");
+
+    /** What llama.cpp expects in the files of some architectures. */
+    public enum Trait {
+        /** The rows of each query and key head are reordered, so that adjacent columns rotate together. */
+        ADJACENT_PAIRS,
+        /** The query heads together are as wide as the hidden state. */
+        SQUARE_QUERIES,
+        /** The output of attention and the feed-forward network may have biases. */
+        BIASES,
+        /** The file may have experts. */
+        EXPERTS,
+        /** Gate and up of the experts are one tensor. */
+        JOINT_EXPERTS,
+        /** The norm before the feed-forward network is named {@code post_attention_norm}. */
+        POST_ATTENTION_NORM,
+        /** The state mixers are short convolutions, and the last norm is named {@code token_embd_norm}. */
+        CONVOLUTIONS,
+        /** The head has a tensor even if it shares the embedding's table. */
+        SEPARATE_HEAD
+    }
+
+    /** Internal: the service through which the deprecated methods reach the families, which depend on this package. */
+    public interface Names {
+        Optional<String> inFolder(String family, String name);
+
+        Optional<String> inFile(String family, String name);
+    }
 
     private static final JsonMapper JSON = new JsonMapper();
     private static final String NAME = "general.architecture";
     private static final String WORDS = "token_embd.weight";
-    /**
-     * RoPE factors: one set for all lengths (Llama 3.1), or one set within the original context window and one beyond
-     * it.
-     */
-    private static final String ONE_ROPE = "rope_freqs.weight";
-    private static final String SHORT_ROPE = "rope_factors_short.weight";
-    private static final String LONG_ROPE = "rope_factors_long.weight";
-    private static final Pattern OF_FOLDER = Pattern.compile("model\\.layers\\.(\\d+)\\.(.+)\\.(weight|bias)");
-    private static final Pattern OF_LAYER = Pattern.compile("blk\\.(\\d+)\\.(\\w+)\\.(weight|bias)");
-    private static final Map<String, String> OUTER = Map.of(WORDS, "model.embed_tokens.weight", "output_norm.weight",
-            "model.norm.weight", "output.weight", "lm_head.weight");
-    private static final Map<String, String> LAYER = Map.ofEntries(Map.entry("attn_norm", "input_layernorm"),
-            Map.entry("attn_q", "self_attn.q_proj"), Map.entry("attn_k", "self_attn.k_proj"),
-            Map.entry("attn_v", "self_attn.v_proj"), Map.entry("attn_output", "self_attn.o_proj"),
-            Map.entry("attn_q_norm", "self_attn.q_norm"), Map.entry("attn_k_norm", "self_attn.k_norm"),
-            Map.entry("ffn_norm", "post_attention_layernorm"), Map.entry("ffn_gate", "mlp.gate_proj"),
-            Map.entry("ffn_up", "mlp.up_proj"), Map.entry("ffn_down", "mlp.down_proj"));
-    private static final Map<String, String> OF_GEMMA = Map.of("ffn_norm", "pre_feedforward_layernorm",
-            "post_attention_norm", "post_attention_layernorm", "post_ffw_norm", "post_feedforward_layernorm");
-    private static final Map<String, String> OF_PHI = Map.of("attn_qkv", "self_attn.qkv_proj", "ffn_up",
-            "mlp.gate_up_proj");
+    private static final String EXPERT_COUNT = "expert_count";
+    /** GPT-2's folders store these matrices as [I, O]. */
+    private static final Pattern IN_OUT = Pattern.compile("transformer\\.h\\..*\\.c_(attn|proj|fc)\\.weight");
+    private static final Map<String, String> GPT2_KEYS = Map.of("hidden_size", "n_embd", "num_hidden_layers", "n_layer",
+            "num_attention_heads", "n_head", "intermediate_size", "n_inner", "max_position_embeddings", "n_positions");
     /** GGUF keys with their equivalents in {@code config.json}. */
     private static final Map<String, String> KEYS = Map.ofEntries(Map.entry("embedding_length", "hidden_size"),
             Map.entry("block_count", "num_hidden_layers"), Map.entry("feed_forward_length", "intermediate_size"),
@@ -55,26 +77,38 @@ public enum GgufArchitecture {
             Map.entry("attention.head_count", "num_attention_heads"),
             Map.entry("attention.head_count_kv", "num_key_value_heads"), Map.entry("attention.key_length", "head_dim"),
             Map.entry("attention.layer_norm_rms_epsilon", "rms_norm_eps"), Map.entry("rope.freq_base", "rope_theta"),
+            Map.entry("attention.layer_norm_epsilon", "layer_norm_epsilon"),
             Map.entry("rope.freq_base_swa", "rope_local_base_freq"),
             Map.entry("attention.sliding_window", "sliding_window"),
             Map.entry("attn_logit_softcapping", "attn_logit_softcapping"),
             Map.entry("final_logit_softcapping", "final_logit_softcapping"),
-            Map.entry("rope.scaling.original_context_length", "original_max_position_embeddings"));
+            Map.entry(GgufRope.WINDOW, "original_max_position_embeddings"));
 
     private final String title;
     private final List<String> families;
+    private final Set<Trait> traits;
 
     /** @param families the supported {@code model_type}s; an imported file gets the first one */
-    GgufArchitecture(String title, String... families) {
+    GgufArchitecture(String title, String families, Trait... traits) {
         this.title = title;
-        this.families = List.of(families);
+        this.families = List.of(families.split(" ", -1));
+        this.traits = Set.of(traits);
     }
 
-    /** The Hugging Face name of a layer's GGUF tensor. */
-    private String inLayer(String part) {
-        Map<String, String> own = isGemma() ? OF_GEMMA : this == PHI3 ? OF_PHI : Map.of();
-        return own.getOrDefault(part, LAYER.getOrDefault(part, part));
+    @Internal
+    public boolean has(Trait trait) { return traits.contains(trait); }
+
+    /** Whether Hone writes and reads GGUF files of a {@code model_type}. */
+    @Internal
+    public static boolean exports(String modelType) {
+        return Stream.of(values()).anyMatch(each -> each.families.contains(modelType));
     }
+
+    /** The architecture for the text side of a model that is exported with its projector. */
+    @Internal
+    public GgufArchitecture withImagePositions() { return this == QWEN2 ? QWEN2VL : this == QWEN3 ? QWEN3VL : this; }
+
+    private static boolean isTransposed(String name) { return IN_OUT.matcher(name).matches(); }
 
     private boolean isGemma() { return this == GEMMA2 || this == GEMMA3; }
 
@@ -89,6 +123,7 @@ public enum GgufArchitecture {
 
     /** The shape in a GGUF file of a tensor with this Hugging Face name and shape. */
     public static long[] shapeInFile(String name, long[] shape) {
+        if (isTransposed(name) && shape.length == 2) { return new long[]{shape[1], shape[0]}; }
         int omitted = MixedGguf.omittedAxis(name);
         return IntStream.range(0, shape.length).filter(axis -> axis != omitted).mapToLong(axis -> shape[axis])
                 .toArray();
@@ -96,6 +131,7 @@ public enum GgufArchitecture {
 
     /** The reverse of {@link #shapeInFile}. */
     public static long[] shapeInFolder(String name, long[] shape) {
+        if (isTransposed(name) && shape.length == 2) { return new long[]{shape[1], shape[0]}; }
         int omitted = MixedGguf.omittedAxis(name);
         if (omitted < 0 || shape.length != omitted + 1) { return shape; }
         return omitted == 0 ? new long[]{1, shape[0]} : new long[]{shape[0], 1, shape[1]};
@@ -103,15 +139,15 @@ public enum GgufArchitecture {
 
     /** Whether {@link #fromFile} only moves whole rows of a matrix, so that it also works on quantised blocks. */
     public boolean keepsRows(String name) {
-        return !name.contains(".linear_attn.out_proj.") && MixedGguf.omittedAxis(name) < 0;
+        return !name.contains(".linear_attn.out_proj.") && MixedGguf.omittedAxis(name) < 0 && !isTransposed(name);
     }
 
     /** @throws ModelException if the file's architecture is not supported */
     public static GgufArchitecture of(GgufFile file) {
         String name = file.metadata().path(NAME).asString("");
-        boolean experts = file.metadata().path(name + ".expert_count").asInt(0) > 0;
+        boolean experts = file.metadata().path(name + "." + EXPERT_COUNT).asInt(0) > 0;
         return Stream.of(values())
-                .filter(each -> each.title.equals(name) && (!experts || each == GEMMA4 || each == QWEN35MOE))
+                .filter(each -> each.title.equals(name) && (!experts || each.has(Trait.EXPERTS)))
                 .findFirst()
                 .orElseThrow(() -> new ModelException(file.path() + " holds a model of the architecture '"
                         + name.replaceAll("\\p{Cntrl}", "?")
@@ -123,23 +159,32 @@ public enum GgufArchitecture {
     public static GgufArchitecture of(HubConfig config) {
         return Stream.of(values()).filter(each -> each.families.contains(config.modelType())).findFirst()
                 .orElseThrow(() -> config.wrong("model_type", config.modelType(), "a family that Hone exports as GGUF: "
-                        + Stream.of(values()).flatMap(each -> each.families.stream())
+                        + Stream.of(values()).flatMap(each -> each.families.stream()).distinct()
                                 .collect(Collectors.joining(", "))));
     }
 
     private static String titles() {
-        return Stream.of(values()).map(each -> each.title).collect(Collectors.joining(", "));
+        return Stream.of(values()).map(each -> each.title).distinct().collect(Collectors.joining(", "));
     }
 
-    /** The Hugging Face name of a GGUF tensor; empty for tensors that belong to the configuration. */
-    public Optional<String> inFolder(String name) {
-        Optional<String> own = mixed().flatMap(each -> each.inFolder(name));
-        if (own.isPresent()) { return own; }
-        Matcher part = OF_LAYER.matcher(name);
-        if (!part.matches()) {
-            return name.startsWith("rope_") ? Optional.empty() : Optional.of(OUTER.getOrDefault(name, name));
-        }
-        return Optional.of("model.layers." + part.group(1) + "." + inLayer(part.group(2)) + "." + part.group(3));
+    /**
+     * The Hugging Face name of a GGUF tensor; empty for tensors that belong to the configuration.
+     *
+     * @deprecated open the file with {@link GgufFolder#of}, which translates all names
+     */
+    @Deprecated
+    public Optional<String> inFolder(String name) { return names().inFolder(families.getFirst(), name); }
+
+    /**
+     * The GGUF name of a Hugging Face tensor; empty if this architecture has no such tensor.
+     *
+     * @deprecated write the file with {@code GgufExport}, which translates all names
+     */
+    @Deprecated
+    public Optional<String> inFile(String name) { return names().inFile(families.getFirst(), name); }
+
+    private static Names names() {
+        return ServiceLoader.load(Names.class, Names.class.getClassLoader()).findFirst().orElseThrow();
     }
 
     /**
@@ -160,8 +205,9 @@ public enum GgufArchitecture {
     private Tensor changed(String name, Tensor values, HubConfig config, boolean toFile) {
         if (mixed().isPresent()) { return Scope.tidy(() -> mixed().get().changed(name, values, config, toFile)); }
         if (isGemma() && name.endsWith("norm.weight")) { return values.add(toFile ? 1 : -1); }
+        if (isTransposed(name)) { return Scope.tidy(() -> values.t().contiguous()); }
         boolean keys = name.contains(".k_proj.");
-        if (this != LLAMA || !keys && !name.contains(".q_proj.")) { return values; }
+        if (!has(Trait.ADJACENT_PAIRS) || !keys && !name.contains(".q_proj.")) { return values; }
         int all = config.count("num_attention_heads");
         long heads = keys ? config.count("num_key_value_heads", all) : all;
         long half = values.size(0) / heads / 2;
@@ -215,8 +261,13 @@ public enum GgufArchitecture {
             JsonNode id = keys.path("tokenizer.ggml." + role + "_token_id");
             if (!id.isMissingNode()) { config.set(role + "_token_id", id); }
         }
-        mixed().ifPresent(own -> own.config(config, key -> keys.path(title + "." + key), shapes.keySet(),
-                () -> factors.apply(ONE_ROPE)));
+        Function<String, JsonNode> key = name -> keys.path(title + "." + name);
+        if (key.apply(EXPERT_COUNT).asInt(0) > 0) { expertConfig(config, key); }
+        mixed().ifPresent(mixed -> mixed.config(config, key, shapes.keySet(), () -> factors.apply(GgufRope.FACTORS)));
+        if (this == GPT2) {
+            new TreeMap<>(GPT2_KEYS).forEach((usual, name) -> config.set(name, config.remove(usual)));
+            return config;
+        }
         if (this == GEMMA4) { return config; } // has its own rotary positions for each kind of layer
         HubConfig known = HubConfig.parse(config.toString());
         int size = known.count("head_dim",
@@ -228,8 +279,24 @@ public enum GgufArchitecture {
         }
         int turned = keys.path(title + ".rope.dimension_count").asInt(size);
         if (turned != size) { config.put("partial_rotary_factor", (double) turned / size); }
-        scaling(keys, shapes.keySet(), factors, known).ifPresent(scaling -> config.set("rope_scaling", scaling));
+        ObjectNode scaling = GgufRope.scaling(key, shapes.keySet(), factors, known);
+        if (this == GPT_OSS && scaling.path("rope_type").asString("").equals("yarn") && !scaling.has("truncate")) {
+            scaling.put("truncate", false); // the value of the published models, which older files omit
+        }
+        if (!scaling.isEmpty()) { config.set("rope_scaling", scaling); }
         return config;
+    }
+
+    private void expertConfig(ObjectNode config, Function<String, JsonNode> key) {
+        boolean onlyExperts = this == MIXTRAL || this == GPT_OSS;
+        config.put(onlyExperts ? "num_local_experts" : "num_experts", key.apply(EXPERT_COUNT).asInt(0))
+                .put(this == GEMMA4 ? "top_k_experts" : "num_experts_per_tok", key.apply("expert_used_count").asInt(0));
+        int width = MixedGguf.ofLayer(key.apply("expert_feed_forward_length"), 0);
+        if (width > 0) { config.put(onlyExperts ? "intermediate_size" : "moe_intermediate_size", width); }
+        int shared = key.apply("expert_shared_feed_forward_length").asInt(0);
+        if (shared > 0) { config.put("shared_expert_intermediate_size", shared); }
+        if (this == GEMMA4) { config.put("enable_moe_block", true); }
+        if (this == QWEN3MOE) { config.put("norm_topk_prob", true); }
     }
 
     /**
@@ -241,46 +308,10 @@ public enum GgufArchitecture {
         return largest ? config.count("hidden_size") / config.count("num_attention_heads") : headSize;
     }
 
-    private Optional<ObjectNode> scaling(ObjectNode keys, Set<String> tensors, Function<String, List<Double>> factors,
-            HubConfig config) {
-        ObjectNode scaling = JSON.createObjectNode();
-        JsonNode length = keys.path(title + ".rope.scaling.attn_factor");
-        Optional<Integer> window = config.optionalCount("original_max_position_embeddings");
-        boolean one = tensors.contains(ONE_ROPE);
-        if (one || tensors.contains(LONG_ROPE)) {
-            scaling.set("short_factor", JSON.valueToTree(factors.apply(one ? ONE_ROPE : SHORT_ROPE)));
-            scaling.set("long_factor", JSON.valueToTree(factors.apply(one ? ONE_ROPE : LONG_ROPE)));
-            scaling.put("rope_type", "longrope").put("original_max_position_embeddings",
-                    window.orElseGet(() -> config.count("max_position_embeddings")));
-            if (one || length.isNumber()) { scaling.put("attention_factor", length.asDouble(1)); }
-            return Optional.of(scaling);
-        }
-        String type = keys.path(title + ".rope.scaling.type").asString("none");
-        JsonNode factor = keys.path(title + ".rope.scaling.factor");
-        if (type.equals("none") || factor.asDouble(1) == 1) { return Optional.empty(); }
-        scaling.put("rope_type", type).set("factor", factor);
-        window.ifPresent(positions -> scaling.put("original_max_position_embeddings", positions));
-        return Optional.of(scaling);
-    }
-
-    /** The GGUF name of a Hugging Face tensor; empty if this architecture has no such tensor. */
-    public Optional<String> inFile(String name) {
-        Optional<String> own = mixed().flatMap(each -> each.inFile(name));
-        if (own.isPresent()) { return own; }
-        Matcher part = OF_FOLDER.matcher(name);
-        return part.matches()
-                ? Stream.concat(LAYER.keySet().stream(), Stream.concat(OF_GEMMA.keySet().stream(),
-                        OF_PHI.keySet().stream())).filter(each -> inLayer(each).equals(part.group(2))).findFirst()
-                        .map(each -> "blk." + part.group(1) + "." + each + "." + part.group(3))
-                : OUTER.entrySet().stream().filter(each -> each.getValue().equals(name)).map(Map.Entry::getKey)
-                        .findFirst();
-    }
-
-    /** The GGUF keys that describe the model's architecture. */
-    public ObjectNode keys(ModelSpec spec) {
+    private void requireSupported(ModelSpec spec) {
         ModelSpec.Attention attention = spec.attention();
         int columns = attention.heads() * attention.headSize();
-        if ((this == QWEN2 || this == PHI3) && columns != spec.size().hidden()) {
+        if (has(Trait.SQUARE_QUERIES) && columns != spec.size().hidden()) {
             throw new ModelException("the attention heads have a total width of " + columns + ", expected the"
                     + " hidden_size " + spec.size().hidden() + ": llama.cpp requires this for the"
                     + " architecture " + title);
@@ -294,8 +325,18 @@ public enum GgufArchitecture {
                                 + " without a window, or one whose max_position_embeddings is at most the window");
                     });
         }
+        if (!has(Trait.BIASES) && (attention.outputBias() || spec.feedForward().bias())) {
+            throw new ModelException("the model has attention_bias or mlp_bias, which llama.cpp does not read for the"
+                    + " architecture " + title + ": export a model without them");
+        }
+    }
+
+    /** The GGUF keys that describe the model's architecture. */
+    public ObjectNode keys(ModelSpec spec) {
+        requireSupported(spec);
+        ModelSpec.Attention attention = spec.attention();
         ObjectNode keys = JSON.createObjectNode().put(NAME, title);
-        BiConsumer<String, Number> put = (key, value) -> keys.set(title + "." + key, JSON.valueToTree(value));
+        BiConsumer<String, Object> put = (key, value) -> keys.set(title + "." + key, JSON.valueToTree(value));
         put.accept("context_length", spec.size().positions());
         put.accept("embedding_length", spec.size().hidden());
         put.accept("block_count", spec.size().layers());
@@ -304,7 +345,8 @@ public enum GgufArchitecture {
         put.accept("attention.head_count_kv", attention.keyHeads());
         put.accept("attention.key_length", attention.headSize());
         put.accept("attention.value_length", attention.headSize());
-        put.accept("attention.layer_norm_rms_epsilon", (float) spec.norm().epsilon());
+        put.accept(spec.norm().rms() ? "attention.layer_norm_rms_epsilon" : "attention.layer_norm_epsilon",
+                (float) spec.norm().epsilon());
         put.accept("vocab_size", spec.size().vocabulary());
         attention.windows().stream().filter(window -> window > 0).findFirst()
                 .ifPresent(window -> put.accept("attention.sliding_window", window));
@@ -312,58 +354,31 @@ public enum GgufArchitecture {
         if (spec.multipliers().logitCap() > 0) {
             put.accept("final_logit_softcapping", (float) spec.multipliers().logitCap());
         }
-        rope(spec).ifPresent(rope -> {
-            put.accept("rope.dimension_count", rope.columns());
-            put.accept("rope.freq_base", (float) rope.base());
-            scaling(rope.scaling(), put).ifPresent(type -> keys.put(title + ".rope.scaling.type", type));
+        GgufRope.of(spec).ifPresent(rope -> GgufRope.keys(rope, this == MISTRAL3, put));
+        if (this == GEMMA3) {
+            attention.ropes().getFirst().ifPresent(rope -> put.accept("rope.freq_base_swa", (float) rope.base()));
+        }
+        spec.feedForward().experts().ifPresent(experts -> {
+            put.accept(EXPERT_COUNT, experts.count());
+            put.accept("expert_used_count", experts.chosen());
+            put.accept("expert_feed_forward_length", experts.width());
+            if (experts.shared() > 0) { put.accept("expert_shared_feed_forward_length", experts.shared()); }
         });
-        mixed().ifPresent(own -> own.keys(spec, (key, value) -> keys.set(title + "." + key, JSON.valueToTree(value))));
+        if (this == MISTRAL3 && spec.architecture() instanceof ModelSpec.Architecture.Mixed stack
+                && stack.layers().getFirst().mixer().orElse(null) instanceof LayerSpec.SelfAttention first) {
+            LayerSpec.QueryScale scale = first.queryScale().orElse(
+                    new LayerSpec.QueryScale(0,
+                            keys.path(title + "." + GgufRope.WINDOW).asInt(spec.size().positions())));
+            put.accept("attention.temperature_scale", (float) scale.beta());
+            put.accept("rope.scaling_beta", (float) scale.beta()); // Ollama's name
+            put.accept(GgufRope.WINDOW, scale.window());
+        }
+        mixed().ifPresent(mixed -> mixed.keys(spec, put));
         return keys;
-    }
-
-    /** The rotary positions of the last layer with full attention; of the first layer if all have sliding windows. */
-    private static Optional<RopeSpec> rope(ModelSpec spec) {
-        List<Integer> windows = spec.attention().windows();
-        return spec.attention().ropes().get(Math.max(0, windows.lastIndexOf(0)));
-    }
-
-    private static Optional<String> scaling(RopeSpec.Scaling scaling, BiConsumer<String, Number> put) {
-        return switch (scaling) {
-            case RopeSpec.Linear(double factor) when factor != 1 -> {
-                put.accept("rope.scaling.factor", (float) factor);
-                yield Optional.of("linear");
-            }
-            case RopeSpec.Yarn yarn -> {
-                put.accept("rope.scaling.factor", (float) yarn.factor());
-                put.accept("rope.scaling.original_context_length", yarn.window());
-                yield Optional.of("yarn");
-            }
-            case RopeSpec.LongRope rope when !rope.within().equals(rope.beyond()) -> {
-                put.accept("rope.scaling.attn_factor", (float) rope.length());
-                put.accept("rope.scaling.original_context_length", rope.window());
-                yield Optional.of("longrope");
-            }
-            default -> Optional.empty();
-        };
     }
 
     /** The RoPE factor tensors of a GGUF file. Each factor divides the frequency of one pair of columns. */
     public static Map<String, List<Double>> factors(ModelSpec spec) {
-        Optional<RopeSpec> rope = rope(spec);
-        return switch (rope.map(RopeSpec::scaling).orElse(new RopeSpec.Linear(1))) {
-            case RopeSpec.Llama3 llama -> {
-                double[] plain = new RopeSpec(rope.orElseThrow().base(), rope.orElseThrow().columns(), false,
-                        new RopeSpec.Linear(1)).frequencies(1);
-                double[] scaled = rope.orElseThrow().frequencies(1);
-                yield Map.of(ONE_ROPE, IntStream.range(0, plain.length).mapToObj(i -> plain[i] / scaled[i]).toList());
-            }
-            case RopeSpec.Proportional own -> Map.of(ONE_ROPE, IntStream.range(0, rope.orElseThrow().columns() / 2)
-                    .mapToObj(pair -> pair < own.pairs() ? own.factor() : MixedGguf.UNROTATED).toList());
-            case RopeSpec.LongRope known when known.within().equals(known.beyond()) ->
-                Map.of(ONE_ROPE, known.within());
-            case RopeSpec.LongRope known ->
-                Map.of(SHORT_ROPE, known.within(), LONG_ROPE, known.beyond());
-            default -> Map.of();
-        };
+        return GgufRope.of(spec).map(GgufRope::factors).orElse(Map.of());
     }
 }

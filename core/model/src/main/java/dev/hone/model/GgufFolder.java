@@ -1,7 +1,6 @@
 package dev.hone.model;
 
 import module java.base;
-import dev.hone.config.io.AtomicFiles;
 import dev.hone.hub.Hub;
 import dev.hone.tensor.gguf.GgufFile;
 import tools.jackson.databind.json.JsonMapper;
@@ -20,36 +19,24 @@ public final class GgufFolder {
      */
     private static final int FORM = 1;
     /** End-of-turn tokens to add if the file only names an end-of-text token. llama.cpp recognises the same names. */
-    private static final Set<String> ENDS = Set.of("<|im_end|>", "<|eot_id|>", "<|end|>", "<end_of_turn>");
+    private static final Set<String> ENDS = Set.of("<|im_end|>", "<|eot_id|>", "<|end|>", "<end_of_turn>",
+            "<end_of_utterance>", "<|return|>", "<|call|>");
 
     private GgufFolder() {}
 
     /**
-     * The extracted folder of a GGUF file; any other path is returned unchanged.
+     * The extracted folder of a GGUF file, or of a {@code .pth} file of RWKV; any other path is returned unchanged.
      *
      * @throws ModelException if the architecture is not supported
      * @throws dev.hone.tensor.gguf.GgufException if the file is damaged
      * @throws dev.hone.text.DataException if the tokenizer is not supported
      */
     public static Path of(Path path) {
-        if (!GgufFile.isOne(path)) { return path; }
-        try {
-            Path file = path.toAbsolutePath().normalize();
-            String state = FORM + " " + file + " " + Files.size(file) + " " + Files.getLastModifiedTime(file);
-            Path folder = Hub.made().resolve("gguf").resolve(path.getFileName().toString().replace(".gguf", "") + "-"
-                    + UUID.nameUUIDFromBytes(state.getBytes(StandardCharsets.UTF_8)));
-            if (!Files.isDirectory(folder)) { make(file, folder); }
-            return folder;
-        } catch (IOException e) {
-            throw new ModelException("cannot create a cache folder for " + path + " (" + e + "). Free some space, or"
-                    + " set HF_HOME to a writable folder", e);
-        }
+        if (!GgufFile.isOne(path)) { return RwkvFolder.of(path); }
+        return HubFolder.derived(path, "gguf", String.valueOf(FORM), GgufFolder::extract);
     }
 
-    /** Writes to a temporary folder first, so that other processes never see a partial one. */
-    private static void make(Path file, Path folder) throws IOException {
-        Files.createDirectories(folder.getParent());
-        Path made = Files.createTempDirectory(folder.getParent(), ".new-");
+    private static void extract(Path file, Path made) throws IOException {
         try (GgufFile gguf = GgufFile.open(file)) {
             ObjectNode config = GgufArchitecture.of(gguf).config(gguf);
             HubFolder.write(made.resolve("config.json"), config);
@@ -58,22 +45,18 @@ public final class GgufFolder {
             HubFolder.write(made.resolve("generation_config.json"), generation);
             GgufTokenizer.write(gguf.metadata(), made);
             Files.writeString(made.resolve(SOURCE), file.toString());
-            AtomicFiles.rename(made, folder);
-        } catch (FileSystemException e) {
-            if (!Files.isDirectory(folder)) { throw e; } // else another process was faster
-        } finally {
-            HubFolder.remove(made);
         }
     }
 
     private static Set<Integer> ends(ObjectNode keys) {
         Set<Integer> ends = new TreeSet<>();
-        Stream.of("eos", "eot").map(role -> keys.path("tokenizer.ggml." + role + "_token_id"))
+        Stream.of("eos", "eot", "eom").map(role -> keys.path("tokenizer.ggml." + role + "_token_id"))
                 .filter(id -> id.isIntegralNumber()).forEach(id -> ends.add(id.asInt()));
-        int id = 0;
-        for (var token : keys.path("tokenizer.ggml.tokens")) {
-            if (ENDS.contains(token.asString(""))) { ends.add(id); }
-            id++;
+        List<String> tokens = keys.path("tokenizer.ggml.tokens").valueStream().map(token -> token.asString(""))
+                .toList();
+        boolean channels = tokens.contains("<|return|>"); // there <|end|> closes a channel, and the reply goes on
+        for (int id = 0; id < tokens.size(); id++) {
+            if (ENDS.contains(tokens.get(id)) && !(channels && tokens.get(id).equals("<|end|>"))) { ends.add(id); }
         }
         return ends;
     }

@@ -1,6 +1,7 @@
 package dev.hone.model;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.text.DataException;
 import dev.hone.text.tokenizer.BpeTrainer;
 import dev.hone.text.tokenizer.ScoredBpe;
@@ -13,7 +14,8 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Converts tokenizers between GGUF keys and the files of a Hugging Face model folder. It supports byte-level BPE
- * ({@code gpt2}) with the pre-tokenizers in {@link #CUTS}, and SentencePiece BPE with byte fallback ({@code llama}).
+ * ({@code gpt2}) with the pre-tokenizers in {@link #CUTS}, and SentencePiece BPE with byte fallback ({@code llama}, or
+ * {@code gemma4} with a list of merges).
  *
  * @see <a href="https://github.com/ggml-org/ggml/blob/master/docs/gguf.md">the GGUF keys and their values</a>
  */
@@ -43,6 +45,9 @@ public final class GgufTokenizer {
     private static final String TEKKEN = "[^\\r\\n\\p{L}\\p{N}]?[\\p{Lu}\\p{Lt}\\p{Lm}\\p{Lo}\\p{M}]*[\\p{Ll}\\p{Lm}\\p{Lo}\\p{M}]+"
             + "|[^\\r\\n\\p{L}\\p{N}]?[\\p{Lu}\\p{Lt}\\p{Lm}\\p{Lo}\\p{M}]+[\\p{Ll}\\p{Lm}\\p{Lo}\\p{M}]*|\\p{N}"
             + "| ?[^\\s\\p{L}\\p{N}]+[\\r\\n/]*|\\s*[\\r\\n]+|\\s+(?!\\S)|\\s+";
+    /** Like Mistral's, with English contractions and up to three digits in a piece. */
+    private static final String GPT4O = TEKKEN.replaceAll("(?<=\\{M}][+*])\\|", "(?i:'s|'t|'re|'ve|'m|'ll|'d)?|")
+            .replace("|\\p{N}|", "|\\p{N}{1,3}|");
     /** The known pre-tokenizers. Exported files use the first name of each. */
     private static final List<Cut> CUTS = List.of(
             new Cut("gpt-2|phi-2|exaone4|mpt|olmo|jais|trillion|gigachat|mellum", false, GPT2),
@@ -51,7 +56,8 @@ public final class GgufTokenizer {
             new Cut("qwen35", false, QWEN35),
             new Cut("dbrx|smaug-bpe|glm4|chatglm-bpe", false, LLAMA3),
             new Cut("qwen2|deepseek-r1-qwen|stablelm2|megrez|hunyuan", false, QWEN2),
-            new Cut("tekken|pixtral", true, TEKKEN), new Cut("qwen2", false, BpeTrainer.SPLIT));
+            new Cut("tekken|pixtral", true, TEKKEN), new Cut("gpt-4o|llama4", true, GPT4O),
+            new Cut("gpt-4o", false, GPT4O), new Cut("qwen2", false, BpeTrainer.SPLIT));
     /**
      * A digit with the space before it: {@link BpeTrainer} creates these tokens, and Qwen2's pattern would split them.
      * The exported file lists them as user-defined tokens. These are matched before the text is split, so the result is
@@ -90,10 +96,11 @@ public final class GgufTokenizer {
         }
         ObjectNode root = switch (kind) {
             case "gpt2" -> byteLevel(keys);
-            case "llama" -> sentencePiece(keys, tokens);
+            case "llama", "gemma4" -> sentencePiece(keys, tokens);
             default -> throw new DataException("the file's tokenizer has the type '" + kind + "', expected gpt2"
                     + " (byte-level BPE) or llama (SentencePiece): use the model's safetensors release");
         };
+        if (kind.equals("gemma4")) { root.withObject("/model").set("merges", keys.path(KEYS + "merges")); }
         ObjectNode vocabulary = root.withObject("/model").putObject("vocab");
         ArrayNode added = root.putArray("added_tokens");
         for (int id = 0; id < tokens.size(); id++) {
@@ -111,7 +118,7 @@ public final class GgufTokenizer {
             int id = keys.path(KEYS + key + "_token_id").asInt(-1);
             if (id >= 0 && id < tokens.size()) { config.put(role, tokens.get(id)); }
         });
-        boolean begins = kind.equals("llama")
+        boolean begins = !kind.equals("gpt2")
                 || List.of("llama-bpe", "tekken").contains(cut(keys).name());
         root.set("post_processor", around(config, vocabulary, keys.path(KEYS + "add_bos_token").asBoolean(begins),
                 keys.path(KEYS + "add_eos_token").asBoolean(false)));
@@ -130,7 +137,8 @@ public final class GgufTokenizer {
         return CUTS.stream().filter(cut -> List.of(cut.names().split("\\|")).contains(name)).findFirst()
                 .orElseThrow(() -> new DataException(
                         "the file's pre-tokenizer is '%s', expected one of %s: use the model's safetensors release"
-                                .formatted(name, CUTS.stream().map(Cut::name).collect(Collectors.joining(", ")))));
+                                .formatted(name,
+                                        CUTS.stream().map(Cut::name).distinct().collect(Collectors.joining(", ")))));
     }
 
     private static ObjectNode byteLevel(ObjectNode keys) {
@@ -189,7 +197,11 @@ public final class GgufTokenizer {
      * @param rows of the model's embedding; a row without a token gets a placeholder name
      * @throws DataException if llama.cpp has no equivalent tokenizer; the message names the difference
      */
-    public static ObjectNode keys(Path folder, int rows) {
+    public static ObjectNode keys(Path folder, int rows) { return keys(folder, rows, GgufArchitecture.LLAMA); }
+
+    /** For Gemma 4, Ollama reads the merges of a SentencePiece tokenizer instead of its scores. */
+    @Internal
+    public static ObjectNode keys(Path folder, int rows, GgufArchitecture architecture) {
         Tokenizer tokenizer = Tokenizer.load(folder);
         Vocabulary vocabulary = tokenizer.vocabulary();
         Path file = Tokenizer.file(folder).orElseThrow();
@@ -199,8 +211,8 @@ public final class GgufTokenizer {
         }
         ObjectNode root = JSON.readTree(file.toFile()).asObject();
         boolean pieces = root.path("model").path("byte_fallback").asBoolean(false);
-        boolean own = !pieces && cut(root, file).patterns().contains(BpeTrainer.SPLIT);
-        Predicate<String> digit = token -> own && SPACED_DIGIT.matcher(token).matches();
+        boolean spacedDigits = !pieces && cut(root, file).patterns().contains(BpeTrainer.SPLIT);
+        Predicate<String> digit = token -> spacedDigits && SPACED_DIGIT.matcher(token).matches();
         ObjectNode keys = JSON.createObjectNode();
         List<List<String>> merges = root.path("model").path("merges").valueStream().map(GgufTokenizer::pair).toList();
         if (pieces) {
@@ -208,6 +220,10 @@ public final class GgufTokenizer {
                     prepends(root, file));
         } else {
             keys.put(KEYS + "model", "gpt2").put(KEYS + "pre", cut(root, file).name());
+        }
+        boolean listed = pieces && architecture == GgufArchitecture.GEMMA4 && !prepends(root, file);
+        if (listed) { keys.put(KEYS + "model", "gemma4").remove(KEYS + "pre"); }
+        if (listed || !pieces) {
             ArrayNode list = keys.putArray(KEYS + "merges");
             merges.stream().filter(merge -> !digit.test(String.join("", merge)))
                     .forEach(merge -> list.add(String.join(" ", merge)));
@@ -288,12 +304,14 @@ public final class GgufTokenizer {
             }
         }
         boolean wholeFirst = root.path("model").path("ignore_merges").asBoolean(false);
-        boolean plain = Set.of("BPE").contains(root.path("model").path("type").asString(""))
+        boolean plain = root.path("model").path("type").asString(root.path("model").has("merges") ? "BPE" : "")
+                .equals("BPE")
                 && steps(root, "normalizer").stream().allMatch(step -> step.path("type").asString("").equals("NFC"));
         return CUTS.stream().filter(cut -> plain && cut.patterns().equals(patterns) && cut.wholeFirst() == wholeFirst)
                 .findFirst().orElseThrow(() -> unknown(file, plain
                         ? "splits text with the pattern " + String.join(" and ", patterns)
-                        : "has the type " + root.path("model").path("type").asString("")));
+                        : "has the type " + root.path("model").path("type").asString("") + " with the normalizer "
+                                + root.path("normalizer").path("type").asString("none")));
     }
 
     private static List<JsonNode> steps(ObjectNode root, String key) {
@@ -307,6 +325,7 @@ public final class GgufTokenizer {
     private static DataException unknown(Path file, String feature) {
         return new DataException(
                 file + " " + feature + ", which llama.cpp does not support: expected a tokenizer like that of "
-                        + CUTS.stream().map(Cut::name).collect(Collectors.joining(", ")) + " or SentencePiece's BPE");
+                        + CUTS.stream().map(Cut::name).distinct().collect(Collectors.joining(", "))
+                        + " or SentencePiece's BPE");
     }
 }

@@ -9,71 +9,11 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** What the GGUF files of mixed stacks have beyond the keys and tensors that all architectures share. */
 enum MixedGguf {
-    QWEN35("attn_qkv.weight=linear_attn.in_proj_qkv.weight attn_gate.weight=linear_attn.in_proj_z.weight"
-            + " ssm_beta.weight=linear_attn.in_proj_b.weight ssm_alpha.weight=linear_attn.in_proj_a.weight"
-            + " ssm_conv1d.weight=linear_attn.conv1d.weight ssm_a=linear_attn.A_log ssm_dt.bias=linear_attn.dt_bias"
-            + " ssm_norm.weight=linear_attn.norm.weight ssm_out.weight=linear_attn.out_proj.weight"
-            + " post_attention_norm.weight=post_attention_layernorm.weight ffn_gate_inp.weight=mlp.gate.weight"
-            + " ffn_gate_up_exps.weight=mlp.experts.gate_up_proj ffn_down_exps.weight=mlp.experts.down_proj"
-            + " ffn_gate_exps.weight=mlp.experts.gate_proj ffn_up_exps.weight=mlp.experts.up_proj"
-            + " ffn_gate_inp_shexp.weight=mlp.shared_expert_gate.weight"
-            + " ffn_gate_shexp.weight=mlp.shared_expert.gate_proj.weight"
-            + " ffn_up_shexp.weight=mlp.shared_expert.up_proj.weight"
-            + " ffn_down_shexp.weight=mlp.shared_expert.down_proj.weight"),
-    LFM2("token_embd_norm.weight=model.embedding_norm.weight attn_norm.weight=operator_norm.weight"
-            + " ffn_norm.weight=ffn_norm.weight shortconv.conv.weight=conv.conv.weight"
-            + " shortconv.in_proj.weight=conv.in_proj.weight shortconv.out_proj.weight=conv.out_proj.weight"
-            + " attn_q_norm.weight=self_attn.q_layernorm.weight attn_k_norm.weight=self_attn.k_layernorm.weight"
-            + " attn_output.weight=self_attn.out_proj.weight ffn_gate.weight=feed_forward.w1.weight"
-            + " ffn_up.weight=feed_forward.w3.weight ffn_down.weight=feed_forward.w2.weight"),
-    GEMMA4("per_layer_token_embd.weight=model.embed_tokens_per_layer.weight"
-            + " per_layer_model_proj.weight=model.per_layer_model_projection.weight"
-            + " per_layer_proj_norm.weight=model.per_layer_projection_norm.weight"
-            + " ffn_norm.weight=pre_feedforward_layernorm.weight post_ffw_norm.weight=post_feedforward_layernorm.weight"
-            + " post_attention_norm.weight=post_attention_layernorm.weight layer_output_scale.weight=layer_scalar"
-            + " inp_gate.weight=per_layer_input_gate.weight proj.weight=per_layer_projection.weight"
-            + " post_norm.weight=post_per_layer_input_norm.weight ffn_gate_inp.weight=router.proj.weight"
-            + " ffn_gate_inp.scale=router.scale ffn_down_exps.scale=router.per_expert_scale"
-            + " ffn_gate_up_exps.weight=experts.gate_up_proj ffn_down_exps.weight=experts.down_proj"
-            + " ffn_gate_exps.weight=experts.gate_proj ffn_up_exps.weight=experts.up_proj"
-            + " pre_ffw_norm_2.weight=pre_feedforward_layernorm_2.weight"
-            + " post_ffw_norm_1.weight=post_feedforward_layernorm_1.weight"
-            + " post_ffw_norm_2.weight=post_feedforward_layernorm_2.weight");
+    QWEN35, LFM2, GEMMA4;
 
-    /** The divisor of the frequency of a pair that is not rotated. */
-    static final double UNROTATED = 1e30;
-    private static final Pattern OF_FILE = Pattern.compile("blk\\.(\\d+)\\.(.+)");
-    private static final Pattern OF_FOLDER = Pattern.compile("model\\.layers\\.(\\d+)\\.(.+)");
     private static final String KEY_HEADS = "attention.head_count_kv";
-    private static final String EXPERTS = "expert_count";
+    private static final String RECURRENT = "attention.recurrent_layers";
     private static final String FULL = "full_attention";
-
-    @SuppressWarnings("ImmutableEnumChecker") // unmodifiable
-    private final Map<String, String> names;
-
-    /** @param pairs GGUF's and Hugging Face's names; those of a layer's tensors without their prefix */
-    MixedGguf(String pairs) {
-        this.names = Stream.of(pairs.split(" ", -1)).map(pair -> pair.split("=", -1))
-                .collect(Collectors.toUnmodifiableMap(pair -> pair[0], pair -> pair[1]));
-    }
-
-    /** The Hugging Face name of a tensor; empty if it has the usual one. */
-    Optional<String> inFolder(String name) {
-        Matcher layer = OF_FILE.matcher(name);
-        return layer.matches()
-                ? Optional.ofNullable(names.get(layer.group(2)))
-                        .map(own -> "model.layers." + layer.group(1) + "." + own)
-                : Optional.ofNullable(names.get(name));
-    }
-
-    /** The reverse of {@link #inFolder}. */
-    Optional<String> inFile(String name) {
-        Matcher layer = OF_FOLDER.matcher(name);
-        String prefix = layer.matches() ? "blk." + layer.group(1) + "." : "";
-        String own = layer.matches() ? layer.group(2) : name;
-        return names.entrySet().stream().filter(pair -> pair.getValue().equals(own)).findFirst()
-                .map(pair -> prefix + pair.getKey());
-    }
 
     /**
      * The axis of size 1 that a Hugging Face tensor has and GGUF omits; -1 if there is none. Convolutions are
@@ -86,11 +26,11 @@ enum MixedGguf {
 
     /** Converts the values of a tensor with its Hugging Face name. */
     Tensor changed(String name, Tensor values, HubConfig config, boolean toFile) {
-        Tensor own = this == QWEN35 ? qwen(name, values, config, toFile) : values;
-        if (omittedAxis(name) < 0) { return own; }
-        return own.reshape(toFile
-                ? GgufArchitecture.shapeInFile(name, own.shape())
-                : GgufArchitecture.shapeInFolder(name, own.shape()));
+        Tensor converted = this == QWEN35 ? qwen(name, values, config, toFile) : values;
+        if (omittedAxis(name) < 0) { return converted; }
+        return converted.reshape(toFile
+                ? GgufArchitecture.shapeInFile(name, converted.shape())
+                : GgufArchitecture.shapeInFolder(name, converted.shape()));
     }
 
     /** GGUF stores the norms' factors and −exp(A), and orders the value heads so that the key heads repeat. */
@@ -118,20 +58,16 @@ enum MixedGguf {
         ModelSpec.Architecture.Mixed mixed = (ModelSpec.Architecture.Mixed) spec.architecture();
         List<LayerSpec.Mixer> mixers = mixed.layers().stream().map(layer -> layer.mixer().orElseThrow()).toList();
         List<Integer> keyHeads = mixers.stream()
-                .map(mixer -> mixer instanceof LayerSpec.SelfAttention own ? own.keyHeads() : 0).toList();
+                .map(mixer -> mixer instanceof LayerSpec.SelfAttention attention ? attention.keyHeads() : 0).toList();
         if (keyHeads.stream().allMatch(heads -> heads == 0)) {
             throw new ModelException("Hone does not export a model without attention as GGUF: convert its folder with"
                     + " convert_hf_to_gguf.py of llama.cpp");
         }
-        spec.feedForward().experts().ifPresent(experts -> {
-            put.accept(EXPERTS, experts.count());
-            put.accept("expert_used_count", experts.chosen());
-            put.accept("expert_feed_forward_length", experts.width());
-            if (experts.shared() > 0) { put.accept("expert_shared_feed_forward_length", experts.shared()); }
-        });
         for (LayerSpec.Mixer mixer : mixers) {
-            if (mixer instanceof LayerSpec.GatedConvolution own) { put.accept("shortconv.l_cache", own.taps()); }
-            if (mixer instanceof LayerSpec.DeltaRule own) { deltaKeys(own, put); }
+            if (mixer instanceof LayerSpec.GatedConvolution convolution) {
+                put.accept("shortconv.l_cache", convolution.taps());
+            }
+            if (mixer instanceof LayerSpec.DeltaRule rule) { deltaKeys(rule, put); }
         }
         if (this == QWEN35) {
             int pairs = spec.attention().ropes().getFirst().orElseThrow().columns() / 2;
@@ -159,13 +95,14 @@ enum MixedGguf {
         List<Integer> windows = spec.attention().windows();
         int shared = 0;
         for (int layer = 0; layer < windows.size(); layer++) {
-            LayerSpec.SelfAttention own = (LayerSpec.SelfAttention) mixed.layers().get(layer).mixer().orElseThrow();
+            LayerSpec.SelfAttention attention = (LayerSpec.SelfAttention) mixed.layers().get(layer).mixer()
+                    .orElseThrow();
             String ending = windows.get(layer) == 0 ? "" : "_swa";
             for (String key : List.of("attention.key_length", "attention.value_length", "rope.dimension_count")) {
-                put.accept(key + ending, own.headSize());
+                put.accept(key + ending, attention.headSize());
             }
             put.accept("rope.freq_base" + ending, (float) spec.attention().ropes().get(layer).orElseThrow().base());
-            shared += own.source() == layer ? 0 : 1;
+            shared += attention.source() == layer ? 0 : 1;
         }
         put.accept("feed_forward_length", mixed.layers().stream().map(LayerSpec::width).toList());
         put.accept("attention.sliding_window_pattern", windows.stream().map(window -> window > 0).toList());
@@ -181,7 +118,6 @@ enum MixedGguf {
      */
     void config(ObjectNode config, Function<String, JsonNode> key, Set<String> tensors,
             Supplier<List<Double>> divisors) {
-        if (key.apply(EXPERTS).asInt(0) > 0) { expertConfig(config, key); }
         switch (this) {
             case QWEN35 -> {
                 int heads = Math.max(1, key.apply("ssm.time_step_rank").asInt(1));
@@ -192,6 +128,9 @@ enum MixedGguf {
                         .put("linear_value_head_dim", key.apply("ssm.inner_size").asInt(0) / heads)
                         .put("full_attention_interval", key.apply("full_attention_interval").asInt(4))
                         .put("partial_rotary_factor", 1.0);
+                for (JsonNode recurrent : key.apply(RECURRENT)) {
+                    config.withArrayProperty("layer_types").add(recurrent.asBoolean(false) ? "linear_attention" : FULL);
+                }
             }
             case LFM2 -> {
                 ArrayNode kinds = config.putArray("layer_types");
@@ -205,23 +144,12 @@ enum MixedGguf {
         }
     }
 
-    private void expertConfig(ObjectNode config, Function<String, JsonNode> key) {
-        config.put("num_experts", key.apply(EXPERTS).asInt(0))
-                .put(this == GEMMA4 ? "top_k_experts" : "num_experts_per_tok", key.apply("expert_used_count").asInt(0))
-                .put("moe_intermediate_size", ofLayer(key.apply("expert_feed_forward_length"), 0));
-        if (this == GEMMA4) {
-            config.put("enable_moe_block", true);
-        } else {
-            config.put("shared_expert_intermediate_size", key.apply("expert_shared_feed_forward_length").asInt(0));
-        }
-    }
-
     private static void gemmaConfig(ObjectNode config, Function<String, JsonNode> key, Set<String> tensors,
             List<Double> divisors) {
         List<Boolean> slides = key.apply("attention.sliding_window_pattern").valueStream()
                 .map(each -> each.asBoolean(false)).toList();
         ArrayNode kinds = config.putArray("layer_types");
-        slides.forEach(own -> kinds.add(own ? "sliding_attention" : FULL));
+        slides.forEach(sliding -> kinds.add(sliding ? "sliding_attention" : FULL));
         int full = slides.indexOf(false);
         JsonNode widths = key.apply("feed_forward_length");
         config.put("global_head_dim", key.apply("attention.key_length").asInt(0))
@@ -234,7 +162,7 @@ enum MixedGguf {
                 .put("num_kv_shared_layers", key.apply("attention.shared_kv_layers").asInt(0))
                 .put("hidden_size_per_layer_input", key.apply("embedding_length_per_layer_input").asInt(0))
                 .put("vocab_size_per_layer_input", config.path("vocab_size").asInt(0));
-        double rotated = divisors.stream().filter(divisor -> divisor < Math.sqrt(UNROTATED)).count();
+        double rotated = divisors.stream().filter(divisor -> divisor < Math.sqrt(GgufRope.UNROTATED)).count();
         ObjectNode ropes = config.putObject("rope_parameters");
         ropes.putObject(FULL).put("rope_type", "proportional").put("partial_rotary_factor", rotated / divisors.size())
                 .set("rope_theta", config.remove("rope_theta"));
@@ -243,7 +171,5 @@ enum MixedGguf {
     }
 
     /** A key has one number, or one for each layer. */
-    private static int ofLayer(JsonNode value, int layer) {
-        return (value.isArray() ? value.path(layer) : value).asInt(0);
-    }
+    static int ofLayer(JsonNode value, int layer) { return (value.isArray() ? value.path(layer) : value).asInt(0); }
 }

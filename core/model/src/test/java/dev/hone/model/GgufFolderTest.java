@@ -124,8 +124,8 @@ class GgufFolderTest {
         assertThatThrownBy(() -> GgufFolder.of(file("{\"general.architecture\": \"mamba\"}")))
                 .hasMessageContaining("architecture 'mamba', expected one of llama, qwen2");
         assertThatThrownBy(
-                () -> GgufFolder.of(file("{\"general.architecture\": \"llama\", \"llama.expert_count\": 8}")))
-                .hasMessageContaining("'llama' with experts");
+                () -> GgufFolder.of(file("{\"general.architecture\": \"qwen2\", \"qwen2.expert_count\": 8}")))
+                .hasMessageContaining("'qwen2' with experts");
         assertThatThrownBy(() -> GgufFolder.of(file("{\"general.architecture\": \"llama\"}")))
                 .hasMessageContaining("no tensor token_embd.weight, expected a whole model");
         assertThatThrownBy(() -> GgufFolder.of(

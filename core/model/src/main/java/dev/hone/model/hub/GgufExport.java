@@ -1,6 +1,7 @@
 package dev.hone.model.hub;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.GgufArchitecture;
@@ -9,82 +10,65 @@ import dev.hone.model.GgufTokenizer;
 import dev.hone.model.HubConfig;
 import dev.hone.model.HubFolder;
 import dev.hone.model.ModelException;
-import dev.hone.model.ModelSpec;
 import dev.hone.model.RopeSpec;
-import dev.hone.model.TokenBatch;
+import dev.hone.model.TrainingRecord;
 import dev.hone.model.backbone.Decoder;
-import dev.hone.model.family.ExpertLayout;
 import dev.hone.model.family.Families;
-import dev.hone.model.layer.ExpertTensors;
+import dev.hone.model.family.StoredNames;
+import dev.hone.model.gguf.ProjectorFile;
+import dev.hone.model.gguf.TextFile;
+import dev.hone.model.gguf.TypeMix;
+import dev.hone.model.head.QValueHeads;
+import dev.hone.model.layer.CheckpointSource;
+import dev.hone.model.layer.StoredTensors;
+import dev.hone.model.vision.ProcessorConfig;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
-import dev.hone.tensor.Scope;
-import dev.hone.tensor.Tensors;
-import dev.hone.tensor.autograd.Parameter;
-import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.gguf.GgmlType;
-import dev.hone.tensor.gguf.GgufWriter;
 import dev.hone.tensor.safetensors.SafetensorsEntry;
-import dev.hone.text.encode.Packed;
-import dev.hone.text.template.ChatTemplate;
+import dev.hone.text.image.ImageProcessor;
 import dev.hone.text.tokenizer.Tokenizer;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Exports a model with its tokenizer and chat template to one GGUF file. Then reads the file and compares the outputs.
+ * Exports a model with its tokenizer and chat template to one GGUF file. Then reads the file and compares its log-probs
+ * with those that the run has stored, or else with the model's. A model that sees gets a second file with its tower.
  */
 public final class GgufExport {
-    private static final String WORDS = "token_embd.weight";
-    private static final String HEAD = "output.weight";
-    /** Test texts for the comparison: prose, code, numbers, and letters that small vocabularies encode as bytes. */
-    private static final List<String> TEXTS = List.of(
-            "The capital of France is Paris, and the river that runs through it is the Seine.",
-            "for (int i = 0; i < 10; i++) {\n    System.out.println(i * i);\n}",
-            "In 1969, 2 people walked on the moon; 3 + 4 = 7.", "Größe, naïve, 東京 and Москва.");
-    private static final int LONGEST = 64;
-    /** Parts of a specification that only matter for training and are not in GGUF files. */
-    private static final Set<String> TRAINING = Set.of("dropout", "initialDeviation", "lossCoefficient");
-    /** Tolerance for comparing numbers, because GGUF stores them in float32. */
-    private static final double ROUNDING = 1e-5;
-
     /** The number format of matrices in the file. */
     public enum Kind {
         /** 16 bits per weight. */
-        F16(GgmlType.F16, 1, 0.02),
+        F16(GgmlType.F16, false, 1, 0.02),
         /** 8.5 bits per weight. */
-        Q8_0(GgmlType.Q8_0, 7, 0.3),
+        Q8_0(GgmlType.Q8_0, false, 7, 0.3),
         /**
          * 4.5 bits per weight. Embedding and head use Q8_0, because they have the largest influence on the selected
          * token.
          */
-        Q4_K(GgmlType.Q4_K, 14, 1);
+        Q4_K(GgmlType.Q4_K, false, 14, 1),
+        /** llama.cpp's mix of Q4_K and Q6_K, about 4.9 bits per weight. */
+        Q4_K_M(GgmlType.Q4_K, true, 15, 1),
+        /** llama.cpp's mix of Q5_K and Q6_K, about 5.7 bits per weight. */
+        Q5_K_M(GgmlType.Q5_K, true, 17, 0.7),
+        /** 6.6 bits per weight. */
+        Q6_K(GgmlType.Q6_K, true, 18, 0.5);
 
         private final GgmlType type;
+        private final boolean medium;
         private final int fileType;
         private final double bound;
 
         /**
          * @param fileType its number in {@code general.file_type}
          * @param bound maximum mean difference of the log-probs in nats. Rounding causes at most 0.004 with F16 and 0.1
-         *     with Q8_0; with Q4_K it causes 0.08 for SmolLM2-135M and 0.8 for random weights. A wrong row order of
-         *     queries and keys causes 1.2 (SmolLM2-135M) to 2.3
+         *     with Q8_0; with Q4_K it causes 0.08 for SmolLM2-135M and 0.8 for random weights. Each further bit halves
+         *     the error of a weight. A wrong row order of queries and keys causes 1.2 (SmolLM2-135M) to 2.3
          */
-        Kind(GgmlType type, int fileType, double bound) {
+        Kind(GgmlType type, boolean medium, int fileType, double bound) {
             this.type = type;
+            this.medium = medium;
             this.fileType = fileType;
             this.bound = bound;
-        }
-
-        /**
-         * The type of one tensor. Vectors, convolutions and routers are in float32. If the row length is not a multiple
-         * of the block size, the next larger type with a fitting block size is used.
-         */
-        GgmlType of(String name, long[] shape) {
-            boolean matrices = shape.length == 2 || shape.length == 3 && name.contains("_exps.");
-            if (!matrices || name.contains(".ffn_gate_inp")) { return GgmlType.F32; }
-            boolean decides = name.equals(WORDS) || name.equals(HEAD);
-            return Stream.of(type, GgmlType.Q8_0, GgmlType.F16).filter(each -> !decides || each != GgmlType.Q4_K)
-                    .filter(each -> shape[shape.length - 1] % each.count() == 0).findFirst().orElseThrow();
         }
     }
 
@@ -95,11 +79,38 @@ public final class GgufExport {
      */
     public record Written(long bytes, double difference) {}
 
-    private GgufExport() {}
+    /**
+     * All that an export has to tell.
+     *
+     * @param stored whether the file was compared with the log-probs that the run has stored
+     * @param warnings what the files leave out
+     */
+    public record Report(Written written, boolean stored, Optional<Path> projector, List<String> warnings) {}
+
+    private final Path folder;
+    private final Path text;
+    private final Kind kind;
+    private final HubConfig config;
+    private final GgufArchitecture architecture;
+    private final Tokenizer tokenizer;
+    private final Optional<ModelProbe> stored;
+    private final List<String> warnings = new ArrayList<>();
+
+    private GgufExport(Path folder, Kind kind) {
+        this.folder = folder;
+        this.kind = kind;
+        this.config = HubConfig.read(folder);
+        this.architecture = GgufArchitecture.of(config);
+        this.text = AdapterFolder.text(folder);
+        this.tokenizer = Tokenizer.load(text);
+        // opening the model warns of a changed base, which cannot give the run's log-probs
+        this.stored = ModelProbe.read(folder).filter(any -> TrainingRecord.changedBase(folder).isEmpty());
+    }
 
     /**
-     * Exports a model. An active adapter is merged. The file is written under a temporary name and renamed after the
-     * comparison.
+     * Exports a model. An adapter is merged into its base, in the form that the base had in training. The file is written
+     * under a temporary name and renamed after the comparison. The name of a tower's file starts with {@code mmproj-}.
+     * Parts that are left out are logged as warnings.
      *
      * @param folder of a language model or an adapter
      * @throws ModelException if llama.cpp does not support the model (before any file is written), or if the file's
@@ -107,166 +118,143 @@ public final class GgufExport {
      * @throws dev.hone.text.DataException if llama.cpp does not support the tokenizer
      */
     public static Written write(Path folder, Path out, Kind kind) {
-        HubConfig config = HubConfig.read(folder);
-        GgufArchitecture architecture = GgufArchitecture.of(config);
-        Path text = AdapterFolder.text(folder);
-        Tokenizer tokenizer = Tokenizer.load(text);
-        ObjectNode keys = GgufTokenizer.keys(text, config.count("vocab_size"));
-        Path generation = text.resolve("generation_config.json");
-        if (Files.isRegularFile(generation)) { // GGUF has one end-of-text and one end-of-turn token
-            HubConfig.readFile(generation).tokenIds("eos_token_id").stream()
-                    .filter(id -> !tokenizer.vocabulary().eos().equals(OptionalInt.of(id))).findFirst()
-                    .ifPresent(id -> keys.put("tokenizer.ggml.eot_token_id", id));
-        }
-        ChatTemplate.of(text, tokenizer.vocabulary(), "")
-                .ifPresent(template -> keys.put("tokenizer.chat_template", template.source()));
+        Path generation = AdapterFolder.text(folder).resolve("generation_config.json");
+        Report report = write(folder, out, kind,
+                Files.isRegularFile(generation) ? HubConfig.readFile(generation).tokenIds("eos_token_id") : List.of());
+        report.warnings.forEach(warning -> System.getLogger("dev.hone").log(System.Logger.Level.WARNING, warning));
+        return report.written;
+    }
+
+    /** @param endTokens the tokens that end a reply */
+    @Internal
+    public static Report write(Path folder, Path out, Kind kind, Collection<Integer> endTokens) {
+        return new GgufExport(folder, kind).export(out, endTokens);
+    }
+
+    private Report export(Path out, Collection<Integer> endTokens) {
         if (Files.isDirectory(out)) {
             throw new ModelException(out + " is a folder, expected the name of a file, such as " + out + "/model.gguf");
         }
         Optional.ofNullable(out.toAbsolutePath().getParent()).ifPresent(HubFolder::create);
         Path aside = out.resolveSibling(out.getFileName() + ".tmp");
         try {
-            List<Reading> expected;
-            try (Decoder model = Models.decoder(folder, DType.FLOAT32, Device.CPU)) {
-                List<GgufWriter.Entry> tensors = tensors(model, architecture, keys, kind);
-                expected = readings(model, tokenizer);
-                GgufWriter.write(aside, keys, tensors);
-            }
+            Files.deleteIfExists(projectorOf(aside));
+            ModelProbe expected = writeFiles(aside, endTokens);
             Written written = new Written(Files.size(aside), difference(aside, expected));
-            if (!(written.difference() <= kind.bound)) {
-                throw new ModelException("the exported file's log-probs differ from those of " + folder + ": found a"
-                        + " mean difference of " + written.difference() + ", expected at most " + kind.bound + " for "
-                        + kind + ". The file was removed; choose a type with more bits");
-            }
+            Optional<Path> projector = Optional.of(projectorOf(out)).filter(any -> Files.exists(projectorOf(aside)));
+            if (projector.isPresent()) { AtomicFiles.rename(projectorOf(aside), projector.get()); }
             AtomicFiles.rename(aside, out);
-            return written;
+            return new Report(written, stored.isPresent(), projector, List.copyOf(warnings));
         } catch (IOException e) {
             throw new ModelException(out + " cannot be written (" + e + "): choose a writable folder", e);
         } finally {
             HubFolder.remove(aside);
+            HubFolder.remove(projectorOf(aside));
         }
     }
 
-    /** The tensors of the file. Adds the keys that describe the model's architecture. */
-    private static List<GgufWriter.Entry> tensors(Decoder model, GgufArchitecture architecture, ObjectNode keys,
-            Kind kind) {
-        ObjectNode saved = model.savedConfig();
-        List<SafetensorsEntry> tensors = ExpertTensors
-                .stacked(ModelFolder.entries(model, saved, DType.FLOAT32, Parameter::value), ExpertLayout.STACKED);
-        HubConfig config = HubConfig.parse(saved.toString());
-        ModelSpec spec = Families.decoder(config).spec().apply(config);
-        ObjectNode tokenizer = keys.deepCopy();
-        keys.removeAll().setAll(architecture.keys(spec)); // first, for readers that only parse the beginning
-        keys.put("general.file_type", kind.fileType).put("general.quantization_version", 2).setAll(tokenizer);
-        Map<String, List<Double>> factors = GgufArchitecture.factors(spec);
-        List<GgufWriter.Entry> entries = new ArrayList<>();
-        factors.forEach((name, values) -> entries.add(new GgufWriter.Entry(GgmlType.F32,
-                HubFolder.entry(name, DType.FLOAT32, new long[]{values.size()}, () -> Tensors.of(values)))));
-        for (SafetensorsEntry tensor : tensors) {
-            String name = architecture.inFile(tensor.name()).orElseThrow(() -> new ModelException(tensor.name()
-                    + " cannot be stored in a GGUF file: expected the tensors of a plain " + config.modelType()));
-            entries.add(new GgufWriter.Entry(kind.of(name, tensor.shape()),
-                    new SafetensorsEntry(name, DType.FLOAT32,
-                            GgufArchitecture.shapeInFile(tensor.name(), tensor.shape()),
-                            reader -> tensor.source().lend(memory -> {
-                                try (Scope scope = Scope.open()) {
-                                    reader.accept(architecture.toFile(tensor.name(),
-                                            Tensors.view(memory, DType.FLOAT32, tensor.shape()), config).memory());
-                                }
-                            }))));
+    private static Path projectorOf(Path file) { return file.resolveSibling("mmproj-" + file.getFileName()); }
+
+    /** Dense layers stay in their files until they are read. Returns the outputs that the new file must give. */
+    private ModelProbe writeFiles(Path file, Collection<Integer> endTokens) {
+        try (Decoder model = CheckpointSource.leaving(new ArrayList<>(),
+                () -> Models.decoder(folder, DType.FLOAT32, Device.CPU));
+                StoredTensors base = StoredTensors.ofModel(AdapterFolder.weights(folder))) {
+            ObjectNode saved = model.savedConfig();
+            List<SafetensorsEntry> tensors = ModelFolder.entries(model, saved, DType.FLOAT32,
+                    parameter -> parameter.value().here());
+            Optional<ProjectorFile> projector = projector(tensors, base);
+            boolean positions = projector.filter(ProjectorFile::hasImagePositions).isPresent();
+            TextFile language = new TextFile(HubConfig.parse(saved.toString()),
+                    positions ? architecture.withImagePositions() : architecture, tensors);
+            projector.ifPresent(tower -> tower.complete(language.keys()));
+            language.keys().put("general.file_type", kind.fileType).put("general.quantization_version", 2)
+                    .setAll(tokenizerKeys(model.vocabulary(), endTokens));
+            warnOfLosses(language);
+            ModelProbe measured = ModelProbe.measure(model, tokenizer);
+            stored.flatMap(run -> run.mismatch(measured)).ifPresent(mismatch -> {
+                throw new ModelException(folder + " is not the model that was trained: " + mismatch + ". Restore its"
+                        + " files, or remove the key probe from its " + TrainingRecord.FILE + " to export it as it is");
+            });
+            language.write(file, new TypeMix(kind.type, kind.medium));
+            projector.ifPresent(tower -> tower.write(projectorOf(file)));
+            return stored.orElse(measured);
         }
-        Map<String, long[]> shapes = entries.stream().map(GgufWriter.Entry::values)
-                .collect(Collectors.toMap(SafetensorsEntry::name, SafetensorsEntry::shape));
-        requireSame(spec, HubConfig
-                .parse(architecture.config(keys, shapes, name -> factors.getOrDefault(name, List.of())).toString()));
-        return entries;
     }
 
-    /** Throws an exception if the file's keys do not describe the same computation as the model. */
-    private static void requireSame(ModelSpec spec, HubConfig read) {
-        difference("model", spec, Families.decoder(read).spec().apply(read)).findFirst().ifPresent(difference -> {
-            throw new ModelException(
-                    "llama.cpp would give different results, because GGUF cannot express " + difference + ": expected"
-                            + " the standard architecture of the model's family");
+    private ObjectNode tokenizerKeys(int rows, Collection<Integer> endTokens) {
+        ObjectNode keys = GgufTokenizer.keys(text, rows, architecture);
+        Iterator<Integer> others = endTokens.stream().sorted()
+                .filter(id -> !tokenizer.vocabulary().eos().equals(OptionalInt.of(id))).iterator();
+        for (String role : List.of("eot", "eom")) { // beside the end of a text: that of a turn and of a message
+            if (others.hasNext()) { keys.put("tokenizer.ggml." + role + "_token_id", others.next()); }
+        }
+        others.forEachRemaining(id -> warnings.add("GGUF names at most three end tokens, so llama.cpp may not stop at "
+                + tokenizer.vocabulary().token(id).orElse("token " + id) + ": give it as a stop string there"));
+        TrainingRecord.template(folder, tokenizer.vocabulary(), "").ifPresent(template -> {
+            keys.put("tokenizer.chat_template", template.source());
+            String forTools = template.forTools(List.of(Map.of())).source();
+            if (!forTools.equals(template.source())) { keys.put("tokenizer.chat_template.tool_use", forTools); }
         });
+        return keys;
     }
 
-    private static Stream<String> difference(String name, Object original, Object exported) {
-        boolean same = switch (original) {
-            case RopeSpec rope when exported instanceof RopeSpec read -> rope.adjacent() == read.adjacent()
-                    && near(rope.length(), read.length()) && IntStream.of(1, 1 << 20).allMatch(
-                            length -> near(rope.frequencies(length), read.frequencies(length)));
-            case Double number when exported instanceof Double read -> near(number, read);
-            default -> original.equals(exported);
-        };
-        if (same) { return Stream.empty(); }
-        return switch (original) {
-            case Optional<?> some when some.isPresent() && exported instanceof Optional<?> read && read.isPresent() ->
-                difference(name, some.get(), read.get());
-            case List<?> many when exported instanceof List<?> read && many.size() == read.size() ->
-                IntStream.range(0, many.size()).boxed()
-                        .flatMap(i -> difference(name + "[" + i + "]", many.get(i), read.get(i)));
-            case Record record when !(record instanceof RopeSpec) && record.getClass() == exported.getClass() ->
-                Stream.of(record.getClass().getRecordComponents()).filter(part -> !TRAINING.contains(part.getName()))
-                        .flatMap(part -> difference(part.getName(), value(part, record), value(part, exported)));
-            default -> Stream.of(name + " " + original + " (in the file it is " + exported + ")");
-        };
-    }
-
-    private static boolean near(double[] some, double[] others) {
-        return some.length == others.length
-                && IntStream.range(0, some.length).allMatch(i -> near(some[i], others[i]));
-    }
-
-    private static boolean near(double one, double other) { return Math.abs(one - other) <= ROUNDING * Math.abs(one); }
-
-    private static Object value(RecordComponent part, Object of) {
-        try {
-            return part.getAccessor().invoke(of);
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException(part + " of a public record cannot be read", e);
+    private void warnOfLosses(TextFile language) {
+        if (Files.exists(folder.resolve(QValueHeads.FILE))) {
+            warnings.add("GGUF has no place for the Q and V heads, so the file samples without them: use hone serve");
+        }
+        if (config.wrapper().filter(whole -> whole.has("audio_config")).isPresent()) {
+            warnings.add("the exported model cannot hear: Hone does not export the part for audio");
+        }
+        if (language.spec().attention().ropes().stream().flatMap(Optional::stream)
+                .anyMatch(rope -> rope.scaling() instanceof RopeSpec.Yarn yarn && !yarn.whole())) {
+            warnings.add("llama.cpp may round the limits of YaRN although the model has truncate: false. This changes"
+                    + " some rotary frequencies slightly, as in every GGUF file of such a model");
         }
     }
 
-    private record Reading(int[] ids, float[] logProbs) {}
+    /** Empty, with a warning, if the model has a tower that cannot be exported. */
+    private Optional<ProjectorFile> projector(List<SafetensorsEntry> trained, StoredTensors base) {
+        if (config.wrapper().filter(whole -> whole.has("vision_config")).isEmpty()) { return Optional.empty(); }
+        StoredNames names = Families.of(config).names().stored();
+        Map<String, SafetensorsEntry> tensors = new HashMap<>();
+        trained.forEach(tensor -> tensors.put(tensor.name(), tensor));
+        try {
+            ImageProcessor processor = ProcessorConfig.open(folder, text, tokenizer.vocabulary(), Map.of()).orElseThrow(
+                    () -> new ModelException("Hone does not compute this tower, or the folder has no image processor"));
+            ProjectorFile file = new ProjectorFile(config, processor, name -> tensors.containsKey(name)
+                    ? Optional.of(tensors.get(name))
+                    : names.find(name, base::contains).map(found -> entry(base, found)));
+            file.warning().ifPresent(warnings::add);
+            return Optional.of(file);
+        } catch (ModelException unsupported) {
+            warnings.add("the exported model reads only text, no images: " + unsupported.getMessage());
+            return Optional.empty();
+        }
+    }
 
-    private static List<Reading> readings(Decoder model, Tokenizer tokenizer) {
-        return TEXTS.stream().map(text -> {
-            int[] all = tokenizer.encodeWithSpecialTokens(text);
-            int[] ids = Arrays.copyOf(all, Math.min(all.length, Math.min(LONGEST, model.longest())));
-            float[] weight = new float[ids.length];
-            Arrays.fill(weight, 1);
-            try (Scope scope = Scope.open()) {
-                TokenBatch row = TokenBatch.of(new Packed(ids, new int[]{0, ids.length}, weight), model.vocabulary(),
-                        Device.CPU);
-                Tape tape = Tape.inference();
-                return new Reading(ids, model.head().logProbs(tape, model.hidden(tape, row), row).toFloats());
-            }
-        }).toList();
+    private static SafetensorsEntry entry(StoredTensors base, String name) {
+        return HubFolder.entry(name, DType.FLOAT32, base.info(name).shape(), () -> base.read(name));
     }
 
     /** Opens the written file like any other model and returns the mean difference of the log-probs. */
-    private static double difference(Path file, List<Reading> expected) {
-        Path folder = GgufFolder.of(file);
-        try (Decoder model = Models.decoder(folder, DType.FLOAT32, Device.CPU)) {
-            List<Reading> found = readings(model, Tokenizer.load(folder));
-            double sum = 0;
-            int count = 0;
-            for (int i = 0; i < found.size(); i++) {
-                Reading one = expected.get(i);
-                if (!Arrays.equals(one.ids(), found.get(i).ids())) {
-                    throw new ModelException("the exported tokenizer encodes \"" + TEXTS.get(i) + "\" as "
-                            + Arrays.toString(found.get(i).ids()) + ", expected " + Arrays.toString(one.ids()) + ":"
-                            + " GGUF cannot represent this model's tokenizer");
-                }
-                for (int n = 0; n < one.logProbs().length; n++) {
-                    sum += Math.abs(one.logProbs()[n] - found.get(i).logProbs()[n]);
-                }
-                count += one.logProbs().length;
-            }
-            return sum / count;
+    private double difference(Path file, ModelProbe expected) {
+        Path extracted = GgufFolder.of(file);
+        try {
+            ModelProbe found = ModelProbe.measure(extracted);
+            expected.otherTokens(found).ifPresent(tokens -> {
+                throw new ModelException("in the exported file, " + tokens + ": GGUF cannot represent this tokenizer");
+            });
+            double difference = expected.difference(found);
+            double bound = kind.bound + expected.tolerance();
+            if (difference <= bound) { return difference; }
+            throw new ModelException(String.format(Locale.ROOT, "the exported file's log-probs differ from those of %s:"
+                    + " found a mean difference of %.4f, expected at most %.4f for %s. The file was removed; %s",
+                    folder,
+                    difference, bound, kind,
+                    kind == Kind.F16 ? "use the model's folder instead" : "choose a type with more bits"));
         } finally {
-            HubFolder.remove(folder);
+            HubFolder.remove(extracted);
         }
     }
 }

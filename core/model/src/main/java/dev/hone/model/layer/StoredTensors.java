@@ -1,17 +1,12 @@
 package dev.hone.model.layer;
 
 import module java.base;
-import dev.hone.model.GgufArchitecture;
 import dev.hone.model.GgufFolder;
 import dev.hone.model.HubConfig;
-import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
-import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
-import dev.hone.tensor.gguf.GgufFile;
 import dev.hone.tensor.pickle.TorchFile;
-import dev.hone.tensor.quantised.BlockMatrix;
 import dev.hone.tensor.quantised.QuantisedMatrix;
 import dev.hone.tensor.safetensors.SafetensorsFile;
 import dev.hone.tensor.safetensors.TensorInfo;
@@ -38,9 +33,10 @@ public interface StoredTensors extends AutoCloseable {
     /** Opens the weights of a model folder. A quantised matrix appears as one tensor of its values. */
     static StoredTensors ofModel(Path folder) {
         Optional<Path> gguf = GgufFolder.weights(folder);
-        if (gguf.isPresent()) { return new Gguf(HubConfig.read(folder), GgufFile.open(gguf.get())); }
+        if (gguf.isPresent()) { return new GgufTensors(HubConfig.read(folder), gguf.get()); }
         Optional<QuantisedFormat> format = QuantisedFormat.of(folder);
-        StoredTensors files = new Safetensors(SafetensorsFile.ofModel(folder));
+        StoredTensors files = PickledTensors.of(folder)
+                .orElseGet(() -> new Safetensors(SafetensorsFile.ofModel(folder)));
         try {
             return format.isPresent() ? new QuantisedTensors(folder, files, format.get()).derived() : files;
         } catch (RuntimeException e) {
@@ -88,52 +84,5 @@ public interface StoredTensors extends AutoCloseable {
         @Override public void giveBack(String name) {} // the open scope owns the tensor
 
         @Override public void close() {}
-    }
-
-    /** A GGUF file. Its blocks are converted to float32 when they are read. */
-    record Gguf(HubConfig config, GgufFile file, GgufArchitecture architecture,
-            Map<String, GgufFile.Entry> entries) implements StoredTensors {
-        Gguf(HubConfig config, GgufFile file) {
-            this(config, file, GgufArchitecture.of(file), new LinkedHashMap<>());
-            file.tensors().forEach(entry -> architecture.inFolder(entry.name()).ifPresent(name -> put(name, entry)));
-        }
-
-        /** Stacked experts appear separately, so that each is decoded only once. */
-        private void put(String name, GgufFile.Entry entry) {
-            if (entry.shape().length != 3 || !name.contains(".experts.")) {
-                entries.put(name, entry);
-                return;
-            }
-            for (int expert = 0; expert < entry.shape()[0]; expert++) {
-                entries.put(name.replace(".experts.", ".experts." + expert + ".") + ".weight", entry.select(expert));
-            }
-        }
-
-        @Override public Collection<String> names() { return entries.keySet(); }
-
-        @Override public boolean contains(String name) { return entries.containsKey(name); }
-
-        @Override public TensorInfo info(String name) {
-            GgufFile.Entry entry = Objects.requireNonNull(entries.get(name), name);
-            return new TensorInfo(name, DType.FLOAT32, GgufArchitecture.shapeInFolder(name, entry.shape()),
-                    entry.begin(), entry.begin() + entry.bytes());
-        }
-
-        @Override public Tensor read(String name) {
-            return architecture.fromFile(name, file.values(Objects.requireNonNull(entries.get(name), name)), config);
-        }
-
-        @Override public Optional<QuantisedMatrix> blocks(String name, Device device) {
-            GgufFile.Entry entry = Objects.requireNonNull(entries.get(name), name);
-            if (!entry.type().isQuantised() || !device.isCpu() || !architecture.keepsRows(name)) {
-                return Optional.empty();
-            }
-            return Optional.of(new BlockMatrix(entry.type(), Scope.owned(() -> architecture.fromFile(name,
-                    file.blocks(entry), config))));
-        }
-
-        @Override public void giveBack(String name) {} // the open scope owns the tensor
-
-        @Override public void close() { file.close(); }
     }
 }

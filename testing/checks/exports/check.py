@@ -1,0 +1,338 @@
+"""Opens exported GGUF files in llama.cpp and Ollama, and compares both with transformers.
+
+usage: check.py [--llama FOLDER] [--ollama PROGRAM] [--only PATTERN] [--colour] DIR
+
+It needs torch, torchvision, transformers, Pillow and gguf. It checks these files below DIR:
+  NAME.gguf            tokens and log-probs against the folder NAME or "merged" beside it; types against llama-quantize
+  mmproj-NAME.gguf     log-probs after a picture; with --colour the model must name the picture's colour instead
+  NAME.gguf.Modelfile  Ollama's prompts against the folder's chat template
+  NAME.instructions    Ollama's prompts against NAME.jinja
+
+GgufExportTest and OllamaTemplateTest write such files with -Dhone.exports.out=DIR, JourneysTest with
+-Dhone.journeys.out=DIR. Both servers listen on loopback, and Ollama's cloud features are off. Exit code 1: a check failed.
+"""
+
+import argparse
+import base64
+import io
+import json
+import os
+import re
+import socket
+import subprocess
+import sys
+import tempfile
+import time
+import urllib.error
+import urllib.request
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack, contextmanager
+from functools import cached_property
+from pathlib import Path
+from typing import Any
+
+import gguf
+import jinja2
+import torch
+import transformers
+from PIL import Image
+
+TEXTS = [
+    "The capital of France is Paris, and the river that runs through it is the Seine. It's in",
+    "for (int i = 0; i < 10; i++) {\n    System.out.println(i * i);\n}",
+    "In 1969, 2 people walked on the moon; 3 + 4 = 7.",
+    "Größe, naïve, 東京 and Москва.",
+]
+# By general.file_type: the name, and the mean difference of log-probs that hone export allows for it.
+TYPES = {1: ("F16", 0.02), 7: ("Q8_0", 0.3), 14: ("Q4_K", 1.0), 15: ("Q4_K_M", 1.0), 17: ("Q5_K_M", 0.7), 18: ("Q6_K", 0.5)}
+PROPERTIES = {
+    "city": {"type": "string", "description": "A town & its <country>"},
+    "days": {"type": "array", "description": "Days from now", "items": {"type": "integer"}},
+    "unit": {"type": "string", "description": "In °", "enum": ["C", "F"]},
+}
+SCHEMA = {"type": "object", "properties": PROPERTIES, "required": ["city"]}
+TOOLS = [
+    {"type": "function", "function": {"name": name, "description": f"Forecasts {name}", "parameters": SCHEMA}}
+    for name in ("rain", "wind", "snow")
+]
+CALL = {"id": "call00001", "type": "function", "function": {"name": "wind", "arguments": {"city": "Köln", "days": [1, 2]}}}
+SYSTEM = [{"role": "system", "content": "Be brief."}]
+ASK = [{"role": "user", "content": "Is it {{windy}}?"}]
+REPLY = [{"role": "assistant", "content": "A little."}]
+USE: list[Any] = [
+    {"role": "assistant", "content": "", "tool_calls": [CALL]},
+    {"role": "tool", "content": '{"speed": 3}', "tool_call_id": "call00001", "name": "wind", "tool_name": "wind"},
+]
+CHATS = [ASK, SYSTEM + ASK, (ASK + REPLY) * 5 + ASK, SYSTEM + ASK + REPLY + ASK]
+TOOL_CHATS = [ASK, SYSTEM + ASK + REPLY + ASK, ASK + USE, SYSTEM + ASK + USE * 3 + REPLY + ASK + USE]
+HTTP = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+
+
+class CheckError(Exception):
+    """A program refuses a file, or computes something else."""
+
+
+def require(holds: bool, problem: str) -> None:
+    if not holds:
+        raise CheckError(problem)
+
+
+def post(address: str, **body: object) -> dict[str, Any]:
+    request = urllib.request.Request(address, json.dumps(body).encode(), {"Content-Type": "application/json"})
+    try:
+        return dict(json.load(HTTP.open(request, timeout=600)))
+    except urllib.error.HTTPError as error:
+        raise CheckError(error.read().decode()[:400]) from error
+
+
+def run(*command: object, env: dict[str, str] | None = None) -> None:
+    done = subprocess.run([str(word) for word in command], capture_output=True, env=env, check=False)
+    require(done.returncode == 0, done.stderr.decode(errors="replace")[-400:])
+
+
+def free_port() -> int:
+    with socket.socket() as free:
+        free.bind(("127.0.0.1", 0))
+        return int(free.getsockname()[1])
+
+
+@contextmanager
+def serving(command: list[str], health: str, log: Path, env: dict[str, str]) -> Iterator[None]:
+    with log.open("w") as out, subprocess.Popen(command, stdout=out, stderr=out, env=env) as server:
+        try:
+            for _ in range(1200):
+                require(server.poll() is None, f"the server has stopped, see {log}")
+                try:
+                    HTTP.open(health, timeout=60).close()
+                    break
+                except OSError:
+                    time.sleep(0.1)
+            yield
+        finally:
+            server.terminate()
+
+
+class Export:
+    """A GGUF file with the folder from which it was written."""
+
+    def __init__(self, file: Path, folder: Path) -> None:
+        self.file, self.folder = file, folder
+        self.projector = file.with_name("mmproj-" + file.name)
+        self.modelfile = file.with_name(file.name + ".Modelfile")
+        self.tokenizer = transformers.PreTrainedTokenizerFast.from_pretrained(folder)
+        self.reader = gguf.GGUFReader(file)
+        self.type, self.bound = TYPES[self.reader.fields["general.file_type"].contents()]
+
+    @cached_property
+    def model(self) -> torch.nn.Module:
+        sees = "vision_config" in json.loads((self.folder / "config.json").read_text())
+        loader = transformers.AutoModelForImageTextToText if sees else transformers.AutoModelForCausalLM
+        return loader.from_pretrained(self.folder, dtype=torch.float32, attn_implementation="eager")
+
+    def log_probs(self, ids: list[int]) -> torch.Tensor:
+        return self.model(input_ids=torch.tensor([ids])).logits[0].log_softmax(-1)
+
+    def judge(self, differences: list[float]) -> str:
+        require(bool(differences), "no log-probs came back")
+        mean = sum(map(abs, differences)) / len(differences)
+        result = f"{self.type} log-probs differ by {mean:.4f}"
+        require(mean <= self.bound, result)
+        return result
+
+
+def picture(colour: str) -> tuple[Image.Image, str]:
+    image = Image.new("RGB", (32, 32), colour)
+    image.paste("white", (0, 0, 9, 5))
+    data = io.BytesIO()
+    image.save(data, "PNG")
+    return image, base64.b64encode(data.getvalue()).decode()
+
+
+@contextmanager
+def llama_server(programs: Path, export: Export, *options: str) -> Iterator[str]:
+    port = free_port()
+    address = f"http://127.0.0.1:{port}"
+    command = [str(programs / "llama-server"), "-m", str(export.file), "--host", "127.0.0.1", "--port", str(port)]
+    command += ["-t", "1", "-c", "2048", "-np", "1", "-ngl", "0", "-fa", "off", "--no-warmup", "--offline", *options]
+    with serving(command, address + "/health", export.file.with_suffix(".log"), {**os.environ, "LLAMA_MEDIA_MARKER": "<picture>"}):
+        yield address
+
+
+def next_token(address: str, export: Export, prompt: object, expected: torch.Tensor) -> list[float]:
+    """The server refuses to write half a character, so a bias selects a letter. Log-probs do not include it."""
+    bias = [[export.tokenizer.convert_tokens_to_ids("a"), 100]]
+    answer = post(address + "/completion", prompt=prompt, n_predict=1, n_probs=10, logit_bias=bias, cache_prompt=False)
+    return [top["logprob"] - float(expected[top["id"]]) for top in answer["completion_probabilities"][0]["top_logprobs"]]
+
+
+def llama_text(programs: Path, export: Export) -> str:
+    differences = []
+    with llama_server(programs, export) as address:
+        for text in TEXTS:
+            ids = export.tokenizer.encode(text)
+            found = post(address + "/tokenize", content=text, add_special=True)["tokens"]
+            require(found == ids, f"{text!r} has the tokens {found}, expected {ids}")
+            expected = export.log_probs(ids)
+            for length in len(ids) // 2, len(ids):
+                differences += next_token(address, export, ids[:length], expected[length - 1])
+    return "same tokens, " + export.judge(differences)
+
+
+def llama_types(programs: Path, export: Export) -> str:
+    with tempfile.TemporaryDirectory() as folder:
+        run(programs / "llama-quantize", "--allow-requantize", export.file, Path(folder, "again.gguf"), export.type, 1)
+        expected = {(each.name, each.tensor_type.name) for each in gguf.GGUFReader(Path(folder, "again.gguf")).tensors}
+    other = expected - {(each.name, each.tensor_type.name) for each in export.reader.tensors}
+    require(not other, f"llama-quantize chooses {sorted(other)}")
+    return f"the types of {len(expected)} tensors are those of {export.type}"
+
+
+def llama_picture(programs: Path, export: Export) -> str:
+    processor = transformers.AutoProcessor.from_pretrained(export.folder)
+    marker = getattr(processor, "boi_token", processor.image_token)
+    if marker == "<|image_pad|>":
+        marker = f"<|vision_start|>{marker}<|vision_end|>"
+    image, data = picture("red")
+    inputs = processor(text=f"See{marker}It", images=[image], return_tensors="pt")
+    expected = export.model(**inputs).logits[0, -1].log_softmax(-1)
+    with llama_server(programs, export, "--mmproj", str(export.projector)) as address:
+        prompt = {"prompt_string": "See<picture>It", "multimodal_data": [data]}
+        return export.judge(next_token(address, export, prompt, expected))
+
+
+def llama_colour(programs: Path, export: Export) -> str:
+    image = {"type": "image_url", "image_url": {"url": "data:image/png;base64," + picture("green")[1]}}
+    question = {"role": "user", "content": [image, {"type": "text", "text": "What is the main colour of this picture?"}]}
+    with llama_server(programs, export, "--mmproj", str(export.projector)) as address:
+        answer = post(address + "/v1/chat/completions", messages=[question], temperature=0, max_tokens=16)
+    text = answer["choices"][0]["message"]["content"]
+    require("green" in text.lower(), f"a green picture is described as {text!r}")
+    return repr(text)
+
+
+class Ollama:
+    """A server with its own port, home and models."""
+
+    def __init__(self, program: Path, log: Path, stack: ExitStack) -> None:
+        self.program = program
+        self.home = Path(stack.enter_context(tempfile.TemporaryDirectory()))
+        self.address = f"http://127.0.0.1:{free_port()}"
+        self.env = {"HOME": str(self.home), "OLLAMA_HOST": self.address, "OLLAMA_NO_CLOUD": "1", "OLLAMA_MAX_LOADED_MODELS": "1"}
+        stack.enter_context(serving([str(program), "serve"], self.address, log, self.env))
+
+    def create(self, modelfile: Path | str) -> None:
+        if isinstance(modelfile, str):
+            (self.home / "Modelfile").write_text(modelfile)
+            modelfile = self.home / "Modelfile"
+        run(self.program, "create", "exported", "-f", modelfile, env=self.env)
+
+    def ask(self, route: str, **body: object) -> dict[str, Any]:
+        options = {"num_predict": 4, "num_thread": 1, "temperature": 0}
+        return post(f"{self.address}/api/{route}", model="exported", stream=False, truncate=False, options=options, **body)
+
+    def prompts(self, render: Callable[[Any, Any], str], begin: str) -> str:
+        cases: list[tuple[Any, Any]] = [(chat, None) for chat in CHATS]
+        if render(ASK, TOOLS) != render(ASK, None):
+            cases += [(chat, TOOLS) for chat in TOOL_CHATS]
+        count = 0
+        for chat, tools in cases:
+            found = self.ask("chat", messages=chat, tools=tools, _debug_render_only=True)["_debug_info"]["rendered_template"]
+            try:
+                expected = render(chat, tools).removeprefix(begin)
+            except (jinja2.TemplateError, TypeError):
+                continue
+            if USE[0] in chat and "Köln" not in expected:  # the template expects calls as text
+                require("Köln" in found, "the call is missing")
+                continue
+            found = found.removeprefix("<bos>")  # Ollama's renderer for Gemma 4 writes it
+            at = max(0, len(os.path.commonprefix([found, expected])) - 30)
+            require(found == expected, f"the prompt has {found[at : at + 100]!r}, expected {expected[at : at + 100]!r}")
+            count += 1
+        return f"{count} equal prompts" + (", with tools" if len(cases) > len(CHATS) else "")
+
+
+def renderer(export: Export, **variables: str) -> Callable[[Any, Any], str]:
+    def render(chat: list[Any], tools: list[Any] | None) -> str:
+        options = {"tools": tools, "tokenize": False, "add_generation_prompt": True, **variables}
+        if ASK[0]["content"] not in export.tokenizer.apply_chat_template(ASK, **options):  # it reads only parts
+            chat = [{**turn, "content": [{"type": "text", "text": turn["content"]}]} for turn in chat]
+        return str(export.tokenizer.apply_chat_template(chat, **options))
+
+    return render
+
+
+def ollama_model(ollama: Ollama, export: Export) -> str:
+    ollama.create(export.modelfile if export.modelfile.exists() else f"FROM {export.file}\n")
+    differences = []
+    for text in TEXTS:
+        ids = export.tokenizer.encode(text)
+        answer = ollama.ask("generate", prompt=text, raw=True, logprobs=True, top_logprobs=10)
+        count = answer.get("prompt_eval_count", len(ids))
+        require(count == len(ids), f"{text!r} has {count} tokens, expected {len(ids)}")
+        expected = export.log_probs(ids)[-1].topk(10)
+        if answer.get("logprobs") and "\ufffd" not in export.tokenizer.decode(expected.indices[:1]):
+            found = [top["logprob"] for top in answer["logprobs"][0]["top_logprobs"]]
+            differences += (torch.tensor(found) - expected.values).tolist()
+    result = export.judge(differences)
+    if export.modelfile.exists() and export.tokenizer.chat_template:
+        result += ", " + ollama.prompts(renderer(export), export.tokenizer.decode(export.tokenizer.encode("")[:1]))
+    return result
+
+
+def ollama_template(ollama: Ollama, carrier: Export, instructions: Path) -> str:
+    ollama.create(f"FROM {carrier.file}\n{instructions.read_text()}")
+    source = instructions.with_suffix(".jinja").read_text()
+    return ollama.prompts(renderer(carrier, chat_template=source, bos_token="", eos_token="</s>"), "")
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--llama", type=Path, help="folder with llama-server and llama-quantize")
+    parser.add_argument("--ollama", type=Path, help="the program ollama")
+    parser.add_argument("--only", default="", help="pattern for the lines to check")
+    parser.add_argument("--colour", action="store_true", help="for trained models that see")
+    parser.add_argument("dir", type=Path)
+    args = parser.parse_args()
+    root = args.dir.resolve()
+    torch.set_grad_enabled(False)
+    transformers.logging.set_verbosity_error()
+    transformers.logging.disable_progress_bar()
+    results = []
+
+    def check(file: Path, function: Callable[..., str], *inputs: object) -> None:
+        title = f"{function.__name__} {file.relative_to(root)}"
+        if re.search(args.only, title):
+            try:
+                print(f"ok     {title}: {function(*inputs)}", flush=True)
+                results.append(True)
+            except (CheckError, ImportError, OSError, ValueError, jinja2.TemplateError) as error:
+                print(f"FAILED {title}: {error}", flush=True)
+                results.append(False)
+
+    with ExitStack() as stack:
+        ollama = Ollama(args.ollama, root / "ollama.log", stack) if args.ollama else None
+        carrier = None
+        for file in sorted(root.rglob("*.gguf")):
+            folders = [folder for folder in (file.with_suffix(""), file.with_name("merged")) if folder.is_dir()]
+            if not folders or file.name.startswith("mmproj-"):
+                continue
+            export = Export(file, folders[0])
+            if args.llama:
+                check(file, llama_text, args.llama, export)
+                if export.type in ("Q4_K_M", "Q5_K_M", "Q6_K"):
+                    check(file, llama_types, args.llama, export)
+                if export.projector.exists():
+                    check(file, llama_colour if args.colour else llama_picture, args.llama, export)
+            if ollama:
+                check(file, ollama_model, ollama, export)
+            if file.name == "llama.gguf":
+                carrier = export
+        for file in sorted(root.rglob("*.instructions")) if ollama else []:
+            require(carrier is not None, "the templates need a model: run GgufExportTest with the same folder")
+            check(file, ollama_template, ollama, carrier, file)
+    print(f"{sum(results)} of {len(results)} checks passed")
+    return 0 if results and all(results) else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())
