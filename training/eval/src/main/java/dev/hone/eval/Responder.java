@@ -15,6 +15,8 @@ import dev.hone.rollout.RolloutEngine;
 import dev.hone.rollout.StopReason;
 import dev.hone.rollout.StoppingCriteria;
 import dev.hone.rollout.sampling.Sampling;
+import dev.hone.text.template.ReplyFormat;
+import dev.hone.text.template.ReplyParts;
 import dev.hone.train.data.PromptText;
 import dev.hone.train.settings.ComparisonSettings;
 import dev.hone.train.settings.DataSettings;
@@ -31,9 +33,10 @@ record Responder(ModelSettings model, DataSettings data, ComparisonSettings sett
      *
      * @param metrics of rewards and lengths, under the names of training
      * @param malformed the answers that end inside their reasoning or have a broken tool call
+     * @param markedTexts the completions with the special tokens that mark reasoning and calls
      */
     record Answered(PromptText text, List<Question> questions, List<Answer> answers, Map<String, Double> metrics,
-            BitSet malformed) {}
+            BitSet malformed, List<String> markedTexts) {}
 
     /** The encoded questions and the stopping criteria. */
     record Asked(PromptText text, List<Question> questions, StoppingCriteria stop) {}
@@ -87,16 +90,76 @@ record Responder(ModelSettings model, DataSettings data, ComparisonSettings sett
         RewardScores scores = rewards.map(each -> each.score(inputs)).orElse(RewardScores.NONE);
         Map<String, Double> metrics = new LinkedHashMap<>(rewards.isPresent() ? scores.metrics() : Map.of());
         metrics.putAll(Rollout.lengths(rollouts));
-        List<Answer> answers = IntStream.range(0, questions.size()).mapToObj(i -> {
-            Map<String, Score> each = new LinkedHashMap<>();
-            scores.byName().forEach((name, all) -> each.put(name, all.get(i)));
-            return new Answer(questions.get(i).text(), inputs.get(i).completion(),
-                    rollouts.get(i).stop() == StopReason.LENGTH,
-                    rewards.isPresent() ? scores.totals().get(i) : Score.unusable("no check"), each,
-                    inputs.get(i).answer());
-        }).toList();
+        List<Answer> answers = IntStream.range(0, questions.size())
+                .mapToObj(i -> answer(questions.get(i), inputs.get(i), scores, i)).toList();
         BitSet malformed = new BitSet();
         IntStream.range(0, inputs.size()).filter(i -> inputs.get(i).parts().isMalformed()).forEach(malformed::set);
-        return new Answered(text, questions, answers, metrics, malformed);
+        return new Answered(text, questions, answers, metrics, malformed,
+                rollouts.stream().map(rollout -> markedText(rollout, replies)).toList());
+    }
+
+    private static String markedText(Rollout rollout, ReplyDecoder replies) {
+        int[] ids = rollout.completionIds();
+        return switch (rollout.stop()) {
+            case STOP_STRING -> rollout.text().orElseThrow();
+            case END_TOKEN -> replies.text(Arrays.copyOf(ids, Math.max(0, ids.length - 1)));
+            default -> replies.text(ids);
+        };
+    }
+
+    private Answer answer(Question question, RewardInput input, RewardScores scores, int index) {
+        Map<String, Score> named = new LinkedHashMap<>();
+        scores.byName().forEach((name, all) -> named.put(name, all.get(index)));
+        return new Answer(question.text(), input.completion(), input.stop() == StopReason.LENGTH,
+                rewards.isPresent() ? scores.totals().get(index) : Score.unusable("no check"), named, input.answer());
+    }
+
+    /**
+     * Scores the answers of an earlier evaluation again, because the checks or the expected answers may have changed. An
+     * answer that equals the new one gets the same scores.
+     */
+    List<Optional<Answer>> rescored(List<StoredAnswer> stored, Answered now) {
+        List<Question> questions = now.questions();
+        List<Optional<StoredAnswer>> paired = StoredAnswer.pair(questions.stream().map(Question::key).toList(),
+                questions.stream().map(Question::expected).toList(), true, stored);
+        List<Optional<Answer>> answers = new ArrayList<>();
+        List<Integer> changed = new ArrayList<>();
+        List<RewardInput> inputs = new ArrayList<>();
+        for (int i = 0; i < questions.size(); i++) {
+            Answer current = now.answers().get(i);
+            answers.add(paired.get(i).map(_ -> current));
+            Answer earlier = paired.get(i).map(StoredAnswer::answer).orElse(current);
+            if (!earlier.text().equals(current.text()) || !earlier.finalAnswer().equals(current.finalAnswer())
+                    || earlier.cut() != current.cut()) {
+                changed.add(i);
+                inputs.add(input(questions.get(i), paired.get(i).orElseThrow(), now.text()));
+            }
+        }
+        RewardScores scores = rewards.filter(_ -> !inputs.isEmpty()).map(each -> each.score(inputs))
+                .orElse(RewardScores.NONE);
+        for (int k = 0; k < changed.size(); k++) {
+            answers.set(changed.get(k), Optional.of(answer(questions.get(changed.get(k)), inputs.get(k), scores, k)));
+        }
+        return answers;
+    }
+
+    /** The tokens are those of this model's tokenizer. Their log-probs are unknown, so they are NaN. */
+    private static RewardInput input(Question question, StoredAnswer stored, PromptText text) {
+        Answer answer = stored.answer();
+        IntStream end = answer.cut() ? IntStream.empty() : IntStream.of(text.tokenizer().vocabulary().eos().orElse(0));
+        int[] ids = IntStream.concat(IntStream.of(text.tokenizer().encode(stored.markedText())), end).toArray();
+        float[] unknown = new float[ids.length];
+        Arrays.fill(unknown, Float.NaN);
+        Rollout rollout = new Rollout(question.prompt().index(), 0, question.prompt().ids(), ids, unknown, unknown,
+                List.of(),
+                answer.cut() ? StopReason.LENGTH : StopReason.END_TOKEN, Optional.of(answer.text()));
+        RewardInput input = RewardInput.of(question.prompt().prompt().prompt(), rollout, question.facts(),
+                text.modelText().replies());
+        if (input.answer().equals(answer.finalAnswer())) { return input; }
+        // The earlier model had another format of replies.
+        return new RewardInput(input.messages(), input.prompt(), input.completion(), ids, unknown, input.stop(),
+                input.facts(), 0, "",
+                new ReplyParts("", answer.finalAnswer(), ReplyFormat.DEFAULT.read(answer.text()).calls(),
+                        Optional.empty()));
     }
 }
