@@ -6,10 +6,8 @@ import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubConfig;
 import dev.hone.model.backbone.TokenHead;
 import dev.hone.model.hub.ParameterCount;
-import dev.hone.model.layer.Linear;
 import dev.hone.objective.registry.MethodKind;
 import dev.hone.rollout.RolloutEngine.EngineLimits;
-import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Machine;
 import dev.hone.tensor.kernel.KvCache;
@@ -29,8 +27,6 @@ import dev.hone.train.settings.TrainMode;
  * part for the moments of a step that can be the peak.
  */
 public final class Forecast {
-    /** Bytes of an NF4 weight with its share of a float32 scale. */
-    private static final double PACKED_CODE = 0.5 + 4.0 / 64;
     /** Minimum duration of an all-reduce in seconds; {@link ForecastScaling#assumptions} names the source. */
     static final double LATENCY = 40e-6;
 
@@ -346,7 +342,7 @@ public final class Forecast {
     private EngineLimits limits() {
         double free = (onHost() ? Machine.memoryAvailable() : settings.device().memory())
                 - resident().stream().mapToDouble(Part::bytes).sum();
-        return EngineLimits.of(onHost() ? Device.CPU : Device.parse("cuda"), Math.max(0, (long) free));
+        return EngineLimits.of(models.getFirst().device(), Math.max(0, (long) free));
     }
 
     /** Completions that an engine decodes together. */
@@ -380,31 +376,14 @@ public final class Forecast {
         parts.add(settings.tensorParallelSize() == 1
                 ? new Part("weights gathered from other devices", decoders * remoteBytes(models.getFirst()))
                 : new Part("this device's shard of every layer", decoders * layerShare() * policy.projected() * bytes));
-        parts.add(new Part("copy of weights arranged for fast generation", decoders * layout(limits.layoutBytes())));
+        double layout = models.getFirst().layoutBytes(layerShare());
+        parts.add(new Part("copy of weights arranged for fast generation",
+                decoders * (layout <= limits.layoutBytes() ? layout : 0)));
         long prompt = settings.maxLength() - settings.maxCompletionLength();
         long read = Math.min(Math.ceilDiv(slots, plan.samples()) * prompt, Math.max(prompt, limits.readTokens()));
         parts.add(new Part("work space for prefill and logits", models.getFirst().step().reading(read)
                 + (double) decoders * slots * policy.vocabulary() * bytes));
         return parts;
-    }
-
-    /**
-     * Bytes of the copy that decoding reads on the CPU: of NF4 codes, and in bfloat16 of dense matrices. The copy is not
-     * made if it exceeds one sixteenth of the memory that is free when generation starts ({@link EngineLimits}). This
-     * is estimated from the memory that is free on this machine now, minus the resident parts.
-     */
-    private double layout(double most) {
-        boolean copied = settings.computed() == DType.BFLOAT16;
-        boolean codes = settings.trainMode() == TrainMode.QLORA && settings.tensorParallelSize() == 1;
-        if (!onHost()) { // a GPU copies only quantised matrices
-            double dequantised = (double) policy.projected() * bytes;
-            return copied && codes && dequantised <= most ? dequantised : 0;
-        }
-        double dense = codes ? 0 : layerShare() * policy.projected();
-        double all = (dense + (double) policy.vocabulary() * policy.load().hidden()) * bytes;
-        double packed = codes ? PACKED_CODE * policy.projected() : 0;
-        return (copied && all <= most ? all : 0)
-                + ((double) Linear.CODE_LAYOUT_BYTES * policy.projected() <= most ? packed : 0);
     }
 
     /**

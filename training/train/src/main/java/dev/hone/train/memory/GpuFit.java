@@ -18,7 +18,6 @@ import dev.hone.train.plan.PlannedModel.Use;
 import dev.hone.train.plan.PlannedModel.Weights;
 import dev.hone.train.plan.RunPlan;
 import dev.hone.train.settings.ForecastSettings.Sharding;
-import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.TeacherSettings;
 import dev.hone.train.settings.TrainMode;
 
@@ -41,8 +40,6 @@ public record GpuFit(RunPlan plan, int bytes, int ranks) {
      *
      * @throws ModelException with the changes that would make the run fit
      */
-    public static void require(JobSettings settings, Collective ranks) { require(RunPlan.of(settings), ranks); }
-
     public static void require(RunPlan plan, Collective ranks) {
         Device device = plan.settings().model().place();
         if (device.kind() != Device.Kind.CUDA) { return; }

@@ -167,8 +167,8 @@ public record MemoryPlan(int microbatchTokens, int stepTokens, int checkpointedL
 
         long bytes(int tokens, int again) {
             boolean several = tokens < cut.share(); // sums over several micro-batches are float32
-            int own = Math.ceilDiv(tokens, settings.contextParallelSize());
-            Batch batch = new Batch(models, own, new Keeping(again, settings.gradientCheckpointing().inner(),
+            int local = Math.ceilDiv(tokens, settings.contextParallelSize());
+            Batch batch = new Batch(models, local, new Keeping(again, settings.gradientCheckpointing().inner(),
                     settings.activationOffloading()));
             long start = policy.adapter().isPresent()
                     ? 0
@@ -177,7 +177,7 @@ public record MemoryPlan(int microbatchTokens, int stepTokens, int checkpointedL
             double kept = part.kept(several);
             return (part.returns() || !policy.backbone().device().isCpu() ? 0 : batch.gaps(start)) + layer()
                     + policy.backbone().vision().bytes(tokens, cut.longestSequence())
-                    + Math.max((several ? (long) (kept * gradients(true)) : 0) + batch.ahead(head(own, several)),
+                    + Math.max((several ? (long) (kept * gradients(true)) : 0) + batch.ahead(head(local, several)),
                             (long) (kept * gradients(several || cut.ranks().size() > 1)) + part.moving()
                                     + batch.behind());
         }
@@ -229,8 +229,8 @@ public record MemoryPlan(int microbatchTokens, int stepTokens, int checkpointedL
         /** The minimum number of layers to recompute. */
         int again(long available, int tokens) {
             int layers = Math.max(0, policy.backbone().load().layers() - models.getFirst().frozen());
-            boolean elsewhere = !policy.backbone().sharded().isEmpty();
-            if (settings.gradientCheckpointing().always() || elsewhere) { return layers; }
+            boolean sharded = !policy.backbone().sharded().isEmpty();
+            if (settings.gradientCheckpointing().always() || sharded) { return layers; }
             if (settings.gradientCheckpointingLayers() >= 0) {
                 return Math.min(settings.gradientCheckpointingLayers(), layers);
             }
@@ -243,7 +243,7 @@ public record MemoryPlan(int microbatchTokens, int stepTokens, int checkpointedL
 
     private static long bytes(List<Parameter> parameters) {
         return parameters.stream().map(Parameter::value).filter(value -> !value.isSharded())
-                .mapToLong(value -> value.count() * value.dtype().bytes()).sum();
+                .mapToLong(Tensor::residentBytes).sum();
     }
 
     /** The same plan with another micro-batch size. */

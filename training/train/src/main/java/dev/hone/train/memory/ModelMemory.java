@@ -2,8 +2,12 @@ package dev.hone.train.memory;
 
 import module java.base;
 import dev.hone.model.hub.ParameterCount;
+import dev.hone.model.layer.CheckpointSource;
+import dev.hone.model.layer.Linear;
 import dev.hone.objective.registry.MethodKind;
 import dev.hone.objective.registry.Objectives;
+import dev.hone.tensor.DType;
+import dev.hone.tensor.Device;
 import dev.hone.train.plan.PlannedModel;
 import dev.hone.train.plan.PlannedModel.Updates;
 import dev.hone.train.plan.PlannedModel.Use;
@@ -20,6 +24,9 @@ import dev.hone.train.settings.TrainMode;
 record ModelMemory(PlannedModel planned, ParameterCount count, int storedBytes, ForecastSettings settings) {
     /** Bytes per weight in NF4 with block size 64 and double quantisation, arXiv 2305.14314 §3. */
     static final double NF4 = (4 + 8.0 / 64 + 32.0 / (64 * 256)) / 8;
+
+    /** On a CPU, the scales are float32. */
+    private static final double PACKED_NF4 = 0.5 + 4.0 / 64;
 
     /** The models that stay in memory. Those that only read the policy's weights are included, because they take time. */
     static List<ModelMemory> of(RunPlan plan, ForecastSettings settings, Function<Path, ModelSize> sizes) {
@@ -101,11 +108,33 @@ record ModelMemory(PlannedModel planned, ParameterCount count, int storedBytes, 
     private double projected() { return Math.min(elements(), count.projected()); }
 
     /** Bytes of all weights without an adapter. */
-    double weights() { return matrices() + (elements() - projected()) * bytes(); }
+    double weights() { return matrices() + (elements() - projected()) * denseBytes(); }
 
     /** Bytes of the matrices in its layers. */
     double matrices() {
-        return projected() * (isFrozen() ? count.frozenBytes(isQuantised() ? NF4 : bytes()) : bytes());
+        double codes = device().isCpu() ? PACKED_NF4 : NF4;
+        return projected() * (isFrozen() ? count.frozenBytes(isQuantised() ? codes : denseBytes()) : bytes());
+    }
+
+    Device device() { return settings.device() == ForecastSettings.DeviceKind.CPU ? Device.CPU : Device.parse("cuda"); }
+
+    private boolean keepsStoredType() {
+        return isFrozen() && CheckpointSource.keepsStoredType(settings.computed(), device());
+    }
+
+    private int denseBytes() { return keepsStoredType() ? storedBytes : bytes(); }
+
+    /**
+     * Bytes of the copy that generation makes of matrices that are not packed.
+     *
+     * @param share of each layer on this device; a part of a layer is dense
+     */
+    double layoutBytes(double share) {
+        DType dtype = settings.computed();
+        if (device().isCpu() ? keepsStoredType() && share == 1 : dtype != DType.BFLOAT16) { return 0; }
+        long codes = share < 1 || !isFrozen() ? 0 : isQuantised() ? count.projected() : count.codes().count();
+        long dense = (long) (share * count.projected()) - codes + (long) count.vocabulary() * count.load().hidden();
+        return Linear.layoutBytes(codes, true, dtype, device()) + Linear.layoutBytes(dense, false, dtype, device());
     }
 
     /** The activations of its passes. */
@@ -115,9 +144,8 @@ record ModelMemory(PlannedModel planned, ParameterCount count, int storedBytes, 
                 ? StepMemory.Adapting.of(count.adapterActivations(settings.loraR(), drops), count.load(), bytes(),
                         drops, isQuantised())
                 : StepMemory.Adapting.NONE;
-        boolean onGpu = settings.device() != ForecastSettings.DeviceKind.CPU;
         return new StepMemory(count.load(), adapter, bytes(),
-                new StepMemory.Sequences(settings.maxLength(), true, virtualTokens(), onGpu),
+                new StepMemory.Sequences(settings.maxLength(), true, virtualTokens(), !device().isCpu()),
                 count.load().layers() - trainedLayers());
     }
 }

@@ -32,8 +32,6 @@ record StepMemory(TokenCost load, Adapting adapter, int bytes, Sequences sequenc
      * of allocations.
      */
     private static final double GAPS = 0.33;
-    /** Buffers for dequantised weights: one for a forward and one for a backward product. */
-    private static final long SCRATCH = 20L << 20;
 
     static int mostTokens(Device device) { return device.isCpu() ? MOST_TOKENS : MOST_TOKENS_ON_GPU; }
 
@@ -42,18 +40,18 @@ record StepMemory(TokenCost load, Adapting adapter, int bytes, Sequences sequenc
      *
      * @param kept elements per token that all layers store for backward
      * @param passing additional bytes per token during the backward pass
-     * @param scratch bytes that do not depend on the number of tokens
+     * @param quantised whether the frozen matrices are quantised
      */
-    record Adapting(long kept, long passing, long scratch) {
-        static final Adapting NONE = new Adapting(0, 0, 0);
+    record Adapting(long kept, long passing, boolean quantised) {
+        static final Adapting NONE = new Adapting(0, 0, false);
 
         /**
          * @param dropout whether the adapter's input has dropout, which requires a separate gradient
-         * @param quantised whether products with frozen matrices are summed in float32, piece by piece
+         * @param quantised whether products with frozen matrices need a float32 copy of their rows
          */
         static Adapting of(long kept, TokenCost load, int bytes, boolean dropout, boolean quantised) {
             return new Adapting(kept, load.widest() * ((dropout ? 2L * bytes : 0) + (quantised ? 4 : 0)),
-                    quantised ? SCRATCH : 0);
+                    quantised);
         }
     }
 
@@ -139,7 +137,7 @@ record StepMemory(TokenCost load, Adapting adapter, int bytes, Sequences sequenc
 
     /** A GPU dequantises a whole matrix at once, through int32 codes and two float32 copies. */
     private long scratch() {
-        return adapter.scratch() > 0 && sequences.fused() ? 12 * load.widest() * load.hidden() : adapter.scratch();
+        return adapter.quantised() && sequences.fused() ? 12 * load.widest() * load.hidden() : 0;
     }
 
     private long input(long tokens) { return (long) load.hidden() * bytes * sequences.through(tokens); }

@@ -88,7 +88,7 @@ public final class Recipes {
         if (!online && !rewards.isEmpty()) {
             throw new IllegalArgumentException("rewards for an objective on labelled data: expected none");
         }
-        return new TrainingJob<>(settings, () -> recipe(plan), context);
+        return new TrainingJob<>(plan, () -> recipe(plan), context);
     }
 
     @SuppressWarnings("unchecked") // the kind follows from the objective's type argument
@@ -100,7 +100,7 @@ public final class Recipes {
         return switch (plan.kind()) {
             case DEMONSTRATIONS -> new SftRecipe(settings, (Objective<TokenInputs>) objective);
             case DISTILLATION -> new DistillationRecipe(plan, objective);
-            case PAIRS, LABELS -> new PreferenceRecipe(settings, objective);
+            case PAIRS, LABELS -> new PreferenceRecipe(plan, objective);
             case OFFLINE_RL -> new OfflineRlRecipe(settings, (Objective<IlqlInputs>) objective);
             case REWARD_MODEL -> new RewardModelRecipe<>(settings, objective);
             case POLICY_GRADIENT -> new PolicyGradientRecipe(plan, (Objective<RolloutInputs>) objective);

@@ -16,13 +16,16 @@ import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.head.IlqlModel;
 import dev.hone.model.head.QValueHeads;
+import dev.hone.model.hub.ModelFolder;
 import dev.hone.model.hub.Models;
 import dev.hone.model.hub.ParameterCount;
+import dev.hone.model.layer.Quantisation;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.tensor.collective.RankThreads;
+import dev.hone.tensor.quantised.QuantisedMatrix;
 import dev.hone.testkit.Golden;
 import dev.hone.train.memory.Forecast.Part;
 import dev.hone.train.optim.GradientSum;
@@ -32,6 +35,7 @@ import dev.hone.train.optim.Shards;
 import dev.hone.train.settings.ForecastSettings;
 import dev.hone.train.settings.TrainingSettings;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -224,8 +228,8 @@ class ForecastTest {
     void stepsOnTheCpuReadACopyOfTheMatrices() {
         double head = 2.0 * census().vocabulary() * census().load().hidden();
         assertThat(copied()).isEqualTo(census().projected() * 2.0 + head);
-        assertThat(copied("--train_mode", "qlora")).isEqualTo(head + census().projected() * (0.5 + 4.0 / 64));
-        assertThat(copied("--dtype", "fp32")).isZero();
+        assertThat(copied("--train_mode", "qlora")).isEqualTo(head);
+        assertThat(copied("--dtype", "fp32")).isEqualTo(2 * copied());
         assertThat(copied("--device", "h100")).isZero();
     }
 
@@ -419,5 +423,26 @@ class ForecastTest {
         List<String> words = new ArrayList<>(List.of(shape));
         words.addAll(List.of("--dtype", dtype));
         return forecast("grpo", words.toArray(String[]::new)).seconds().get("rollout");
+    }
+
+    @Test
+    void frozenWeightsTakeWhatTheOpenModelTakes(@TempDir Path folder) {
+        HubConfig config = HubConfig.parse("""
+                {"model_type": "llama", "vocab_size": 512, "hidden_size": 256, "intermediate_size": 256,
+                 "num_hidden_layers": 1, "num_attention_heads": 4}""");
+        try (Decoder random = Decoder.random(config, 1, DType.FLOAT32, Device.CPU)) {
+            ModelFolder.save(random, folder, ModelFolder.Format.of(DType.BFLOAT16));
+        }
+        for (String mode : List.of("lora", "qlora")) {
+            Forecast forecast = Forecast.of(settings("grpo", "--dtype", "fp32", "--train_mode", mode), SPEED,
+                    path -> HubConfig.read(folder));
+            try (Decoder open = Models.decoder(folder, DType.FLOAT32, Device.CPU,
+                    mode.equals("lora") ? Quantisation.NONE : Quantisation.NF4)) {
+                long bytes = open.parameters().stream().mapToLong(each -> each.value().residentBytes()).sum()
+                        + open.quantised().stream().flatMap(each -> each.matrices().stream())
+                                .mapToLong(QuantisedMatrix::bytes).sum();
+                assertThat(part(forecast, "policy: weights")).as(mode).isCloseTo(bytes, withinPercentage(1)); // norms are widened
+            }
+        }
     }
 }

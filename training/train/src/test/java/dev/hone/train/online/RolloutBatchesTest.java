@@ -33,7 +33,9 @@ class RolloutBatchesTest {
         run(epoch + "--per_device_train_batch_size 4 --stop_at 2", OnlineRuns.EVEN);
         run(epoch + size + " --resume true --resume_anyway true --stop_at 3", OnlineRuns.EVEN);
         run(epoch + size + " --resume true", OnlineRuns.EVEN);
-        Map<String, Long> completions = Files.readAllLines(folder.resolve("run/rollouts.jsonl")).stream()
+        List<String> lines = Files.readAllLines(folder.resolve("run/rollouts.jsonl"));
+        assertThat(lines).hasSizeBetween(32, 32 + 12); // the last generation can reach into the next epoch
+        Map<String, Long> completions = lines.stream().limit(32)
                 .collect(Collectors.groupingBy(line -> JsonMapper.shared().readTree(line).get("prompt").stringValue(),
                         Collectors.counting()));
         assertThat(completions.values()).hasSize(8).containsOnly(4L);

@@ -29,8 +29,8 @@ public record ComparisonMaker(MissingEosPenalty penalty, boolean endedOnly, Opti
         Optional<MixturePolicy> mixture, boolean sharesPrompt,
         UnaryOperator<List<Example>> referred) implements ExperienceMaker {
     /** A completion of the policy and its opponent. */
-    private record Match(Rollout own, Rollout other, double ownScore, double otherScore) {
-        double margin() { return ownScore - otherScore; }
+    private record Match(Rollout policy, Rollout other, double policyScore, double otherScore) {
+        double margin() { return policyScore - otherScore; }
     }
 
     /** The score of a completion; empty if it has none or is ignored. */
@@ -73,9 +73,9 @@ public record ComparisonMaker(MissingEosPenalty penalty, boolean endedOnly, Opti
         return match.margin() == 0 ? List.of() : List.of(match);
     }
 
-    private Match match(RolloutGroup own, int answer, RolloutGroup other, int another) {
-        return new Match(own.attempts().get(answer).rows().getLast(), other.attempts().get(another).rows().getLast(),
-                score(own, answer, false).orElseThrow(), score(other, another, false).orElseThrow());
+    private Match match(RolloutGroup policy, int answer, RolloutGroup other, int another) {
+        return new Match(policy.attempts().get(answer).rows().getLast(), other.attempts().get(another).rows().getLast(),
+                score(policy, answer, false).orElseThrow(), score(other, another, false).orElseThrow());
     }
 
     /** The rival's completions of the same prompts, scored by the same rewards. */
@@ -92,16 +92,16 @@ public record ComparisonMaker(MissingEosPenalty penalty, boolean endedOnly, Opti
     }
 
     /** Pairs completions by index. Truncated completions of the rival are included, with the penalty. */
-    private List<Match> pairs(RolloutGroup own, RolloutGroup other, List<List<Map<String, Double>>> log) {
+    private List<Match> pairs(RolloutGroup policy, RolloutGroup other, List<List<Map<String, Double>>> log) {
         log.add(IntStream.range(0, other.rollouts().size()).mapToObj(i -> score(other, i, false)).map(
                 score -> score.isPresent() ? Map.of("rival_reward", score.getAsDouble()) : Map.<String, Double>of())
                 .toList());
-        return IntStream.range(0, own.rollouts().size())
-                .filter(i -> score(own, i, endedOnly).isPresent() && score(other, i, false).isPresent())
-                .mapToObj(i -> match(own, i, other, i)).toList();
+        return IntStream.range(0, policy.rollouts().size())
+                .filter(i -> score(policy, i, endedOnly).isPresent() && score(other, i, false).isPresent())
+                .mapToObj(i -> match(policy, i, other, i)).toList();
     }
 
-    private double wins(Match match) { return mixture.orElseThrow().wins(match.ownScore(), match.otherScore()); }
+    private double wins(Match match) { return mixture.orElseThrow().wins(match.policyScore(), match.otherScore()); }
 
     private List<Example> rows(int[] prompt, List<Match> matches) {
         return mixture.isPresent()
@@ -113,8 +113,8 @@ public record ComparisonMaker(MissingEosPenalty penalty, boolean endedOnly, Opti
     private Example pair(int[] prompt, Match match) {
         boolean lost = match.margin() < 0;
         return Attempt.example(prompt, lost
-                ? List.of(match.other(), match.own())
-                : List.of(match.own(), match.other())).shared(sharesPrompt)
+                ? List.of(match.other(), match.policy())
+                : List.of(match.policy(), match.other())).shared(sharesPrompt)
                 .with(Label.MARGIN, List.of(Math.abs(match.margin())))
                 .with(Label.RIVAL, lost ? List.of(1.0, 0.0) : List.of(0.0, 1.0));
     }
@@ -122,12 +122,12 @@ public record ComparisonMaker(MissingEosPenalty penalty, boolean endedOnly, Opti
     /** The policy's completions. Each token has the advantage P − ½; P is the win probability of the completion. */
     private Example chances(int[] prompt, List<Match> matches) {
         List<float[]> advantages = matches.stream()
-                .map(match -> RowColumns.constant(match.own().completionIds().length, (float) (wins(match) - 0.5)))
+                .map(match -> RowColumns.constant(match.policy().completionIds().length, (float) (wins(match) - 0.5)))
                 .toList();
         float[] ones = RowColumns.constant(advantages.stream().mapToInt(advantage -> advantage.length).sum(), 1);
-        return Example.of(prompt, matches.stream().map(match -> match.own().completionIds()).toList())
+        return Example.of(prompt, matches.stream().map(match -> match.policy().completionIds()).toList())
                 .shared(sharesPrompt)
-                .with(Column.SAMPLED, matches.stream().map(match -> match.own().policyLogProbs()).toList())
+                .with(Column.SAMPLED, matches.stream().map(match -> match.policy().policyLogProbs()).toList())
                 .with(Column.ADVANTAGE, advantages).with(Column.WEIGHT, ones);
     }
 }

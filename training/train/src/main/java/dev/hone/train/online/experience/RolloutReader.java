@@ -46,14 +46,14 @@ public record RolloutReader(ActorCritic model, double temperature, ValueBins bin
 
     /** Starts {@link #read} on the ranks that have the models. The supplier returns the result. */
     Supplier<List<Example>> reading(List<Example> rows) {
-        Microbatches own = new Microbatches(microbatches.tokens(), placement.peers());
+        Microbatches amongPeers = new Microbatches(microbatches.tokens(), placement.peers());
         boolean together = model.critics().isEmpty()
                 || placement.at(ModelRole.CRITIC) == placement.at(ModelRole.POLICY);
         RolloutReader first = together
                 ? this
-                : new RolloutReader(new ActorCritic(model.policy(), List.of()), temperature, bins, own);
+                : new RolloutReader(new ActorCritic(model.policy(), List.of()), temperature, bins, amongPeers);
         Supplier<List<Columns>> logProbs = placement.reads(ModelRole.POLICY, Columns.class,
-                () -> own.read(rows, Columns.class, first::columns));
+                () -> amongPeers.read(rows, Columns.class, first::columns));
         Supplier<List<Example>> valued = together ? () -> rows : valuing(rows);
         return () -> with(valued.get(), logProbs.get());
     }
@@ -61,9 +61,9 @@ public record RolloutReader(ActorCritic model, double temperature, ValueBins bin
     /** As {@link #reading}, without a pass of the policy. Each critic must be a separate model. */
     Supplier<List<Example>> valuing(List<Example> rows) {
         if (model.critics().isEmpty()) { return () -> rows; }
-        Microbatches own = new Microbatches(microbatches.tokens(), placement.peers());
+        Microbatches amongPeers = new Microbatches(microbatches.tokens(), placement.peers());
         Supplier<List<Columns>> values = placement.reads(ModelRole.CRITIC, Columns.class,
-                () -> own.read(rows, Columns.class, this::values));
+                () -> amongPeers.read(rows, Columns.class, this::values));
         return () -> with(rows, values.get());
     }
 
@@ -97,9 +97,9 @@ public record RolloutReader(ActorCritic model, double temperature, ValueBins bin
 
     private static List<Columns> cut(Map<Column, float[]> all, ReadTokens tokens, int rows) {
         return IntStream.range(0, rows).mapToObj(row -> {
-            Map<Column, float[]> own = new TreeMap<>(all);
-            own.replaceAll((column, numbers) -> tokens.cut(numbers, row));
-            return new Columns(own);
+            Map<Column, float[]> ofRow = new TreeMap<>(all);
+            ofRow.replaceAll((column, numbers) -> tokens.cut(numbers, row));
+            return new Columns(ofRow);
         }).toList();
     }
 
@@ -133,13 +133,13 @@ public record RolloutReader(ActorCritic model, double temperature, ValueBins bin
     }
 
     private float[] divergence(TokenBatch rows, ReferenceModel reference) {
-        Tensor own = model.policy().hidden(Tape.inference(), rows);
+        Tensor policy = model.policy().hidden(Tape.inference(), rows);
         Tensor other = reference.reading(() -> reference.decoder().hidden(Tape.inference(), rows));
         List<Tensor> parts = new ArrayList<>();
         for (long first = 0; first < rows.predicted(); first += CHUNK) {
             Tensor at = rows.predictors().narrow(0, first, Math.min(CHUNK, rows.predicted() - first));
             parts.add(Scope.tidy(() -> {
-                Tensor p = logProbs(model.policy(), own.indexSelect(0, at));
+                Tensor p = logProbs(model.policy(), policy.indexSelect(0, at));
                 Tensor q = reference.reading(() -> logProbs(reference.decoder(), other.indexSelect(0, at)));
                 return p.exp().mul(p.sub(q)).sum(-1, false);
             }));

@@ -84,26 +84,26 @@ public final class SelectionMaker implements ExperienceMaker {
         }
         List<int[]> places = new ArrayList<>();
         for (RolloutGroup group : groups) {
-            int[] own = new int[group.rollouts().size()];
-            for (int i = 0; i < own.length; i++) {
+            int[] ofGroup = new int[group.rollouts().size()];
+            for (int i = 0; i < ofGroup.length; i++) {
                 Rollout rollout = group.rollouts().get(i);
                 boolean learnable = group.scores().get(i).usable()
                         && !(endedOnly && rollout.stop() == StopReason.LENGTH) && (!selection.distinct()
                                 || known.add(List.of(group.prompt().index(), IntBuffer.wrap(rollout.completionIds()))));
-                own[i] = learnable ? pool.size() : -1;
+                ofGroup[i] = learnable ? pool.size() : -1;
                 if (learnable) {
                     pool.add(new Answer(group.prompt().index(), group.prompt().ids(), rollout.completionIds(),
                             group.scores().get(i).total()));
                     episodes.add(Turns.of(group.attempts().get(i)));
                 }
             }
-            places.add(own);
+            places.add(ofGroup);
         }
         return places;
     }
 
     private static List<List<Map<String, Double>>> log(List<int[]> places, boolean[] kept) {
-        return places.stream().map(own -> Arrays.stream(own)
+        return places.stream().map(ofGroup -> Arrays.stream(ofGroup)
                 .mapToObj(place -> Map.of("kept", place >= 0 && kept[place] ? 1.0 : 0.0)).toList()).toList();
     }
 

@@ -33,8 +33,8 @@ public record HintedTeacher(ReferenceModel model, TaughtObjective objective, dou
         List<Example> read = microbatch.stream().flatMap(row -> row.mismatched().stream()).toList();
         if (read.isEmpty()) { return Tensors.zeros(DType.FLOAT32, hidden.device(), rows.predicted()); }
         Decoder decoder = model.decoder();
-        TokenBatch own = Batch.input(read, decoder);
-        Tensor states = model.reading(() -> decoder.hidden(Tape.inference(), own, ForwardOptions.PLAIN));
+        TokenBatch hinted = Batch.input(read, decoder);
+        Tensor states = model.reading(() -> decoder.hidden(Tape.inference(), hinted, ForwardOptions.PLAIN));
         Tensor places = TokenBatch.index(places(microbatch, read, Math.toIntExact(rows.predicted())), states.device());
         return policy.head().compared(tape, hidden, rows, temperature, (scores, first) -> {
             Tensor there = states.indexSelect(0, places.narrow(0, first, scores.size(0)));

@@ -72,10 +72,10 @@ public final class KlLimit implements StepCallback {
     }
 
     @Override public void loadStateDict(StateDict state) {
-        StateDict own = state.part(KEY);
-        if (own.has(GOOD)) { // missing if the limit is new to this run
-            good = own.whole(GOOD);
-            ended = own.whole(ENDED);
+        StateDict stored = state.part(KEY);
+        if (stored.has(GOOD)) { // missing if the limit is new to this run
+            good = stored.whole(GOOD);
+            ended = stored.whole(ENDED);
         }
     }
 }

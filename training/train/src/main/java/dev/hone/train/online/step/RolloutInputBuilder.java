@@ -71,10 +71,10 @@ public record RolloutInputBuilder(ActorCritic model, ForwardOptions options, Rea
         long read = new ReadTokens(microbatch).total();
         TokenBatch rows = Batch.input(microbatch, model.policy());
         List<Tensor> hidden = placement.has(ModelRole.POLICY) ? model.hidden(tape, rows, options) : List.of();
-        List<Tensor> own = hidden.isEmpty() ? List.of() : policyOutputs(tape, hidden.getFirst(), rows, microbatch);
-        List<Tensor> ownValues = placement.has(ModelRole.CRITIC) ? values(tape, rows, hidden) : List.of();
+        List<Tensor> local = hidden.isEmpty() ? List.of() : policyOutputs(tape, hidden.getFirst(), rows, microbatch);
+        List<Tensor> localValues = placement.has(ModelRole.CRITIC) ? values(tape, rows, hidden) : List.of();
         boolean whole = !supports(microbatch).isEmpty();
-        List<Tensor> policyOutputs = placement.broadcast(ModelRole.POLICY, own,
+        List<Tensor> policyOutputs = placement.broadcast(ModelRole.POLICY, local,
                 2 + (whole ? 1 : 0) + (reading.teacher().isPresent() ? 1 : 0), model.dtype().wide());
         Tensor entropy = policyOutputs.get(1);
         Outputs outputs = Outputs.NONE.recorded(Signal.LOG_PROBS, policyOutputs.getFirst(), read);
@@ -85,7 +85,7 @@ public record RolloutInputBuilder(ActorCritic model, ForwardOptions options, Rea
         if (reading.teacher().isPresent()) {
             outputs = outputs.recorded(Signal.DISTANCES, policyOutputs.getLast(), read);
         }
-        List<Tensor> values = placement.broadcast(ModelRole.CRITIC, ownValues, model.critics().size(),
+        List<Tensor> values = placement.broadcast(ModelRole.CRITIC, localValues, model.critics().size(),
                 model.dtype().wide(), reading.bins().outputs());
         for (int i = 0; i < values.size(); i++) {
             outputs = outputs.recorded(CRITICS.get(i), values.get(i), Batch.tokens(microbatch));
@@ -227,9 +227,9 @@ public record RolloutInputBuilder(ActorCritic model, ForwardOptions options, Rea
         Metrics metrics = new Metrics().mean("entropy", outputs.get(Signal.ENTROPY).detach());
         List<TokenSet> supports = supports(rows);
         if (!supports.isEmpty()) {
-            Tensor own = outputs.get(Signal.LOG_PROBS).narrow(0, 0, supports.size()).detach();
-            metrics.mean("mask/kept_mass", whole(outputs).sub(own).exp())
-                    .mean("mask/size", sizes(supports, own.device()));
+            Tensor masked = outputs.get(Signal.LOG_PROBS).narrow(0, 0, supports.size()).detach();
+            metrics.mean("mask/kept_mass", whole(outputs).sub(masked).exp())
+                    .mean("mask/size", sizes(supports, masked.device()));
         }
         if (all(rows, Column.SAMPLED)) {
             Tensor sampled = ReadTokens.column(rows, Column.SAMPLED, outputs.device());
