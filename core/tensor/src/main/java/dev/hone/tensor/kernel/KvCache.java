@@ -59,7 +59,7 @@ public final class KvCache extends DecodeCache {
         }
     }
 
-    /** Creates a cache with tiles of one key, which {@link #places} and {@link #write} require. */
+    /** Creates a cache with tiles of one key, whose unused room has finite numbers. */
     public static KvCache plain(AttentionShape shape, int slots, int capacity, int before, DType dtype, Device device) {
         return new KvCache(shape, slots, capacity, before, dtype, device, 1);
     }
@@ -171,7 +171,6 @@ public final class KvCache extends DecodeCache {
 
     /**
      * Returns the indices of tokens in the keys and values, which are seen as rows of K numbers: int64 [n·Hkv].
-     * Requires tiles of one key.
      */
     public Tensor places(int[] slots, int[] positions) {
         int heads = shape.keyHeads();
@@ -196,7 +195,14 @@ public final class KvCache extends DecodeCache {
 
     /** Writes new keys and values [n, Hkv, K] to their {@link #places}. */
     public void write(int layer, Tensor places, Tensor newKeys, Tensor newValues) {
-        keys.get(layer).view(-1, shape.size()).indexCopyInPlace(0, places, newKeys.reshape(-1, shape.size()));
+        if (tile == 1) {
+            keys.get(layer).view(-1, shape.size()).indexCopyInPlace(0, places, newKeys.reshape(-1, shape.size()));
+        } else { // the numbers of a key are a column of its tile
+            long area = (long) shape.size() * tile;
+            Tensor firsts = Tensors.of(LongStream.of(places.toLongs()).map(place -> place / tile * area + place % tile).toArray());
+            keys.get(layer).view(-1).indexCopyInPlace(0,
+                    firsts.view(-1, 1).add(Tensors.range(0, area, tile, device)).view(-1), newKeys.reshape(-1));
+        }
         values.get(layer).view(-1, shape.size()).indexCopyInPlace(0, places, newValues.reshape(-1, shape.size()));
     }
 

@@ -159,8 +159,11 @@ class AttentionTest {
             DecodeAttention expected = PLAIN.decodeAttention(other, 0, batch, rotation);
             for (int layer = 0; layer < 2; layer++) {
                 near(found.attend(qkv, layer).narrow(0, 0, 5), expected.attend(qkv, layer).narrow(0, 0, 5), tolerance);
-                near(one.heads(layer, 0, 5).keys(), other.heads(layer, 0, 5).keys(), tolerance);
-                near(one.heads(layer, 0, 5).values(), other.heads(layer, 0, 5).values(), 1e-9);
+                for (int slot = 0; slot < lengths.length; slot++) {
+                    KeysValues kept = other.seen(layer, slot, lengths[slot] + 1);
+                    near(one.seen(layer, slot, lengths[slot] + 1).keys(), kept.keys(), tolerance);
+                    near(one.seen(layer, slot, lengths[slot] + 1).values(), kept.values(), 1e-9);
+                }
             }
         }
     }
