@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.rollout.DecodingRules.BatchKey;
 import dev.hone.rollout.sampling.LogitsProcessor;
+import dev.hone.tensor.DType;
 import dev.hone.tensor.kernel.DecodeCache;
 import dev.hone.tensor.kernel.DecodeCache.Parked;
 import dev.hone.model.backbone.PrepackedWeights;
@@ -71,13 +72,19 @@ final class SlotModels implements AutoCloseable {
         this.reader = key.reader().flatMap(LogitsProcessor::reader);
         this.capacity = capacity;
         others.ifPresent(ranks -> ranks.open(slots, capacity));
-        parts.add(new Part(policy, policy.cache(slots, capacity), Optional.empty(), false));
+        parts.add(new Part(policy, cache(policy, slots, capacity), Optional.empty(), false));
         key.guide().ifPresent(model -> {
             boolean split = others.isEmpty() && ranks().size() > 1 && model.splits(ranks().size());
             Decoder guide = split ? model.part(ranks()) : model;
-            parts.add(new Part(guide, guide.cache(slots, capacity),
+            parts.add(new Part(guide, cache(guide, slots, capacity),
                     Optional.of(PrepackedWeights.of(guide, slots, layoutBytes)), split));
         });
+    }
+
+    private static DecodeCache cache(Decoder model, int slots, int capacity) {
+        DecodeCache cache = model.cache(slots, capacity);
+        if (model.device().isCpu() && model.dtype() == DType.FLOAT32 && !model.quantised().isEmpty()) { cache.omitIdleRows(); }
+        return cache;
     }
 
     /** The ranks that generate together, each with a part of the policy. */

@@ -1,6 +1,7 @@
 package dev.hone.tensor.kernel;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.tensor.Tensor;
 
 /**
@@ -17,6 +18,7 @@ public abstract class DecodeCache implements AutoCloseable {
     /** For each slot, the shift of the rotary positions from each length on. The maps never change. */
     private final Map<Integer, NavigableMap<Integer, Integer>> shifts = new HashMap<>();
     private int live;
+    private boolean roundsBatch = true;
 
     /** Slots with the same source begin with copies of the same state, as far as both have its {@code tokens}. */
     record Origin(Object source, int tokens) {
@@ -208,10 +210,15 @@ public abstract class DecodeCache implements AutoCloseable {
      * up to few values.
      */
     public int batch() {
+        if (!roundsBatch) { return Math.max(1, live); }
         int power = Integer.highestOneBit(Math.max(1, live - 1)) * 2;
         int wanted = live == 1 ? 1 : live > 4 && live <= power * 3 / 4 ? power * 3 / 4 : power;
         return Math.min(wanted, slots());
     }
+
+    /** Leaves idle rows out of the {@link #batch}, for products that need no kernel for each shape. */
+    @Internal
+    public void omitIdleRows() { roundsBatch = false; }
 
     /** Returns the number of tokens in a row of the batch; 1 for an idle row, which attends only to itself. */
     public int batchLength(int row) { return row < live ? lengths[row] : 1; }
@@ -350,6 +357,7 @@ public abstract class DecodeCache implements AutoCloseable {
             part.prompts = whole.prompts;
             part.origins = whole.origins;
             part.live = whole.live;
+            part.roundsBatch = whole.roundsBatch;
             return part;
         }
 
