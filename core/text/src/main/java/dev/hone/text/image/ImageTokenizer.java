@@ -20,7 +20,6 @@ public final class ImageTokenizer implements Tokenizer {
 
     private final Tokenizer words;
     private final ImageProcessor processor;
-    private volatile boolean used;
 
     public ImageTokenizer(Tokenizer words, ImageProcessor processor) {
         this.words = words;
@@ -35,11 +34,6 @@ public final class ImageTokenizer implements Tokenizer {
     /** The processor of a tokenizer; empty for a model that reads only text. */
     public static Optional<ImageProcessor> processor(Tokenizer tokenizer) {
         return of(tokenizer).map(images -> images.processor);
-    }
-
-    /** Whether a tokenizer has encoded an image. */
-    public static boolean hasEncodedImages(Tokenizer tokenizer) {
-        return tokenizer instanceof ImageTokenizer own && own.used;
     }
 
     /** @throws DataException if the text has an image that the tokenizer's model cannot see */
@@ -88,7 +82,6 @@ public final class ImageTokenizer implements Tokenizer {
             images.add(new Placed(tag, new Span(start, expanded.append(expansion.text()).length()), ids));
             from = tag.end();
         }
-        used = true;
         return new Expanded(expanded.append(text, from, text.length()).toString(), images);
     }
 

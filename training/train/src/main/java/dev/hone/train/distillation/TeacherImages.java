@@ -13,13 +13,10 @@ import dev.hone.text.tokenizer.Tokenizer;
 record TeacherImages(ImageTokenizer student, Tokenizer teacher) implements UnaryOperator<Example> {
     /** Empty if the teacher can read the student's tokens. */
     static Optional<TeacherImages> of(Tokenizer student, Path studentFolder, Path teacherFolder) {
-        if (!(student instanceof ImageTokenizer seeing) || !ImageTokenizer.hasEncodedImages(seeing)) {
-            return Optional.empty();
-        }
         Tokenizer teacher = ModelText.open(teacherFolder, "none").tokenizer();
         boolean alike = ImageTokenizer.processor(teacher)
                 .equals(ImageTokenizer.processor(ModelText.open(studentFolder, "none").tokenizer()));
-        return alike ? Optional.empty() : Optional.of(new TeacherImages(seeing, teacher));
+        return alike ? Optional.empty() : ImageTokenizer.of(student).map(images -> new TeacherImages(images, teacher));
     }
 
     /** The row with the teacher's tokens for its images, and the same trained tokens. */
