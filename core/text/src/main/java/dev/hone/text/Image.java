@@ -2,8 +2,8 @@ package dev.hone.text;
 
 import module java.base;
 import dev.hone.config.io.DiskMap;
+import dev.hone.config.io.Http;
 import dev.hone.config.io.Sha256;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 
@@ -148,20 +148,16 @@ public final class Image {
     }
 
     private static byte[] download(URI address) {
-        HttpClient client = HttpClient.newBuilder().followRedirects(HttpClient.Redirect.NORMAL).build();
-        try {
-            HttpResponse<byte[]> response = client.sendAsync(HttpRequest.newBuilder(address).build(),
-                    HttpResponse.BodyHandlers.limiting(HttpResponse.BodyHandlers.ofByteArray(), MOST_BYTES))
-                    .get(DOWNLOAD.toSeconds(), TimeUnit.SECONDS);
+        try (Http client = new Http()) {
+HttpResponse<byte[]> response = client.read(HttpRequest.newBuilder(address).build(), Http.Redirects.ANY_HOST,
+MOST_BYTES, DOWNLOAD);
             if (response.statusCode() == 200) { return response.body(); }
             throw new DataException("its server answers with status " + response.statusCode());
-        } catch (ExecutionException | TimeoutException e) {
-            throw new DataException("the download failed (" + Objects.requireNonNullElse(e.getCause(), e) + ")", e);
+        } catch (IOException e) {
+            throw new DataException("the download failed (" + e + ")", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new DataException("the download was interrupted", e);
-        } finally {
-            client.shutdownNow();
         }
     }
 

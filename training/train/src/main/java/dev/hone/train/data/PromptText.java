@@ -38,11 +38,12 @@ public record PromptText(ModelText modelText, List<PromptRow> training,
                 EncodeOptions.of(data.maxLength()).withSkipLongRows(data.skipBadRows()));
         List<String> warnings = new ArrayList<>();
         List<PromptRow> whole = rows(DataFolder.forTraining(data.inputs()), data, encoder, modelText, warnings);
-        int held = data.evalData().isEmpty() ? DataSplit.held(data, whole.size()) : 0;
+        boolean[] held = DataSplit.heldOut(samples(whole), data);
+int[] kept = IntStream.range(0, held.length).filter(i -> !held[i]).toArray();
         List<PromptRow> evaluation = data.evalData().isEmpty()
-                ? whole.subList(whole.size() - held, whole.size())
+                ? IntStream.range(0, held.length).filter(i -> held[i]).mapToObj(whole::get).toList()
                 : heldOut(data, rows(DataFolder.forEvaluation(data.evalInputs()), data, encoder, modelText, warnings));
-        List<PromptRow> training = RowList.derived(whole.size() - held, whole::get, whole);
+        List<PromptRow> training = RowList.derived(kept.length, i -> whole.get(kept[i]), whole);
         DataWarnings.seen(samples(training), samples(evaluation)).ifPresent(warnings::add);
         return new PromptText(modelText, training, List.copyOf(evaluation),
                 Mixture.of(data.parts(), samples(training)), List.copyOf(warnings));

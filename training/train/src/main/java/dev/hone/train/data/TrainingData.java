@@ -103,7 +103,7 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
                 demonstrations ? data.readOptions() : labelled.readOptions(data, kind), modelText)
                 .withFields(data.fields()).withCharacters(characters);
         DataSplit split = demonstrations || kind == DataKind.PROMPTS
-                ? DataSplit.byRow(data, files -> Dataset.read(files, reading))
+                ? DataSplit.byRule(data, files -> Dataset.read(files, reading))
                 : DataSplit.byPrompt(data, reading);
         if (!demonstrations) { requireColumns(split.training(), reading); }
         int window = Families.window(model, data.maxLength());
