@@ -99,8 +99,8 @@ public final class RolloutEngine {
          */
         public Builder ranks(Collective value) {
             if (!model.splits(value.size())) {
-                throw new ModelException("the model cannot be split among " + value.size() + " ranks: expected a"
-                        + " transformer whose key-value heads can be divided among them, without virtual tokens");
+                throw new ModelException("the model cannot be split among " + value.size() + " ranks: expected at most "
+ + model.tensorRanks() + ". " + model.splitLimit());
             }
             ranks = Optional.of(value);
             return this;

@@ -71,6 +71,7 @@ record TiffTags(Map<Integer, Integer> numbers, String xmp) {
             return Optional.of(colours >= 8 && colours <= 10 ? "Lab colours" : "the TIFF colour space " + colours);
         }
         if (channels > Math.min(4, COLOUR_CHANNELS.get(colours) + 1)) { return Optional.of(channels + " channels"); }
+        if (colours == 3 && channels > 1) { return Optional.of("a palette with a second channel"); }
         if (numbers.getOrDefault(PREDICTOR, 1) > 1 && bits != 8) {
             return Optional.of("a TIFF predictor for samples of " + bits + " bits");
         }
