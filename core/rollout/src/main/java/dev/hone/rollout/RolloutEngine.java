@@ -100,7 +100,7 @@ public final class RolloutEngine {
         public Builder ranks(Collective value) {
             if (!model.splits(value.size())) {
                 throw new ModelException("the model cannot be split among " + value.size() + " ranks: expected at most "
- + model.tensorRanks() + ". " + model.splitLimit());
+                        + model.tensorRanks() + ". " + model.splitLimit());
             }
             ranks = Optional.of(value);
             return this;

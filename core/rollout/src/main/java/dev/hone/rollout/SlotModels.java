@@ -83,7 +83,9 @@ final class SlotModels implements AutoCloseable {
 
     private static DecodeCache cache(Decoder model, int slots, int capacity) {
         DecodeCache cache = model.cache(slots, capacity);
-        if (model.device().isCpu() && model.dtype() == DType.FLOAT32 && !model.quantised().isEmpty()) { cache.omitIdleRows(); }
+        if (model.device().isCpu() && model.dtype() == DType.FLOAT32 && !model.quantised().isEmpty()) {
+            cache.omitIdleRows();
+        }
         return cache;
     }
 

@@ -149,8 +149,9 @@ public final class Image {
 
     private static byte[] download(URI address) {
         try (Http client = new Http()) {
-HttpResponse<byte[]> response = client.read(HttpRequest.newBuilder(address).build(), Http.Redirects.ANY_HOST,
-MOST_BYTES, DOWNLOAD);
+            HttpResponse<byte[]> response = client.read(HttpRequest.newBuilder(address).build(),
+                    Http.Redirects.ANY_HOST,
+                    MOST_BYTES, DOWNLOAD);
             if (response.statusCode() == 200) { return response.body(); }
             throw new DataException("its server answers with status " + response.statusCode());
         } catch (IOException e) {

@@ -6,6 +6,7 @@ import dev.hone.model.ModelException;
 import dev.hone.model.family.StoredNames;
 import dev.hone.model.layer.CheckpointSource;
 import dev.hone.model.layer.Quantisation;
+import dev.hone.model.layer.StoredTensors;
 import dev.hone.model.vision.FeatureCache;
 import dev.hone.model.vision.Modules;
 import dev.hone.model.vision.Projectors;
@@ -14,6 +15,7 @@ import dev.hone.model.vision.VisionFamilies;
 import dev.hone.model.vision.VisionSpec;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
+import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
@@ -82,18 +84,35 @@ public final class Vision {
 
     private synchronized Weights weights() {
         if (weights != null) { return weights; }
-        VisionSpec own = spec();
         StoredNames names = new StoredNames("model.", List.of(""), List.of(), Map.of()); // skips the text side
-        try (CheckpointSource source = CheckpointSource.open(folder(), names, dtype, device, Quantisation.NONE)) {
-            if (source.shape(own.patches().name() + ".weight").isEmpty()) {
+        try (CheckpointSource source = CheckpointSource.open(folder(), names, dtype, device, Quantisation.NONE);
+                StoredTensors stored = StoredTensors.ofModel(folder())) {
+            if (source.shape(spec().patches().name() + ".weight").isEmpty()) {
                 throw new ModelException("the weights in " + folder() + " have no vision tower, which images need: use"
                         + " a complete model, such as the folder model of a run");
             }
-            Weights read = new Weights(new Tower(own, source, dtype, device), new Projectors(own, source));
+            Modules.Buffers buffers = (name, count) -> buffer(stored, names.find(name, stored::contains).orElse(name),
+                    count);
+            Weights read = new Weights(new Tower(spec(), source, buffers, dtype, device),
+                    new Projectors(spec(), source, buffers));
             source.finish();
             read.all().forEach(parameter -> parameter.trainable(false));
             weights = read;
             return read;
+        }
+    }
+
+    private float[] buffer(StoredTensors stored, String name, long count) {
+        try (Scope scope = Scope.open()) {
+            float[] values = stored.contains(name)
+                    ? stored.read(name).to(DType.FLOAT32).reshape(-1).toFloats()
+                    : new float[0];
+            if (values.length != count) {
+                throw new ModelException(
+                        "the weights in " + folder() + " have " + values.length + " numbers for " + name
+                                + ", expected " + count + ": use the config.json that belongs to them");
+            }
+            return values;
         }
     }
 
@@ -134,7 +153,7 @@ public final class Vision {
         if (weights == null) { return 0; }
         VisionSpec.Size size = spec().layers().size();
         long members = (long) spec().patches().block() * spec().patches().block();
-        long tile = spec().patches().positions().filter(table -> !table.interpolated())
+        long tile = spec().patches().positions().filter(VisionSpec.Positions::fixed)
                 .map(table -> (long) table.side() * table.side()).orElse(longest * members);
         long layer = tile * (16L * size.width() + 4L * size.inner());
         int states = includes(Part.TOWER) ? Collections.max(spec().layers().outputs()) + 4 : included.size() * 4;

@@ -14,16 +14,28 @@ public final class Modules {
     private static final Start START = Start.normal(0.02);
 
     private final ParameterSource source;
+    private final Buffers buffers;
     private final List<Linear> linears = new ArrayList<>();
     private final List<NormLayer> norms = new ArrayList<>();
     private final List<Parameter> parameters = new ArrayList<>();
 
-    Modules(ParameterSource source) { this.source = source; }
+    /** Reads stored numbers that never train. */
+    @FunctionalInterface
+    public interface Buffers {
+        float[] read(String name, long count);
+    }
+
+    Modules(ParameterSource source, Buffers buffers) {
+        this.source = source;
+        this.buffers = buffers;
+    }
+
+    float[] buffer(String name, long count) { return buffers.read(name, count); }
 
     /** @param outputs of each name; the matrices are one product */
-    Linear linear(List<String> names, long outputs, long inputs, boolean bias) {
+    Linear linear(List<String> names, long inputs, boolean bias, long... outputs) {
         Linear linear = Linear.make(source::make,
-                new Linear.Shape(names, Collections.nCopies(names.size(), outputs), inputs, bias, false), START);
+                new Linear.Shape(names, LongStream.of(outputs).boxed().toList(), inputs, bias, false), START);
         linears.add(linear);
         linear.parameters().forEach(parameters::add);
         return linear;

@@ -6,6 +6,7 @@ import dev.hone.model.layer.RowOps;
 import dev.hone.model.vision.VisionSpec.Projector;
 import dev.hone.model.vision.VisionSpec.Step;
 import dev.hone.tensor.Tensor;
+import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.Ops;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
@@ -18,8 +19,8 @@ public final class Projectors {
     private final long[] inputs;
     private final List<List<Tape.Piece>> projectors = new ArrayList<>();
 
-    public Projectors(VisionSpec spec, ParameterSource source) {
-        this.modules = new Modules(source);
+    public Projectors(VisionSpec spec, ParameterSource source, Modules.Buffers buffers) {
+        this.modules = new Modules(source, buffers);
         this.members = spec.patches().block() * spec.patches().block();
         this.inputs = spec.projectors().stream()
                 .mapToLong(projector -> (long) projector.outputs() * spec.layers().size().width()).toArray();
@@ -46,13 +47,29 @@ public final class Projectors {
             case Step.Concatenate() -> (tape, x) -> RowOps.rows(tape, x, width * members);
             case Step.Average() -> (tape, x) -> Ops.recomputed(tape, List.of(x), List.of(),
                     given -> given.getFirst().reshape(-1, members, width).mean(1, false));
-            case Step.Project each -> modules.linear(List.of(each.name()), each.outputs(), width, each.bias())::apply;
+            case Step.Project each -> modules.linear(List.of(each.name()), width, each.bias(), each.outputs())::apply;
             case Step.Multiply each -> {
                 Parameter matrix = modules.parameter(each.name(), width, each.outputs());
                 yield (tape, x) -> Ops.linearInOut(tape, x, matrix, Optional.empty());
             }
             case Step.Activate each -> each.function()::apply;
+            case Step.Rms(double epsilon) -> plain(x -> RowOps.rms(x, epsilon));
+            case Step.Standardise each -> standardise(each, width);
         };
+    }
+
+    private Tape.Piece standardise(Step.Standardise step, long width) {
+        if (step.buffers().isEmpty()) { return plain(x -> x.mul(step.factor())); }
+        float[] bias = modules.buffer(step.buffers().getFirst(), width);
+        float[] scale = modules.buffer(step.buffers().getLast(), width);
+        return plain(
+                x -> x.mul(step.factor()).sub(Tensors.of(bias).to(x.device())).mul(Tensors.of(scale).to(x.device())));
+    }
+
+    /** A step without parameters, computed in float32 or wider. */
+    private static Tape.Piece plain(UnaryOperator<Tensor> step) {
+        return (tape, x) -> Ops.composed(tape, List.of(x),
+                inputs -> step.apply(inputs.getFirst().to(x.dtype().wide())).to(x.dtype()));
     }
 
     public Modules modules() { return modules; }

@@ -2,11 +2,9 @@ package dev.hone.model.vision;
 
 import module java.base;
 import dev.hone.model.ModelException;
-import dev.hone.model.layer.Linear;
 import dev.hone.model.layer.NormLayer;
 import dev.hone.model.layer.ParameterSource;
 import dev.hone.model.layer.RowOps;
-import dev.hone.model.vision.VisionSpec.Names;
 import dev.hone.model.vision.VisionSpec.Patches;
 import dev.hone.model.vision.VisionSpec.Positions;
 import dev.hone.tensor.DType;
@@ -27,46 +25,64 @@ public final class Tower {
     private final DType dtype;
     private final Device device;
     private final Modules modules;
-    /** The weight and the bias of the patches' convolution. */
-    private final List<Parameter> convolution = new ArrayList<>();
+    /** Maps the {@link #input} to [P, W]. */
+    private final Tape.Piece projection;
     private final Optional<Parameter> classRow;
     private final Optional<Parameter> positions;
     private final Optional<NormLayer> firstNorm;
-    private final List<Layer> layers;
+    private final List<TowerLayer> layers;
     private final Optional<NormLayer> lastNorm;
 
-    private record Layer(NormLayer first, Linear qkv, Linear output, NormLayer second, Linear in, Linear out) {}
-
-    public Tower(VisionSpec vision, ParameterSource source, DType dtype, Device device) {
+    public Tower(VisionSpec vision, ParameterSource source, Modules.Buffers buffers, DType dtype, Device device) {
         this.patches = vision.patches();
         this.spec = vision.layers();
         this.dtype = dtype;
         this.device = device;
-        this.modules = new Modules(source);
+        this.modules = new Modules(source, buffers);
         long width = spec.size().width();
-        convolution.add(modules.parameter(patches.name() + ".weight",
-                LongStream.of(width, Pixels.CHANNELS, patches.frames(), patches.size(), patches.size())
-                        .filter(size -> size > 0).toArray()));
-        if (patches.bias()) { convolution.add(modules.parameter(patches.name() + ".bias", width)); }
+        this.projection = patches.flat().isPresent() ? linear(patches.flat().get()) : convolution();
         this.classRow = patches.classRow().map(name -> modules.parameter(name, width));
         this.positions = patches.positions()
-                .map(table -> modules.parameter(table.name(), (long) table.side() * table.side() + before(), width));
+                .map(table -> modules.parameter(table.name(), switch (table.kind()) {
+                    case FIXED, INTERPOLATED -> new long[]{(long) table.side() * table.side() + before(), width};
+                    case AXES_FIRST -> new long[]{2, table.side(), width};
+                    case AXES_SECOND -> new long[]{table.side(), 2, width};
+                }));
         this.firstNorm = patches.norm().map(name -> modules.norm(name, width, spec.norm()));
-        this.layers = IntStream.range(0, Collections.max(spec.outputs())).mapToObj(this::layer).toList();
+        this.layers = IntStream.range(0, Collections.max(spec.outputs()))
+                .mapToObj(i -> new TowerLayer(spec, modules, i)).toList();
         this.lastNorm = spec.lastNorm().map(name -> modules.norm(name, width, spec.norm()));
     }
 
-    private Layer layer(int index) {
-        Names names = spec.names();
-        String prefix = names.prefix().formatted(index);
+    private Tape.Piece convolution() {
         long width = spec.size().width();
-        return new Layer(modules.norm(prefix + names.norms().getFirst(), width, spec.norm()),
-                modules.linear(names.qkv().stream().map(prefix::concat).toList(), 3 * width / names.qkv().size(), width,
-                        true),
-                modules.linear(List.of(prefix + names.output()), width, width, true),
-                modules.norm(prefix + names.norms().getLast(), width, spec.norm()),
-                modules.linear(names.in().stream().map(prefix::concat).toList(), spec.size().inner(), width, true),
-                modules.linear(List.of(prefix + names.out()), width, spec.size().inner(), true));
+        List<Parameter> weights = new ArrayList<>();
+        weights.add(modules.parameter(patches.name() + ".weight",
+                LongStream.of(width, Pixels.CHANNELS, patches.frames(), patches.size(), patches.size())
+                        .filter(size -> size > 0).toArray()));
+        if (patches.bias()) { weights.add(modules.parameter(patches.name() + ".bias", width)); }
+        return (tape, input) -> Ops.recomputed(tape, List.of(), weights, values -> {
+            Tensor matrix = values.getFirst().reshape(width, -1).t();
+            return patches.bias() ? values.getLast().addMatmul(input, matrix) : input.matmul(matrix);
+        });
+    }
+
+    private Tape.Piece linear(VisionSpec.Flat flat) {
+        long inputs = (long) Pixels.CHANNELS * patches.size() * patches.size();
+        List<Tape.Piece> steps = new ArrayList<>();
+        steps.add(modules.linear(List.of(patches.name()), inputs, patches.bias(), spec.size().width())::apply);
+        if (!flat.norms().isEmpty()) {
+            NormLayer first = modules.norm(flat.norms().getFirst(), inputs, spec.norm());
+            // a shift does not change a layer norm; without it, the norm of a plain patch amplifies the rounding of its mean
+            steps.addFirst((tape, x) -> first.apply(tape, x.sub(x.narrow(1, 0, 1))));
+            steps.add(modules.norm(flat.norms().getLast(), spec.size().width(), spec.norm())::apply);
+        }
+        return (tape, input) -> {
+            Tensor x = input.reshape(input.size(0), Pixels.CHANNELS, -1).transpose(1, 2).reshape(-1, inputs);
+            if (flat.centred()) { x = x.mul(2).add(-1); }
+            for (Tape.Piece step : steps) { x = step.run(tape, x); }
+            return x;
+        };
     }
 
     public Modules modules() { return modules; }
@@ -85,8 +101,8 @@ public final class Tower {
         TowerAttention attention = new TowerAttention(spec, grid, dtype, device);
         List<Tensor> states = new ArrayList<>(List.of(embed(tape, tile, grid, processor)));
         for (int i = 0; i < layers.size(); i++) {
-            int index = i;
-            states.add(tape.checkpoint(states.getLast(), (inner, x) -> forward(inner, x, index, attention)));
+            TowerLayer layer = layers.get(i);
+            states.add(tape.checkpoint(states.getLast(), (inner, x) -> layer.forward(inner, x, attention)));
             if (!tape.isRecording() && !spec.outputs().contains(i)) { states.get(i).close(); }
         }
         Tensor all = RowOps.join(tape, spec.outputs().stream().map(states::get)
@@ -98,7 +114,7 @@ public final class Tower {
 
     private PatchGrid grid(Pixels tile) {
         PatchGrid grid = new PatchGrid(tile.height() / patches.size(), tile.width() / patches.size(), patches.block());
-        Optional<Positions> fixed = patches.positions().filter(table -> !table.interpolated());
+        Optional<Positions> fixed = patches.positions().filter(Positions::fixed);
         if (fixed.filter(table -> grid.rows() != table.side() || grid.columns() != table.side()).isPresent()
                 || grid.rows() % grid.block() != 0 || grid.columns() % grid.block() != 0) {
             throw new ModelException("the image processor makes tiles of " + tile.width() + " × " + tile.height()
@@ -123,11 +139,7 @@ public final class Tower {
     }
 
     private Tensor embed(Tape tape, Pixels tile, PatchGrid grid, ImageProcessor processor) {
-        Tensor input = input(tile, grid, processor);
-        Tensor x = Ops.recomputed(tape, List.of(), convolution, given -> {
-            Tensor matrix = given.getFirst().reshape(spec.size().width(), -1).t();
-            return patches.bias() ? given.getLast().addMatmul(input, matrix) : input.matmul(matrix);
-        });
+        Tensor x = projection.run(tape, input(tile, grid, processor));
         if (classRow.isPresent()) {
             x = Ops.recomputed(tape, List.of(x), List.of(classRow.get()),
                     given -> Tensors.cat(List.of(given.getLast().unsqueeze(0), given.getFirst()), 0));
@@ -138,13 +150,28 @@ public final class Tower {
 
     private Tensor positions(Tape tape, Parameter table, PatchGrid grid) {
         Positions learned = patches.positions().orElseThrow();
-        if (!learned.interpolated()) {
+        if (learned.fixed()) {
             return Ops.embedding(tape, table, Tensors.indices(IntStream.concat(IntStream.range(0, before()),
                     IntStream.range(0, grid.count()).map(i -> before() + grid.row(i) * learned.side() + grid.column(i)))
                     .toArray(), device));
         }
+        if (learned.kind() != Positions.Kind.INTERPOLATED) { return alongAxes(tape, table, grid, learned); }
         return IntStream.range(0, 4).mapToObj(corner -> corner(tape, table, grid, corner / 2, corner % 2))
                 .reduce(tape::add).orElseThrow();
+    }
+
+    private Tensor alongAxes(Tape tape, Parameter table, PatchGrid grid, Positions learned) {
+        if (Math.max(grid.rows(), grid.columns()) > learned.side()) {
+            throw new ModelException(
+                    "an image has " + grid.columns() + " × " + grid.rows() + " patches, expected at most "
+                            + learned.side() + " on a side: crop it");
+        }
+        int axis = learned.kind() == Positions.Kind.AXES_FIRST ? 0 : 1;
+        Tensor columns = Tensors.indices(IntStream.range(0, grid.count()).map(grid::column).toArray(), device);
+        Tensor rows = Tensors.indices(IntStream.range(0, grid.count()).map(grid::row).toArray(), device);
+        return Ops.recomputed(tape, List.of(), List.of(table),
+                values -> values.getFirst().select(axis, 0).indexSelect(0, columns)
+                        .add(values.getFirst().select(axis, 1).indexSelect(0, rows)));
     }
 
     /** One of the four terms of a bilinear interpolation with aligned corners. */
@@ -160,16 +187,5 @@ public final class Tower {
         }
         return RowOps.scale(tape, Ops.embedding(tape, table, Tensors.indices(rows, device)),
                 Tensors.of(weights, rows.length, 1).to(dtype).to(device));
-    }
-
-    private Tensor forward(Tape tape, Tensor x, int index, TowerAttention attention) {
-        Layer layer = layers.get(index);
-        Tensor heads = Ops.composed(tape, List.of(layer.qkv.apply(tape, layer.first.apply(tape, x))),
-                given -> attention.attend(given.getFirst(), index));
-        Tensor middle = tape.add(x, layer.output.apply(tape, heads));
-        Tensor inner = layer.in.apply(tape, layer.second.apply(tape, middle));
-        return tape.add(middle, layer.out.apply(tape, spec.names().in().size() > 1
-                ? spec.activation().gated(tape, inner)
-                : spec.activation().apply(tape, inner)));
     }
 }

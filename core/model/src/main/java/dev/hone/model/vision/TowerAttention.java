@@ -21,7 +21,7 @@ final class TowerAttention {
     /** [P] int64, the index of each patch among the patches of all batches. */
     private final Optional<Tensor> order;
 
-    /** [P, 1, K] each; the sines are negative in the first half. */
+    /** [P, 1, K] each; the sines are negative for the first number of a pair. */
     private record Angles(Tensor cosines, Tensor sines) {}
 
     /** @param patches [count · length] int64 */
@@ -29,30 +29,34 @@ final class TowerAttention {
 
     TowerAttention(Layers spec, PatchGrid grid, DType compute, Device device) {
         this.spec = spec;
-        this.size = spec.size().width() / spec.size().heads();
+        this.size = spec.size().headSize();
         this.dtype = device.isCpu() ? compute.wide() : compute; // the CPU's fused kernel has no products in 16 bits
         this.angles = spec.ropeBase() == 0 ? Optional.empty() : Optional.of(angles(grid, device));
         this.order = spec.windows().map(each -> addWindows(grid.windows(each.side()), grid.count(), device));
     }
 
-    /** The first half of a head's pairs turns with the row, the second with the column. */
+    /** The first half of a head's pairs turns with the row, the second with the column, unless the head is split. */
     private Angles angles(PatchGrid grid, Device device) {
         float[] cosines = new float[grid.count() * size];
         float[] sines = new float[cosines.length];
+        boolean split = spec.block().splitRope();
         for (int pair = 0; pair < size / 2; pair++) {
             float frequency = (float) Math.pow(spec.ropeBase(), -4.0 * (pair % (size / 4)) / size);
             for (int patch = 0; patch < grid.count(); patch++) {
-                float angle = (pair < size / 4 ? grid.row(patch) : grid.column(patch)) * frequency;
-                int at = patch * size + pair;
+                float angle = ((pair < size / 4) != split ? grid.row(patch) : grid.column(patch)) * frequency;
+                int at = patch * size + pair + pair / distance() * distance();
                 cosines[at] = (float) Math.cos(angle);
-                cosines[at + size / 2] = cosines[at];
+                cosines[at + distance()] = cosines[at];
                 sines[at] = (float) -Math.sin(angle);
-                sines[at + size / 2] = -sines[at];
+                sines[at + distance()] = -sines[at];
             }
         }
         return new Angles(Tensors.of(cosines, grid.count(), 1, size).to(device),
                 Tensors.of(sines, grid.count(), 1, size).to(device));
     }
+
+    /** The distance between the two numbers of a rotary pair. */
+    private int distance() { return spec.block().splitRope() ? size / 4 : size / 2; }
 
     private Tensor addWindows(Collection<List<Integer>> all, int patches, Device device) {
         int[] places = new int[patches];
@@ -66,9 +70,9 @@ final class TowerAttention {
         return Tensors.indices(places, device);
     }
 
-    /** [P, 3·H·K] → [P, H·K]. */
+    /** [P, (H + 2·Hkv)·K] → [P, H·K]. */
     Tensor attend(Tensor qkv, int layer) {
-        Tensor heads = turned(qkv.reshape(qkv.size(0), -1, size)).to(dtype);
+        Tensor heads = turned(repeated(qkv.reshape(qkv.size(0), -1, size))).to(dtype);
         if (spec.windows().filter(each -> !each.except().contains(layer)).isEmpty()) {
             return mixed(heads, 1).to(qkv.dtype());
         }
@@ -76,11 +80,21 @@ final class TowerAttention {
                 .toList(), 0).indexSelect(0, order.orElseThrow()).to(qkv.dtype());
     }
 
+    /** Gives each query head a copy of its keys and values. */
+    private Tensor repeated(Tensor all) {
+        int heads = spec.size().heads();
+        int group = heads / spec.size().keyHeads();
+        if (group == 1) { return all; }
+        int[] sources = IntStream.range(0, 3 * heads).map(i -> i < heads ? i : heads + (i - heads) / group).toArray();
+        return all.indexSelect(1, Tensors.indices(sources, all.device()));
+    }
+
     private Tensor turned(Tensor all) {
         if (angles.isEmpty()) { return all; }
         long heads = spec.size().heads();
         Tensor placed = all.narrow(1, 0, 2 * heads);
-        Tensor swapped = Tensors.cat(List.of(placed.narrow(2, size / 2, size / 2), placed.narrow(2, 0, size / 2)), 2);
+        Tensor pairs = placed.reshape(-1, 2, distance());
+        Tensor swapped = Tensors.cat(List.of(pairs.narrow(1, 1, 1), pairs.narrow(1, 0, 1)), 1).reshape(placed.shape());
         return Tensors.cat(List.of(placed.mul(angles.get().cosines).add(swapped.mul(angles.get().sines)).to(dtype),
                 all.narrow(1, 2 * heads, heads).to(dtype)), 1);
     }
@@ -91,6 +105,6 @@ final class TowerAttention {
         Tensor all = rows.reshape(sequences, -1, 3 * heads, size).transpose(1, 2);
         return Native.maskedAttention(all.narrow(1, 0, heads), all.narrow(1, heads, heads),
                 all.narrow(1, 2 * heads, heads), Tensors.zeros(dtype, rows.device(), 1, 1, 1, all.size(2)),
-                1 / Math.sqrt(size)).transpose(1, 2).reshape(rows.size(0), -1);
+                spec.block().headNorms().isEmpty() ? 1 / Math.sqrt(size) : 1).transpose(1, 2).reshape(rows.size(0), -1);
     }
 }

@@ -4,6 +4,8 @@ import module java.base;
 import dev.hone.model.HubConfig;
 import dev.hone.model.ModelException;
 import dev.hone.model.ModelSpec.Norm;
+import dev.hone.model.vision.VisionSpec.Block;
+import dev.hone.model.vision.VisionSpec.Flat;
 import dev.hone.model.vision.VisionSpec.Layers;
 import dev.hone.model.vision.VisionSpec.Names;
 import dev.hone.model.vision.VisionSpec.Patches;
@@ -23,6 +25,8 @@ public final class VisionFamilies {
     private static final String TOWER = "model.vision_tower.";
     private static final String PROJECTOR = "model.multi_modal_projector.";
     private static final String VISUAL = "model.visual.";
+    private static final String EMBEDDER = "model.embed_vision.";
+    private static final String BIDIRECTIONAL = "use_bidirectional_attention";
     private static final Norm RMS = new Norm(true, false, 1e-6, 0, true);
     private static final Norm LAYER_NORM = new Norm(false, true, 1e-6, 0, true);
 
@@ -35,6 +39,8 @@ public final class VisionFamilies {
             GridProcessor::of);
     private static final Map<String, Family> FAMILIES = Map.of("idefics3", SMOLVLM, "smolvlm", SMOLVLM,
             "gemma3", new Family(VisionFamilies::gemma, SquareProcessor::stretching),
+            "gemma4", new Family(VisionFamilies::gemma4, BudgetProcessor::of),
+            "gemma4_unified", new Family(VisionFamilies::gemma4Unified, BudgetProcessor::of),
             "llava", new Family(VisionFamilies::llava, SquareProcessor::cropping),
             "qwen2_5_vl", new Family(VisionFamilies::qwen25, GridProcessor::of),
             "qwen3_vl", new Family(text -> qwen3(text, List.of(8, 16, 24), List.of(24, 20, 20)), GridProcessor::of),
@@ -43,7 +49,8 @@ public final class VisionFamilies {
     private VisionFamilies() {}
 
     private static Optional<Family> family(HubConfig config) {
-        return config.wrapper().flatMap(whole -> whole.text("model_type")).map(FAMILIES::get);
+        return config.wrapper().filter(whole -> !whole.json().path("vision_config").isNull())
+                .flatMap(whole -> whole.text("model_type")).map(FAMILIES::get);
     }
 
     /** Whether Hone can compute the tower of a model. */
@@ -98,9 +105,11 @@ public final class VisionFamilies {
                 throw vision.wrong("image_size", vision.count("image_size", 224), "a whole number of image tokens");
             }
             return new Patches(root + "embeddings.patch_embedding", vision.count("patch_size", usualPatch), 0, !clip,
-                    block, Optional.of(new Positions(root + "embeddings.position_embedding.weight", side(), false)),
+                    block,
+                    Optional.of(
+                            new Positions(root + "embeddings.position_embedding.weight", side(), Positions.Kind.FIXED)),
                     Optional.of(root + "embeddings.class_embedding").filter(name -> clip),
-                    Optional.of(root + "pre_layrnorm").filter(name -> clip));
+                    Optional.of(root + "pre_layrnorm").filter(name -> clip), Optional.empty());
         }
 
         /** The layers with the last norm. */
@@ -111,7 +120,7 @@ public final class VisionFamilies {
                     ENCODER.in(), ENCODER.out()), size(vision, "num_attention_heads", usual),
                     new Norm(false, true, epsilon(), 0, true),
                     activation(vision, "hidden_act", clip ? Activation.QUICK_GELU : Activation.GELU_TANH), outputs,
-                    lastNorm, 0, Optional.empty(), keepsClassRow);
+                    lastNorm, 0, Optional.empty(), keepsClassRow, Block.PLAIN);
         }
     }
 
@@ -133,6 +142,53 @@ public final class VisionFamilies {
                                 new Norm(true, false, tower.epsilon(), 1, true)),
                         new Step.Multiply(PROJECTOR + "mm_input_projection_weight", text.count("hidden_size"))))),
                 true, List.of());
+    }
+
+    private static VisionSpec gemma4(HubConfig text) {
+        HubConfig vision = vision(text);
+        Size size = new Size(vision.count("hidden_size", 768), vision.count("num_attention_heads", 12),
+                vision.count("intermediate_size", 3072), vision.count("num_key_value_heads", 12),
+                vision.count("head_dim", 64));
+        double epsilon = vision.positive("rms_norm_eps", 1e-6);
+        Positions positions = new Positions(TOWER + "patch_embedder.position_embedding_table",
+                vision.count("position_embedding_size", 10_240), Positions.Kind.AXES_FIRST);
+        Patches patches = new Patches(TOWER + "patch_embedder.input_proj", vision.count("patch_size", 16), 0, false,
+                vision.count("pooling_kernel_size", 3), Optional.of(positions), Optional.empty(), Optional.empty(),
+                Optional.of(new Flat(true, List.of())));
+        Names names = new Names(TOWER + ENCODER.prefix(), List.of("input_layernorm", "pre_feedforward_layernorm"),
+                ENCODER.qkv().stream().map(name -> name + ".linear").toList(), "self_attn.o_proj.linear",
+                List.of("mlp.gate_proj.linear", "mlp.up_proj.linear"), "mlp.down_proj.linear");
+        Block block = new Block(false, List.of("post_attention_layernorm", "post_feedforward_layernorm"),
+                List.of("self_attn.q_norm", "self_attn.k_norm"), vision.flag("use_clipped_linears", false), true);
+        Layers layers = new Layers(names, size, new Norm(true, false, epsilon, 0, true),
+                activation(vision, "hidden_activation", Activation.GELU_TANH),
+                List.of(vision.count("num_hidden_layers", 16)),
+                Optional.empty(), vision.section("rope_parameters").positive("rope_theta", 100), Optional.empty(),
+                false, block);
+        Step standardise = new Step.Standardise(Math.sqrt(size.width()),
+                vision.flag("standardize", false) ? List.of(TOWER + "std_bias", TOWER + "std_scale") : List.of());
+        Projector projector = new Projector(1, List.of(new Step.Average(), standardise, new Step.Rms(epsilon),
+                new Step.Project(EMBEDDER + "embedding_projection", text.count("hidden_size"), false)));
+        return new VisionSpec(patches, layers, List.of(projector), text.text(BIDIRECTIONAL).isPresent(), List.of());
+    }
+
+    /** A tower without layers: each patch becomes a token. */
+    private static VisionSpec gemma4Unified(HubConfig text) {
+        HubConfig vision = vision(text);
+        Positions positions = new Positions(EMBEDDER + "pos_embedding", vision.count("mm_posemb_size", 1120),
+                Positions.Kind.AXES_SECOND);
+        Patches patches = new Patches(EMBEDDER + "patch_dense",
+                vision.count("patch_size", 16) * vision.count("pooling_kernel_size", 3),
+                0, true, 1, Optional.of(positions), Optional.empty(), Optional.of(EMBEDDER + "pos_norm"),
+                Optional.of(new Flat(false, List.of(EMBEDDER + "patch_ln1", EMBEDDER + "patch_ln2"))));
+        Layers none = new Layers(ENCODER, new Size(vision.count("mm_embed_dim", 3840), 1, 0),
+                new Norm(false, true, 1e-5, 0, true),
+                Activation.GELU, List.of(0), Optional.empty(), 0, Optional.empty(), false, Block.PLAIN);
+        Projector projector = new Projector(1, List.of(new Step.Rms(vision.positive("rms_norm_eps", 1e-6)),
+                new Step.Project(EMBEDDER + "multimodal_embedder.embedding_projection", text.count("hidden_size"),
+                        false)));
+        boolean causal = whole(text).json().path("text_config").path(BIDIRECTIONAL).isNull();
+        return new VisionSpec(patches, none, List.of(projector), !causal, List.of());
     }
 
     private static VisionSpec llava(HubConfig text) {
@@ -161,7 +217,7 @@ public final class VisionFamilies {
     private static Patches qwenPatches(HubConfig vision, int usualSize, Optional<Positions> positions) {
         return new Patches(VISUAL + "patch_embed.proj", vision.count("patch_size", usualSize),
                 vision.count("temporal_patch_size", 2), positions.isPresent(), vision.count("spatial_merge_size", 2),
-                positions, Optional.empty(), Optional.empty());
+                positions, Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     private static Names qwenNames(List<String> in, String out) {
@@ -202,7 +258,7 @@ public final class VisionFamilies {
         return new VisionSpec(patches,
                 new Layers(qwenNames(List.of("mlp.gate_proj", "mlp.up_proj"), "mlp.down_proj"), size, RMS,
                         activation(vision, "hidden_act", Activation.SILU), List.of(vision.count("depth", 32)),
-                        Optional.empty(), ropeBase(vision), Optional.of(windows), false),
+                        Optional.empty(), ropeBase(vision), Optional.of(windows), false, Block.PLAIN),
                 List.of(merger(new Step.Normalise(merger + "ln_q", RMS), new Step.Concatenate(), merger + "mlp.0",
                         merger + "mlp.2", size.width() * patches.block() * patches.block(), text)),
                 false, IntStream.range(0, 3).boxed()
@@ -213,7 +269,7 @@ public final class VisionFamilies {
     private static VisionSpec qwen3(HubConfig text, List<Integer> usualDeep, List<Integer> usualSections) {
         HubConfig vision = vision(text);
         Patches patches = qwenPatches(vision, 16, Optional.of(new Positions(VISUAL + "pos_embed.weight",
-                (int) Math.sqrt(vision.count("num_position_embeddings", 2304)), true)));
+                (int) Math.sqrt(vision.count("num_position_embeddings", 2304)), Positions.Kind.INTERPOLATED)));
         Size size = size(vision, "num_heads", new Size(1152, 16, 4304));
         int inner = size.width() * patches.block() * patches.block();
         List<Integer> outputs = new ArrayList<>(List.of(vision.count("depth", 27)));
@@ -231,7 +287,7 @@ public final class VisionFamilies {
         return new VisionSpec(patches,
                 new Layers(qwenNames(List.of("mlp.linear_fc1"), "mlp.linear_fc2"), size, LAYER_NORM,
                         activation(vision, "hidden_act", Activation.GELU_TANH), outputs, Optional.empty(),
-                        ropeBase(vision), Optional.empty(), false),
+                        ropeBase(vision), Optional.empty(), false, Block.PLAIN),
                 projectors, false,
                 IntStream.range(0, pairs).mapToObj(pair -> pair < 3 * sections.get(pair % 3) ? pair % 3 : 0).toList());
     }

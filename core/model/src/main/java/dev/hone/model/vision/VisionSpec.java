@@ -4,6 +4,7 @@ import dev.hone.model.ModelSpec.Norm;
 import dev.hone.tensor.autograd.Activation;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.LongStream;
 
 /**
  * Describes how a model sees. The tower encodes the patches of a tile, and a projector maps blocks of patches to rows
@@ -25,19 +26,37 @@ public record VisionSpec(Patches patches, Layers layers, List<Projector> project
      * @param block the side of the square of patches that becomes one token
      * @param classRow a learned row before the patches
      * @param norm before the first layer
+     * @param flat present if a linear layer reads the patches instead of a convolution
      */
     public record Patches(String name, int size, int frames, boolean bias, int block, Optional<Positions> positions,
-            Optional<String> classRow, Optional<String> norm) {}
+            Optional<String> classRow, Optional<String> norm, Optional<Flat> flat) {}
 
     /**
-     * Learned positions for a square of patches.
+     * Patches as rows in which the channels of a pixel are adjacent.
      *
-     * @param interpolated whether they are stretched to any grid; otherwise tiles must have this size
+     * @param centred whether values from 0 to 1 are mapped to −1 to 1
+     * @param norms none, or those before and after the linear layer
      */
-    public record Positions(String name, int side, boolean interpolated) {}
+    public record Flat(boolean centred, List<String> norms) {}
+
+    /** Learned positions for up to {@code side} rows and columns of patches. */
+    public record Positions(String name, int side, Kind kind) {
+        public enum Kind {
+            /** [side², W]; tiles must have this size. */
+            FIXED,
+            /** [side², W], stretched to any grid. */
+            INTERPOLATED,
+            /** [2, side, W]; the vectors of a patch's column and row are added. */
+            AXES_FIRST,
+            /** The same as [side, 2, W]. */
+            AXES_SECOND
+        }
+
+        public boolean fixed() { return kind == Kind.FIXED; }
+    }
 
     /**
-     * The layers of the tower. They normalise their input, attend in both directions and have biases.
+     * The layers of the tower. They normalise their input and attend in both directions.
      *
      * @param outputs the numbers of layers after which projectors read the hidden states
      * @param lastNorm of the outputs
@@ -45,10 +64,29 @@ public record VisionSpec(Patches patches, Layers layers, List<Projector> project
      * @param keepsClassRow whether the class row becomes a token
      */
     public record Layers(Names names, Size size, Norm norm, Activation activation, List<Integer> outputs,
-            Optional<String> lastNorm, double ropeBase, Optional<Windows> windows, boolean keepsClassRow) {}
+            Optional<String> lastNorm, double ropeBase, Optional<Windows> windows, boolean keepsClassRow,
+            Block block) {}
+
+    /**
+     * The details of a layer.
+     *
+     * @param outputNorms none, or those after the attention and after the feed-forward
+     * @param headNorms none, or those of queries and keys; then values are normalised too, and scores are not scaled
+     * @param clipped whether each projection has stored limits for its input and output
+     * @param splitRope whether each half of a head rotates by itself: the first with the column, the second with the row
+     */
+    public record Block(boolean bias, List<String> outputNorms, List<String> headNorms, boolean clipped,
+            boolean splitRope) {
+        static final Block PLAIN = new Block(true, List.of(), List.of(), false, false);
+    }
 
     /** @param inner the width of the feed-forward */
-    public record Size(int width, int heads, int inner) {}
+    public record Size(int width, int heads, int inner, int keyHeads, int headSize) {
+        Size(int width, int heads, int inner) { this(width, heads, inner, heads, width / heads); }
+
+        /** The widths of queries, keys and values. */
+        long[] qkv() { return LongStream.of(heads, keyHeads, keyHeads).map(count -> count * headSize).toArray(); }
+    }
 
     /**
      * The modules of a layer.
@@ -84,6 +122,16 @@ public record VisionSpec(Patches patches, Layers layers, List<Projector> project
 
         /** Multiplies by a matrix [I, O] that is a parameter without a module. */
         record Multiply(String name, int outputs) implements Step {}
+
+        /** RMSNorm without weights. */
+        record Rms(double epsilon) implements Step {}
+
+        /**
+         * (x · factor − bias) · scale, in float32 or wider.
+         *
+         * @param buffers none, or the names of bias and scale
+         */
+        record Standardise(double factor, List<String> buffers) implements Step {}
 
         record Activate(Activation function) implements Step {}
     }

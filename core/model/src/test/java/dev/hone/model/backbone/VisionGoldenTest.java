@@ -186,6 +186,7 @@ class VisionGoldenTest {
         StoredNames names = Families.of(model.config()).names().stored();
         Map<String, Double> found = new HashMap<>();
         for (Parameter parameter : model.parameters()) {
+            if (parameter.name().endsWith("layer_scalar")) { continue; } // a buffer in transformers
             for (Parameter.Slice slice : parameter.slices()) {
                 found.put(names.find(slice.name(), expected::has).orElseThrow(),
                         Math.sqrt(parameter.part(parameter.gradient().orElseThrow(), slice).square().sum().item()));

@@ -84,7 +84,8 @@ class PixelsGoldenTest {
     @MethodSource(ALL)
     void normalisesAsTransformers(VisionFixture fixture) {
         VisionSpec spec = VisionFamilies.spec(fixture.config());
-        Tower tower = new Tower(spec, ParameterSource.random(1, DType.FLOAT32, Device.CPU), DType.FLOAT32, Device.CPU);
+        Tower tower = new Tower(spec, ParameterSource.random(1, DType.FLOAT32, Device.CPU),
+                (name, count) -> new float[(int) count], DType.FLOAT32, Device.CPU);
         try (Scope scope = Scope.open()) {
             Pixels tile = fixture.processor().tiles(fixture.image("grey.png").pixels()).getLast();
             int patch = spec.patches().size();

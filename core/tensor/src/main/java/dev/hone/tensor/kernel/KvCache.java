@@ -199,7 +199,8 @@ public final class KvCache extends DecodeCache {
             keys.get(layer).view(-1, shape.size()).indexCopyInPlace(0, places, newKeys.reshape(-1, shape.size()));
         } else { // the numbers of a key are a column of its tile
             long area = (long) shape.size() * tile;
-            Tensor firsts = Tensors.of(LongStream.of(places.toLongs()).map(place -> place / tile * area + place % tile).toArray());
+            Tensor firsts = Tensors
+                    .of(LongStream.of(places.toLongs()).map(place -> place / tile * area + place % tile).toArray());
             keys.get(layer).view(-1).indexCopyInPlace(0,
                     firsts.view(-1, 1).add(Tensors.range(0, area, tile, device)).view(-1), newKeys.reshape(-1));
         }

@@ -63,7 +63,8 @@ class KvCacheMemoryTest {
     @Test
     void aBatchCanLeaveOutIdleRows() {
         KvCache part = KvCache.plain(SHAPE, 4, 9, 0, DType.FLOAT32, Device.CPU);
-        try (DecodeCache.Composite cache = new DecodeCache.Composite(4, 9, 0, List.of(new DecodeCache.Composite.Part(part, 4)))) {
+        try (DecodeCache.Composite cache = new DecodeCache.Composite(4, 9, 0,
+                List.of(new DecodeCache.Composite.Part(part, 4)))) {
             cache.beginPrefill(new int[]{2, 5, 3});
             assertThat(cache.batch()).isEqualTo(4);
             cache.omitIdleRows();

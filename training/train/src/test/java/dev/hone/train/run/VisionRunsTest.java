@@ -167,8 +167,8 @@ class VisionRunsTest {
         Path full = run("sft", with(words(name + "-full", base, data, processor), UNFROZEN)).model();
         Path lora = run("sft", with(words(name + "-lora", base, data, "--train_mode lora --lora_r 2"), tower)).model();
         assertThat(changed(base, frozen)).isNotEmpty().noneMatch(VisionRunsTest::sees);
-        assertThat(changed(base, full)).anyMatch(each -> each.contains("patch_embed"))
-                .anyMatch(each -> each.matches(".*(projector|connector|merger).*"));
+        assertThat(changed(base, full)).anyMatch(each -> each.matches(".*patch_(embed|dense).*"))
+                .anyMatch(each -> each.matches(".*(projector|connector|merger|embedding_projection).*"));
         try (SafetensorsFile adapter = SafetensorsFile.open(lora.resolve("adapter_model.safetensors"))) {
             assertThat(adapter.names()).anyMatch(VisionRunsTest::sees);
         }
