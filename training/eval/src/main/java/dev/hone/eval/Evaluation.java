@@ -6,16 +6,20 @@ import dev.hone.eval.judge.Judge;
 import dev.hone.eval.judge.JudgeSettings;
 import dev.hone.eval.judge.PairJudge;
 import dev.hone.eval.statistics.Comparison.Verdict;
+import dev.hone.eval.statistics.Comparison;
 import dev.hone.eval.statistics.Sample;
 import dev.hone.hub.Hub;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.References;
+import dev.hone.reward.RewardFunction;
 import dev.hone.reward.Score;
+import dev.hone.reward.answer.AnswerGrader;
 import dev.hone.reward.judge.chat.JudgeException;
 import dev.hone.reward.judge.chat.JudgeReward;
 import dev.hone.reward.metric.Diversity;
 import dev.hone.reward.metric.SetMetric;
 import dev.hone.reward.registry.RewardRules;
+import dev.hone.reward.rule.AnswerRules;
 import dev.hone.tensor.Engine;
 import dev.hone.text.data.Columns;
 import dev.hone.text.data.ExpectedAnswer;
@@ -47,6 +51,11 @@ public final class Evaluation {
     private final List<RewardRules.Chosen> costs;
     private final List<NamedReward> given;
     private final Map<String, Decoding> decodings;
+    private final List<NamedMetric> textMetrics;
+    /** The names of the checks with a negative weight, and of the cost. */
+    private final Set<String> penalties = new HashSet<>();
+    /** The name of the judge's win rate, which differs from that of the reward {@code judge}. */
+    private final String judgeScore;
 
     /**
      * @param given checks in Java
@@ -71,8 +80,16 @@ public final class Evaluation {
         chosen.forEach(each -> names.add(each.name()));
         given.forEach(each -> names.add(each.name()));
         boolean checked = !names.isEmpty();
-        settings.allMetrics().forEach(each -> names.add(each.key()));
-        if (judged) { names.add(JUDGE); }
+        chosen.stream().filter(each -> each.weight() < 0).forEach(each -> penalties.add(each.name()));
+        given.stream().filter(each -> each.weight() < 0).forEach(each -> penalties.add(each.name()));
+        if (!costs.isEmpty()) { penalties.add(Arena.COST); }
+        boolean unique = names.size() == chosen.size() + given.size()
+                && (costs.isEmpty() || !names.contains(Arena.COST))
+                && (!names.contains(TOTAL) || names.size() == 1 && penalties.isEmpty());
+        this.textMetrics = settings.allMetrics().stream().map(metric -> metric.apartFrom(names)).toList();
+        this.judgeScore = names.contains(JUDGE) ? "pair_judge" : JUDGE;
+        textMetrics.forEach(each -> names.add(each.key()));
+        if (judged) { names.add(judgeScore); }
         if (checked || names.size() == 1) { names.add(TOTAL); }
         boolean compares = comparison.before().isPresent() || settings.earlier().isPresent();
         new Checks().require(data.evalData().isEmpty() && data.evalSplit() == 0,
@@ -82,6 +99,8 @@ public final class Evaluation {
                 .require(!named || Set.of("", settings.answerField()).contains(data.completionField()), "answer_field",
                         settings.answerField(), "no value together with completion_field",
                         "Both name the column with the expected answer.")
+                .require(unique, "reward", "two scores with one name", "a different name for each check",
+                        "Rename one with as=NAME. The sum is called reward, and the cost is called cost.")
                 .require(costs.size() < 2, "cost", settings.cost(), "one cost function, or cost_model")
                 .require(costs.isEmpty() || checked, "reward", "nothing", "a reward or reward_model",
                         "Costs are reported next to a reward.")
@@ -187,17 +206,19 @@ public final class Evaluation {
      */
     public Result run(Consumer<String> notes) {
         if (model.threads() > 0) { Engine.threads(model.threads()); }
-        Optional<Map<String, Deque<Answer>>> earlier = settings.earlier().map(EvaluationFiles::read);
+        Optional<List<StoredAnswer>> earlier = settings.earlier().map(EvaluationFiles::read);
         List<AutoCloseable> owned = new ArrayList<>();
         try {
             Responder responder = responder(checks(owned));
             Optional<Responder.Answered> before = comparison.before()
                     .map(each -> responder.answered(each, Map.of(), notes).main());
             Responder.Decoded now = responder.answered(model.model(), decodings, notes);
-            Result result = grouped(judged(result(now, before, earlier)), now.main().questions());
+            List<Question> questions = now.main().questions();
+            Result compared = result(now, before, earlier.map(stored -> responder.rescored(stored, now.main())));
+            Result result = grouped(judged(compared, questions), questions);
             result.findings().forEach(finding -> notes.accept("warning: " + finding));
             Optional<String> other = comparison.before().or(settings::earlier).map(path -> Hub.named(path.toString()));
-            EvaluationFiles.write(comparison.out(), result, Hub.named(model.model().toString()), other);
+            EvaluationFiles.write(comparison.out(), result, now.main(), Hub.named(model.model().toString()), other);
             EvaluationReport.page(result, name(model.model()),
                     comparison.before().or(settings::earlier).map(Evaluation::name))
                     .write(comparison.out().resolve("report.html"));
@@ -213,7 +234,17 @@ public final class Evaluation {
         chosen.forEach(each -> checks.add(each.open(owned)));
         checks.addAll(given);
         costs.forEach(each -> checks.add(new NamedReward(Arena.COST, each.open(owned).function(), 0)));
-        return checks;
+        return checks.stream().map(Evaluation::strict).toList();
+    }
+
+    /** An answer that cannot be read is wrong. Leaving it out would hide the loss of right answers. */
+    private static NamedReward strict(NamedReward check) {
+        if (!(check.function() instanceof AnswerRules.NumericMatch rule)) { return check; }
+        RewardFunction function = input -> {
+            Score score = rule.score(input);
+            return score.equals(AnswerGrader.UNREADABLE) ? Score.of(0) : score;
+        };
+        return new NamedReward(check.name(), function, check.weight());
     }
 
     private Responder responder(List<NamedReward> checks) {
@@ -222,24 +253,26 @@ public final class Evaluation {
     }
 
     /** Adds the verdicts of a judge, if the settings name one. */
-    private Result judged(Result result) {
+    private Result judged(Result result, List<Question> questions) {
         Optional<Judge> opened = judge.open();
         if (opened.isEmpty()) { return result; }
         try (Judge asked = opened.get()) {
             int[] both = IntStream.range(0, result.answers().size()).filter(i -> result.others().get(i).isPresent())
                     .toArray();
             PairJudge.Result found = PairJudge.compare(asked,
-                    Arrays.stream(both).mapToObj(i -> new PairJudge.Pair(result.answers().get(i).question(),
+                    Arrays.stream(both).mapToObj(i -> new PairJudge.Pair(questions.get(i).dialogue(),
                             result.answers().get(i).finalAnswer(), result.others().get(i).orElseThrow().finalAnswer(),
                             String.join("\n", result.expected().get(i)))).toList(),
                     judge.judgeInstruction());
-            ScoreSummary score = ScoreSummary.of(JUDGE, found.scores(), List.of()).with(String.format(Locale.ROOT,
+            Copies copies = Copies.among(Arrays.stream(both).mapToObj(questions::get).toList());
+            ScoreSummary score = ScoreSummary.of(judgeScore, found.scores(), List.of(), copies).with(String.format(
+                    Locale.ROOT,
                     "win rate by %s, each pair in both orders; %.3f at equal length; the answer shown first won %.0f"
                             + " %%",
                     judge.label(), found.lengthControlled(), 100 * found.firstPlace()));
             List<Answer> answers = new ArrayList<>(result.answers());
             for (int k = 0; k < both.length; k++) {
-                answers.set(both[k], answers.get(both[k]).with(JUDGE, found.scores().get(k)));
+                answers.set(both[k], answers.get(both[k]).with(judgeScore, found.scores().get(k)));
             }
             return result.with(answers, Stream.of(score));
         }
@@ -257,12 +290,14 @@ public final class Evaluation {
         }
         Set<String> names = new LinkedHashSet<>();
         result.answers().forEach(answer -> names.addAll(answer.scores().keySet()));
-        return result.with(result.answers(), names.stream().flatMap(name -> groups.entrySet().stream()
-                .map(group -> ScoreSummary.of(name + "/" + group.getKey(),
-                        group.getValue().stream().map(i -> result.answers().get(i).score(name)).toList(),
-                        group.getValue().stream().map(i -> result.others().get(i).map(other -> other.score(name)))
-                                .toList())))
-                .map(this::directed));
+        List<ScoreSummary> scores = new ArrayList<>();
+        for (String name : names) {
+            groups.forEach((group, rows) -> scores.add(summary(name, rows.stream().map(result.answers()::get).toList(),
+                    rows.stream().map(result.others()::get).toList(),
+                    Copies.among(rows.stream().map(questions::get).toList()))
+                    .named(name + "/" + group)));
+        }
+        return result.with(result.answers(), scores.stream());
     }
 
     /**
@@ -288,7 +323,7 @@ public final class Evaluation {
                 if (first.getAndSet(false)) {
                     unanswered(answered).forEach(finding -> notes.accept("warning: " + finding));
                 }
-                List<ScoreSummary> scores = new ArrayList<>(scores(answered, others, false));
+                List<ScoreSummary> scores = new ArrayList<>(scores(answered, others));
                 opponent.ifPresent(answers -> scores.add(winRate(answered, answers)));
                 Map<String, Double> metrics = new LinkedHashMap<>();
                 scores.stream().filter(score -> Double.isFinite(score.value()))
@@ -302,17 +337,21 @@ public final class Evaluation {
 
     private ScoreSummary winRate(Responder.Answered now, List<Optional<Answer>> others) {
         return judged(new Result(now.answers(), now.questions().stream().map(Question::expected).toList(), others,
-                List.of(), List.of(), Map.of(), Map.of(), Optional.empty(), Map.of())).score(JUDGE).named("win_rate");
+                List.of(), List.of(), Map.of(), Map.of(), Optional.empty(), Map.of()), now.questions())
+                .score(judgeScore).named("win_rate");
     }
 
     /** Returns the negated sum of the checks; without checks the first text metric, or else the win rate. */
     private double loss(List<ScoreSummary> scores, int checks) {
         if (checks == 0) {
             double first = scores.getFirst().value();
-            return settings.allMetrics().stream().limit(1).anyMatch(NamedMetric::lowerIsBetter) ? first : -first;
+            return textMetrics.stream().limit(1).anyMatch(NamedMetric::lowerIsBetter) ? first : -first;
         }
-        return -scores.get(checks > 1 ? checks : 0).atLeast(); // several checks are followed by their sum
+        return -scores.get(hasSum(checks) ? checks : 0).atLeast(); // the checks are followed by their sum
     }
+
+    /** Whether the weighted sum is a separate score. */
+    private boolean hasSum(int checks) { return checks > 1 || !penalties.isEmpty(); }
 
     /** Returns the hub name of a cached model, otherwise its folder. */
     static String name(Path folder) {
@@ -329,13 +368,12 @@ public final class Evaluation {
     }
 
     private Result result(Responder.Decoded decoded, Optional<Responder.Answered> before,
-            Optional<Map<String, Deque<Answer>>> earlier) {
+            Optional<List<Optional<Answer>>> earlier) {
         Responder.Answered now = decoded.main();
         List<Question> questions = now.questions();
         List<Optional<Answer>> others = IntStream.range(0, questions.size()).mapToObj(i -> before
                 .map(each -> each.answers().get(i))
-                .or(() -> earlier.flatMap(all -> Optional.ofNullable(all.get(questions.get(i).text())))
-                        .map(Deque::poll)))
+                .or(() -> earlier.flatMap(all -> all.get(i))))
                 .toList();
         boolean compares = before.isPresent() || earlier.isPresent();
         List<Finding> findings = new ArrayList<>(unanswered(now).toList());
@@ -347,12 +385,16 @@ public final class Evaluation {
         if (compares) {
             findings.addAll(Finding.of("questions that the earlier evaluation does not have",
                     places(questions, i -> others.get(i).isEmpty())).toList());
+            findings.addAll(Finding.of("questions for which only the other model's answer has a score",
+                    places(questions, i -> !now.answers().get(i).total().usable()
+                            && others.get(i).filter(other -> other.total().usable()).isPresent()))
+                    .toList());
         }
-        List<ScoreSummary> scores = new ArrayList<>(scores(now, others, compares));
+        List<ScoreSummary> scores = new ArrayList<>(scores(now, others));
         Map<String, Double> metrics = metrics(now);
         Map<String, List<Answer>> further = new LinkedHashMap<>();
         decoded.further().forEach((decoding, answered) -> {
-            scores(answered, Collections.nCopies(questions.size(), Optional.empty()), false)
+            scores(answered, Collections.nCopies(questions.size(), Optional.empty()))
                     .forEach(score -> scores.add(score.named(score.name() + "@" + decoding)));
             metrics(answered).forEach((name, value) -> metrics.put(name + "@" + decoding, value));
             further.put(decoding, answered.answers());
@@ -360,17 +402,29 @@ public final class Evaluation {
         return new Result(now.answers(), questions.stream().map(Question::expected).toList(), others,
                 List.copyOf(scores), List.copyOf(findings), metrics,
                 before.map(this::metrics).orElse(Map.of()),
-                compares ? wins(now.answers(), others) : Optional.empty(), further);
+                compares ? wins(now.answers(), others, Copies.among(questions)) : Optional.empty(), further);
     }
 
-    /** Reverses the verdict on a cost. */
-    private ScoreSummary directed(ScoreSummary score) {
-        return !costs.isEmpty() && score.name().split("/", 2)[0].equals(Arena.COST) ? score.lowerIsBetter() : score;
+    /** Summarises a check. A penalty is better if it falls, and a gain does not count if many answers lost their score. */
+    private ScoreSummary summary(String name, List<Answer> answers, List<Optional<Answer>> others, Copies copies) {
+        ScoreSummary score = ScoreSummary.of(name, scores(answers, name),
+                others.stream().map(other -> other.map(answer -> answer.score(name))).toList(), copies);
+        ScoreSummary directed = penalties.contains(name) ? score.lowerIsBetter() : score;
+        return losesScores(name, answers, others) ? directed.withoutGain() : directed;
+    }
+
+    /** Whether significantly fewer answers have a score than those of the other model. */
+    private static boolean losesScores(String name, List<Answer> answers, List<Optional<Answer>> others) {
+        Function<Answer, Score> scored = answer -> Score.of(answer.score(name).usable());
+        return ScoreSummary
+                .of(name, answers.stream().map(scored).toList(),
+                        others.stream().map(other -> other.map(scored)).toList())
+                .other().filter(other -> other.verdict() == Verdict.WORSE).isPresent();
     }
 
     private List<Finding> findings(List<Question> questions, PromptText text) {
-        boolean compared = !rewards.reward().isEmpty() || !given.isEmpty() || !settings.allMetrics().isEmpty();
-        return QuestionReport.of(questions, text.tokenizer(),
+        boolean compared = !rewards.reward().isEmpty() || !given.isEmpty() || !textMetrics.isEmpty();
+        return QuestionReport.of(questions, text, data,
                 compared ? comparison.maxCompletionLength() : Integer.MAX_VALUE, settings.trainData());
     }
 
@@ -379,19 +433,17 @@ public final class Evaluation {
         Score missing = References.missing(ExpectedAnswer.FACT);
         return Finding.of("questions without an expected answer",
                 places(now.questions(), i -> now.questions().get(i).expected().isEmpty()
-                        && (!settings.allMetrics().isEmpty() || now.answers().get(i).scores().containsValue(missing))));
+                        && (!textMetrics.isEmpty() || now.answers().get(i).scores().containsValue(missing))));
     }
 
-    private List<ScoreSummary> scores(Responder.Answered now, List<Optional<Answer>> others, boolean compares) {
+    private List<ScoreSummary> scores(Responder.Answered now, List<Optional<Answer>> others) {
         List<ScoreSummary> scores = new ArrayList<>();
         Set<String> names = new LinkedHashSet<>();
         now.answers().forEach(answer -> names.addAll(answer.scores().keySet()));
-        if (names.size() > 1) { names.add(TOTAL); }
-        names.forEach(name -> scores.add(ScoreSummary.of(name, scores(now.answers(), name), compares
-                ? others.stream().map(other -> other.map(answer -> answer.score(name))).toList()
-                : List.of())));
-        scores.replaceAll(this::directed);
-        settings.allMetrics().forEach(metric -> scores.add(score(metric, now, others)));
+        if (hasSum(names.size())) { names.add(TOTAL); }
+        Copies copies = Copies.among(now.questions());
+        names.forEach(name -> scores.add(summary(name, now.answers(), others, copies)));
+        textMetrics.forEach(metric -> scores.add(score(metric, now, others, copies)));
         return List.copyOf(scores);
     }
 
@@ -413,15 +465,17 @@ public final class Evaluation {
     }
 
     /** Computes a text metric of the whole set. Questions without an expected answer are excluded and counted. */
-    private ScoreSummary score(NamedMetric kind, Responder.Answered now, List<Optional<Answer>> others) {
+    private ScoreSummary score(NamedMetric kind, Responder.Answered now, List<Optional<Answer>> others, Copies copies) {
         List<List<String>> expected = now.questions().stream().map(Question::expected).toList();
         List<List<String>> references = expected.stream().filter(each -> !each.isEmpty()).toList();
         SetMetric metric = kind.maker().apply(references);
         int[] sizes = references.stream().mapToInt(List::size).distinct().toArray();
-        return ScoreSummary.ofSet(kind.key(), metric, kind.lowerIsBetter(),
+        ScoreSummary score = ScoreSummary.ofSet(kind.key(), metric,
                 counts(metric, now.answers().stream().map(Optional::of).toList(), expected),
-                counts(metric, others, expected), "the row has no " + settings.answerField() + " to compare with",
-                metric.signature(sizes.length == 1 ? sizes[0] : 0), comparison.seed());
+                counts(metric, others, expected), copies,
+                "the row has no " + settings.answerField() + " to compare with",
+                comparison.seed()).with(metric.signature(sizes.length == 1 ? sizes[0] : 0));
+        return kind.lowerIsBetter() ? score.lowerIsBetter() : score;
     }
 
     private static List<Optional<double[]>> counts(SetMetric metric, List<Optional<Answer>> answers,
@@ -431,25 +485,17 @@ public final class Evaluation {
                 .map(answer -> metric.counts(answer.finalAnswer(), expected.get(i)))).toList();
     }
 
-    private Optional<Wins> wins(List<Answer> answers, List<Optional<Answer>> others) {
-        double wins = 0;
-        int ties = 0;
-        int pairs = 0;
-        String by = rewards.rewardModel().isPresent() ? REWARD_MODEL : TOTAL;
-        for (int i = 0; i < answers.size(); i++) {
-            Score one = answers.get(i).score(by);
-            Score other = others.get(i).map(answer -> answer.score(by)).orElse(Score.unusable(""));
-            if (one.usable() && other.usable()) {
-                double sign = Math.signum(one.total() - other.total());
-                wins += (1 + sign) / 2;
-                ties += sign == 0 ? 1 : 0;
-                pairs++;
-            }
-        }
-        return pairs == 0
-                ? Optional.empty()
-                : Optional.of(new Wins(by.equals(TOTAL) ? TOTAL : "reward_model", wins / pairs,
-                        Sample.share(wins / pairs, pairs), (double) ties / pairs, pairs));
+    private Optional<Wins> wins(List<Answer> answers, List<Optional<Answer>> others, Copies copies) {
+        String by = rewards.rewardModel().isPresent() && !penalties.contains(REWARD_MODEL) ? REWARD_MODEL : TOTAL;
+        Copies both = copies.only(i -> answers.get(i).score(by).usable()
+                && others.get(i).filter(other -> other.score(by).usable()).isPresent());
+        int pairs = both.rows().size();
+        if (pairs == 0) { return Optional.empty(); }
+        ToDoubleFunction<Integer> sign = i -> Math
+                .signum(answers.get(i).score(by).total() - others.get(i).orElseThrow().score(by).total());
+        double rate = Sample.mean(both.means(i -> (1 + sign.applyAsDouble(i)) / 2));
+        return Optional.of(new Wins(by.equals(TOTAL) ? TOTAL : "reward_model", rate, Sample.share(rate, pairs),
+                Sample.mean(both.means(i -> sign.applyAsDouble(i) == 0 ? 1 : 0)), pairs));
     }
 
     /**
@@ -466,9 +512,9 @@ public final class Evaluation {
         List<String> faults = new ArrayList<>();
         settings.limits().forEach((name, limit) -> {
             ScoreSummary score = name.equals(TOTAL) ? result.total() : result.score(name);
-            boolean metric = !score.settings().isEmpty() && !name.equals(JUDGE);
+            boolean metric = !score.settings().isEmpty() && !name.equals(judgeScore);
             double reached = metric ? score.value() : score.atLeast();
-            boolean lower = settings.allMetrics().stream()
+            boolean lower = textMetrics.stream()
                     .anyMatch(kind -> kind.key().equals(name) && kind.lowerIsBetter());
             if (!(lower ? reached <= limit : reached >= limit)) {
                 faults.add(name + " is " + ScoreSummary.number(reached) + ", expected at "
@@ -480,17 +526,33 @@ public final class Evaluation {
             }
         });
         if (settings.failIfWorse()) {
-            result.scores().stream().filter(score -> score.name().equals(JUDGE))
+            result.scores().stream().filter(score -> score.name().equals(judgeScore))
                     .filter(score -> score.interval().map(interval -> interval.high() < 0.5).orElse(false))
                     .forEach(score -> faults.add("the judge prefers the previous answers: win rate "
                             + ScoreSummary.number(score.value())));
-            result.scores().forEach(score -> score.other().filter(other -> other.verdict() == Verdict.WORSE)
-                    .ifPresent(other -> faults.add(name(score, other))));
+            faults.addAll(regressions(result));
         }
         if (!faults.isEmpty()) {
             throw new GateException("the evaluation failed: " + String.join("; ", faults) + ". See "
                     + comparison.out().resolve("report.html"));
         }
+    }
+
+    /** The scores that became worse. All groups share one error rate, since chance makes one of many groups look worse. */
+    private List<String> regressions(Result result) {
+        Predicate<ScoreSummary> isGroup = score -> !settings.groupBy().isEmpty() && score.name().contains("/");
+        int groups = (int) result.scores().stream().filter(isGroup).filter(score -> score.other().isPresent()).count();
+        List<String> faults = new ArrayList<>();
+        for (ScoreSummary score : result.scores()) {
+            score.other().filter(other -> other.verdict() == Verdict.WORSE)
+                    .filter(other -> !isGroup.test(score) || Comparison.holdsAmong(other.interval(), groups))
+                    .ifPresent(other -> faults.add(name(score, other)));
+            if (!isGroup.test(score) && losesScores(score.name(), result.answers(), result.others())) {
+                faults.add(score.name() + " could score fewer answers than before ("
+                        + String.join("; ", score.missing().keySet()) + ")");
+            }
+        }
+        return faults;
     }
 
     private static String name(ScoreSummary score, ScoreSummary.Other other) {

@@ -21,8 +21,8 @@ final class EvaluationFiles {
 
     private EvaluationFiles() {}
 
-    /** Reads the answers of an earlier evaluation by question. Answers to repeated questions keep their order. */
-    static Map<String, Deque<Answer>> read(Path folder) { return read(folder, "earlier", "after"); }
+    /** Reads the answers of an earlier evaluation in their order. */
+    static List<StoredAnswer> read(Path folder) { return read(folder, "earlier", "after"); }
 
     /**
      * The model of an evaluation, and the one that also answered its questions.
@@ -50,12 +50,12 @@ final class EvaluationFiles {
      * @param key the setting with the folder, for messages
      * @param side {@code after} for the answers of the model, {@code before} for those of the other one
      */
-    static Map<String, Deque<Answer>> read(Path folder, String key, String side) {
+    static List<StoredAnswer> read(Path folder, String key, String side) {
         Path file = folder.resolve("answers.jsonl");
         new Checks().require(Files.isRegularFile(file), key, folder,
                 "the folder of an evaluation, with answers.jsonl", "hone evaluate writes it into its out folder.")
                 .done();
-        Map<String, Deque<Answer>> answers = new HashMap<>();
+        List<StoredAnswer> answers = new ArrayList<>();
         List<String> lines = new String(RunFiles.read(file), StandardCharsets.UTF_8).lines().toList();
         for (int i = 0; i < lines.size(); i++) {
             try {
@@ -65,9 +65,13 @@ final class EvaluationFiles {
                 after.get("rewards").forEachEntry((name, value) -> scores.put(name, score(value)));
                 String question = row.get("prompt").stringValue();
                 String text = after.get("completion").stringValue();
-                answers.computeIfAbsent(question, prompt -> new ArrayDeque<>())
-                        .add(new Answer(question, text, false, score(after.get("reward")), scores,
-                                after.path("answer").asString(ReplyFormat.DEFAULT.read(text).answer())));
+                Answer answer = new Answer(question, text, after.path("cut").asBoolean(false),
+                        score(after.get("reward")), scores,
+                        after.path("answer").asString(ReplyFormat.DEFAULT.read(text).answer()));
+                answers.add(new StoredAnswer(
+                        new PromptKey(row.path("system").asString(""), row.path("history").asString(""), question),
+                        row.has("history"), row.path("expected").valueStream().map(JsonNode::asString).toList(), answer,
+                        after.path("marked").asString(text)));
             } catch (JacksonException | NullPointerException damaged) {
                 new Checks().require(false, key, "line " + (i + 1) + " of " + file,
                         "an answer with its rewards, as hone evaluate writes it", "Run that evaluation again.").done();
@@ -82,7 +86,8 @@ final class EvaluationFiles {
                 : Score.unusable(value.asString("").replaceFirst("^" + UNUSABLE, ""));
     }
 
-    static void write(Path out, Evaluation.Result result, String model, Optional<String> other) {
+    static void write(Path out, Evaluation.Result result, Responder.Answered now, String model,
+            Optional<String> other) {
         ObjectNode json = CheckpointJson.MAPPER.createObjectNode();
         json.put("model", model).put("prompts", result.answers().size());
         numbers(json.putObject("after"), result.after());
@@ -109,6 +114,13 @@ final class EvaluationFiles {
             }
             result.others().get(i).ifPresent(answer -> write(row.putObject("before"), answer));
             write(row.putObject("after"), result.answers().get(i));
+            String marked = now.markedTexts().get(i);
+            if (!marked.equals(result.answers().get(i).text())) {
+                row.withObjectProperty("after").put("marked", marked);
+            }
+            PromptKey prompt = now.questions().get(i).key();
+            if (!prompt.system().isEmpty()) { row.put("system", prompt.system()); }
+            row.put("history", prompt.history());
             for (Map.Entry<String, List<Answer>> decoding : result.decodings().entrySet()) {
                 write(row.withObjectProperty("decodings").putObject(decoding.getKey()), decoding.getValue().get(i));
             }

@@ -26,16 +26,22 @@ public record ModelTable(Map<String, List<ScoreSummary>> scores, Ratings ratings
      * @throws dev.hone.config.ConfigException if they have no question in common
      */
     public static ModelTable read(List<Path> folders) {
-        Map<String, Map<String, Deque<Answer>>> all = answers(folders.stream().distinct().toList());
+        Map<String, List<StoredAnswer>> all = answers(folders.stream().distinct().toList());
         new Checks().require(all.size() > 1, "runs", folders, "folders of two or more evaluations",
                 "An evaluation with --before has two models and is enough.").done();
-        Set<String> shared = new LinkedHashSet<>(all.values().iterator().next().keySet());
-        all.values().forEach(answers -> shared.retainAll(answers.keySet()));
+        List<StoredAnswer> first = all.values().iterator().next();
+        List<PromptKey> prompts = first.stream().map(StoredAnswer::prompt).toList();
+        List<List<String>> expected = first.stream().map(StoredAnswer::expected).toList();
+        boolean complete = first.stream().allMatch(StoredAnswer::complete);
+        Map<String, List<Optional<StoredAnswer>>> paired = new LinkedHashMap<>();
+        all.forEach((name, answers) -> paired.put(name, StoredAnswer.pair(prompts, expected, complete, answers)));
+        List<Integer> shared = Copies.of(prompts).rows().stream().map(List::getFirst)
+                .filter(row -> paired.values().stream().allMatch(answers -> answers.get(row).isPresent())).toList();
         new Checks().require(!shared.isEmpty(), "runs", folders, "evaluations of the same questions",
                 "Only questions that are in all evaluations are compared.").done();
         Map<String, List<Answer>> answered = new LinkedHashMap<>();
-        all.forEach((name, answers) -> answered.put(name, shared.stream()
-                .flatMap(question -> answers.getOrDefault(question, new ArrayDeque<>()).stream().limit(1)).toList()));
+        paired.forEach((name, answers) -> answered.put(name,
+                shared.stream().map(row -> answers.get(row).orElseThrow().answer()).toList()));
         Map<String, List<ScoreSummary>> scores = new LinkedHashMap<>();
         answered.forEach((name, answers) -> scores.put(name, scores(answers)));
         List<Game> games = new ArrayList<>();
@@ -57,8 +63,8 @@ public record ModelTable(Map<String, List<ScoreSummary>> scores, Ratings ratings
     }
 
     /** The answers of each evaluation by its folder's name, and those of each further model by the model's name. */
-    private static Map<String, Map<String, Deque<Answer>>> answers(List<Path> folders) {
-        Map<String, Map<String, Deque<Answer>>> all = new LinkedHashMap<>();
+    private static Map<String, List<StoredAnswer>> answers(List<Path> folders) {
+        Map<String, List<StoredAnswer>> all = new LinkedHashMap<>();
         Set<String> models = new HashSet<>();
         for (Path folder : folders) {
             String name = String.valueOf(folder.toAbsolutePath().normalize().getFileName());

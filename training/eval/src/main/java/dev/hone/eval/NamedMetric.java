@@ -16,4 +16,9 @@ record NamedMetric(String key, Function<List<List<String>>, SetMetric> maker, bo
     static NamedMetric of(MetricPlugin plugin) {
         return new NamedMetric(plugin.name(), plugin::metric, plugin.lowerIsBetter());
     }
+
+    /** Returns this metric with the ending {@code _metric} if a check has its name. */
+    NamedMetric apartFrom(Set<String> checks) {
+        return checks.contains(key) ? new NamedMetric(key + "_metric", maker, lowerIsBetter) : this;
+    }
 }

@@ -23,6 +23,9 @@ import tools.jackson.databind.node.ObjectNode;
  */
 public record ScoreSummary(String name, double value, Optional<Interval> interval, int questions,
         Map<String, Integer> missing, Optional<Other> other, String settings) {
+    /** With fewer changed rows, chance makes all of them gains or losses in over 5 % of comparisons. */
+    private static final int FEW = 6;
+
     /**
      * The comparison with another model or an earlier evaluation on the same questions.
      *
@@ -48,17 +51,21 @@ public record ScoreSummary(String name, double value, Optional<Interval> interva
 
     /** @param before the other model's scores of the same questions; empty without a comparison */
     public static ScoreSummary of(String name, List<Score> now, List<Optional<Score>> before) {
-        double[] values = now.stream().filter(Score::usable).mapToDouble(Score::total).toArray();
+        return of(name, now, before, Copies.none(now.size()));
+    }
+
+    static ScoreSummary of(String name, List<Score> now, List<Optional<Score>> before, Copies copies) {
+        Copies scored = copies.only(i -> now.get(i).usable());
+        double[] values = scored.means(i -> now.get(i).total());
         Map<String, Integer> missing = new TreeMap<>();
         now.forEach(score -> {
             if (score instanceof Score.Unusable(String reason)) { missing.merge(reason, 1, Integer::sum); }
         });
-        int[] both = IntStream.range(0, before.size())
-                .filter(i -> now.get(i).usable() && before.get(i).map(Score::usable).orElse(false)).toArray();
-        double[] old = Arrays.stream(both).mapToDouble(i -> before.get(i).orElseThrow().total()).toArray();
-        double[] here = Arrays.stream(both).mapToDouble(i -> now.get(i).total()).toArray();
+        Copies both = scored.only(i -> i < before.size() && before.get(i).filter(Score::usable).isPresent());
+        double[] old = both.means(i -> before.get(i).orElseThrow().total());
+        double[] here = both.means(i -> now.get(i).total());
         return new ScoreSummary(name, Sample.mean(values), Sample.interval(values), now.size(), missing,
-                both.length < 2 ? Optional.empty() : Optional.of(Other.of(Sample.mean(old), Comparison.of(here, old))),
+                old.length < 2 ? Optional.empty() : Optional.of(Other.of(Sample.mean(old), Comparison.of(here, old))),
                 "");
     }
 
@@ -74,31 +81,73 @@ public record ScoreSummary(String name, double value, Optional<Interval> interva
      */
     public static ScoreSummary ofSet(String name, CountScore metric, boolean lowerIsBetter,
             List<Optional<double[]>> now, List<Optional<double[]>> before, String missing, String settings, long seed) {
-        List<double[]> counts = now.stream().flatMap(Optional::stream).toList();
-        Map<String, Integer> without = counts.size() == now.size()
-                ? Map.of()
-                : Map.of(missing, now.size() - counts.size());
-        if (counts.isEmpty()) {
-            return new ScoreSummary(name, Double.NaN, Optional.empty(), now.size(), without, Optional.empty(),
-                    settings);
+        ScoreSummary score = ofSet(name, metric, now, before, Copies.none(now.size()), missing, seed).with(settings);
+        return lowerIsBetter ? score.lowerIsBetter() : score;
+    }
+
+    static ScoreSummary ofSet(String name, CountScore metric, List<Optional<double[]>> now,
+            List<Optional<double[]>> before,
+            Copies copies, String missing, long seed) {
+        if (isShare(metric, Stream.concat(now.stream(), before.stream()).flatMap(Optional::stream).toList())) {
+            Function<double[], Score> score = row -> Score.of(row[0]);
+            return of(name, now.stream().map(row -> row.map(score).orElse(Score.unusable(missing))).toList(),
+                    before.stream().map(row -> row.map(score)).toList(), copies);
         }
-        int[] both = IntStream.range(0, before.size())
-                .filter(i -> now.get(i).isPresent() && before.get(i).isPresent()).toArray();
-        Optional<Other> other = Optional.empty();
-        if (both.length > 1) {
-            Resampling paired = new Resampling(metric,
-                    Arrays.stream(both).mapToObj(i -> now.get(i).orElseThrow()).toList(),
-                    Arrays.stream(both).mapToObj(i -> before.get(i).orElseThrow()).toList());
-            Interval interval = paired.interval(seed);
-            boolean above = lowerIsBetter ? interval.high() < 0 : interval.low() > 0;
-            boolean below = lowerIsBetter ? interval.low() > 0 : interval.high() < 0;
-            other = Optional.of(new Other(paired.score() - paired.difference(), paired.difference(), interval,
-                    above ? Verdict.BETTER : below ? Verdict.WORSE : Verdict.NO_DIFFERENCE, both.length,
-                    OptionalLong.empty(), Double.NaN));
+        Copies scored = copies.only(i -> now.get(i).isPresent());
+        List<double[]> counts = scored.meanCounts(now);
+        int unscored = (int) now.stream().filter(Optional::isEmpty).count();
+        Copies both = scored.only(i -> i < before.size() && before.get(i).isPresent());
+        Optional<Interval> interval = counts.size() < 2
+                ? Optional.empty()
+                : Optional.of(Resampling.interval(metric, counts, seed));
+        return new ScoreSummary(name, counts.isEmpty() ? Double.NaN : new Resampling(metric, counts, counts).score(),
+                interval.filter(ScoreSummary::hasWidth), now.size(),
+                unscored == 0 ? Map.of() : Map.of(missing, unscored),
+                both.rows().size() < 2
+                        ? Optional.empty()
+                        : Optional.of(
+                                compared(new Resampling(metric, both.meanCounts(now), both.meanCounts(before)), seed)),
+                "");
+    }
+
+    /** Whether the metric is a mean of rows that are right or wrong. Such a share needs no bootstrap. */
+    private static boolean isShare(CountScore metric, List<double[]> rows) {
+        return !rows.isEmpty()
+                && rows.stream().allMatch(row -> row.length == 2 && row[1] == 1 && (row[0] == 0 || row[0] == 1))
+                && metric.score(new double[]{1, 4}) == 0.25;
+    }
+
+    private static boolean hasWidth(Interval interval) { return interval.high() - interval.low() > 1e-9; }
+
+    /**
+     * A bootstrap cannot draw a loss if it has seen only gains. If few rows changed, or all alike, its interval is widened
+     * to that of so many equal gains.
+     */
+    private static Other compared(Resampling paired, long seed) {
+        Interval interval = paired.interval(seed);
+        double difference = paired.difference();
+        int rows = paired.now().size();
+        int changed = (int) IntStream.range(0, rows)
+                .filter(i -> !Arrays.equals(paired.now().get(i), paired.before().get(i))).count();
+        if (changed < FEW || !hasWidth(interval)) {
+            double[] gains = new double[Math.max(2, changed)];
+            Arrays.fill(gains, difference);
+            Interval equal = Comparison.of(gains, new double[gains.length]).interval();
+            if (difference != 0) {
+                interval = new Interval(Math.min(interval.low(), equal.low()), Math.max(interval.high(), equal.high()));
+            }
         }
-        return new ScoreSummary(name, new Resampling(metric, counts, counts).score(),
-                counts.size() > 1 ? Optional.of(Resampling.interval(metric, counts, seed)) : Optional.empty(),
-                now.size(), without, other, settings);
+        Verdict verdict = interval.low() > 0
+                ? Verdict.BETTER
+                : interval.high() < 0 ? Verdict.WORSE : Verdict.NO_DIFFERENCE;
+        return new Other(paired.score() - difference, difference, interval, verdict, rows, OptionalLong.empty(),
+                Double.NaN);
+    }
+
+    /** Returns a copy without its comparison if that says "better". */
+    ScoreSummary withoutGain() {
+        return new ScoreSummary(name, value, interval, questions, missing,
+                other.filter(each -> each.verdict() != Verdict.BETTER), settings);
     }
 
     /** Returns a copy for a score whose lower values are better. */

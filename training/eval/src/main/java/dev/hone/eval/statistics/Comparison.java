@@ -1,6 +1,7 @@
 package dev.hone.eval.statistics;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.train.offline.RewardQuality.Interval;
 
 /**
@@ -51,6 +52,13 @@ public record Comparison(int questions, double difference, Interval interval, do
             return new Comparison(now.length, difference, interval(gained, lost, now.length),
                     Distributions.fairCoin(gained, gained + lost), error);
         }
+        if (error <= EQUAL * Math.abs(difference) && Math.abs(difference) > EQUAL) { // no variance: only the signs are evidence
+            Interval gains = interval(now.length, 0, now.length);
+            double nearest = difference * gains.low();
+            return new Comparison(now.length, difference,
+                    new Interval(Math.min(nearest, difference), Math.max(nearest, difference)),
+                    Distributions.fairCoin(0, now.length), error);
+        }
         return new Comparison(now.length, difference, interval(differences, range(now, before)),
                 error == 0
                         ? difference == 0 ? 1 : 0
@@ -96,6 +104,14 @@ public record Comparison(int questions, double difference, Interval interval, do
 
     public Verdict verdict() {
         return interval.low() > 0 ? Verdict.BETTER : interval.high() < 0 ? Verdict.WORSE : Verdict.NO_DIFFERENCE;
+    }
+
+    /** Whether a 95 % interval still excludes 0 as one of several comparisons, with Bonferroni's correction. */
+    @Internal
+    public static boolean holdsAmong(Interval interval, int comparisons) {
+        double errors = Distributions.Z * Math.abs(interval.high() + interval.low())
+                / (interval.high() - interval.low());
+        return 2 * Distributions.student(-errors, Distributions.NORMAL) * comparisons < 0.05;
     }
 
     /** The smallest difference that this number of questions detects with 80 % power. */

@@ -7,7 +7,7 @@ final class Distributions {
     /** Normal quantile of 97.5 %. */
     static final double Z = 1.959963984540054;
     /** With so many degrees of freedom, Student's t is normal. */
-    private static final double NORMAL = 1e6;
+    static final double NORMAL = 1e6;
 
     private Distributions() {}
 

@@ -73,6 +73,7 @@ public record AnswerGrader(double tolerance, double relativeTolerance) {
         String source = stated.or(() -> context).orElse(answer);
         if (DigitGroups.isReference(wanted)) {
             return DigitGroups.of(source, stated.isPresent()).equals(DigitGroups.of(wanted, true))
+                    && !(stated.isPresent() && offersOtherGroups(source, wanted))
                     && !hasOtherUnit(source, stated.isPresent(), wanted, true) ? Grade.RIGHT : Grade.WRONG;
         }
         boolean worked = marked.isEmpty() && wanted.split("\\s+").length > SHORT;
@@ -90,13 +91,23 @@ public record AnswerGrader(double tolerance, double relativeTolerance) {
             boolean doubtful = stated.isPresent() && (offersAnother(source, expected, comparison)
                     || DigitGroups.beginsWithDate(source)
                             && !DigitGroups.of(source, true).equals(DigitGroups.of(wanted, true)));
-            if (doubtful || hasOtherUnit(source, stated.isPresent(), wanted, !worked)) { return Grade.WRONG; }
+            // In 2m + 3n the letters are variables.
+            boolean constant = expected.stream().flatMap(AnswerGrader::number).findAny().isPresent()
+                    || COUNTED.matcher(wanted).matches();
+            if (doubtful || constant && hasOtherUnit(source, stated.isPresent(), wanted, !worked)) {
+                return Grade.WRONG;
+            }
         }
         return switch (best) {
             case SAME -> Grade.RIGHT;
             case DIFFERENT -> known ? Grade.WRONG : Grade.UNKNOWN_REFERENCE;
             case UNKNOWN -> known ? Grade.UNKNOWN_ANSWER : Grade.UNKNOWN_REFERENCE;
         };
+    }
+
+    private static boolean offersOtherGroups(String answer, String reference) {
+        return HEDGE.splitAsStream(EXPLANATION.split(answer, 2)[0]).map(candidate -> DigitGroups.of(candidate, true))
+                .anyMatch(groups -> groups.size() > 1 && !groups.equals(DigitGroups.of(reference, true)));
     }
 
     private static boolean hasOtherUnit(String answer, boolean firstOfAnswer, String reference,

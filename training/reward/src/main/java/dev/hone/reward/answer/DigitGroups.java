@@ -27,7 +27,10 @@ final class DigitGroups {
         Matcher reference = REFERENCE.matcher(plain(text));
         if (!reference.matches()) { return false; }
         String time = reference.group("time");
-        if (time == null) { return reference.group("words") == null || reference.group("words").startsWith(" "); }
+        if (time == null) {
+            return reference.group("words") == null
+                    || reference.group("words").matches(" (?!(?:pi|sin|cos|tan|ln|log|exp|xy|ab)\\b).*");
+        }
         return reference.group("words") != null || time.contains(":0")
                 || !Stream.of(time.split(":")).map(BigInteger::new).reduce(BigInteger.ZERO, BigInteger::gcd)
                         .equals(BigInteger.ONE);

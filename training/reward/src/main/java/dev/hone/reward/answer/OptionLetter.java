@@ -28,6 +28,8 @@ final class OptionLetter {
     /** The rest of a clause that rejects options: "C and D are wrong". */
     private static final Pattern REJECTION = Pattern
             .compile("[^.;\\n]{0,30}?(?:\\b(?:wrong|incorrect|false|not|fails?)\\b|n't|错|不)");
+    private static final Pattern REJECTED = Pattern
+            .compile("(?:,? (?:and )?[A-J]\\b){0,9} ++(?:is|are) (?:wrong|incorrect|not)\\b");
     /** Number of characters before a letter that are examined. */
     private static final int CONTEXT = 30;
 
@@ -56,7 +58,11 @@ final class OptionLetter {
                 .findFirst();
         return chosen.or(() -> marked
                 ? clear.stream().filter(letter -> letter.group(1) != null || follows(letter, INTRODUCTION)).findFirst()
-                : clear.reversed().stream().findFirst());
+                : clear.reversed().stream().filter(letter -> !isRejected(letter)).findFirst());
+    }
+
+    private boolean isRejected(MatchResult letter) {
+        return REJECTED.matcher(text).region(letter.end(), text.length()).lookingAt();
     }
 
     private boolean standsAlone(MatchResult selected) {
