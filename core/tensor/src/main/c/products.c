@@ -315,7 +315,9 @@ INLINE void direct(const int encoding, const int block, const Matrix *m, const c
                     UNROLLED for (int h = 0; h < 2; h++) {
                         floats weight = level(encoding, m, left + h * apart, i);
                         if (encoding == FLOAT8) weight *= scales[h];
-                        UNROLLED for (int r = 0; r < block; r++) sums[2 * r + h] = accumulate(all(lines[r][input + i]), weight, sums[2 * r + h]);
+                        UNROLLED for (int r = 0; r < block; r++) {
+                            sums[2 * r + h] = accumulate(all(lines[r][input + i]), weight, sums[2 * r + h]);
+                        }
                     }
                 }
                 ahead += pace * pair_count;

@@ -3,6 +3,7 @@ package dev.hone.model.layer;
 import module java.base;
 import dev.hone.model.ModelException;
 import dev.hone.model.family.StoredNames;
+import dev.hone.tensor.CLibrary;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Machine;
@@ -56,6 +57,7 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
     private final List<Runnable> made = new ArrayList<>();
     /** Whether matrices that the files hold in a quantised format stay so. */
     private boolean keepsCodes;
+    private boolean readLarge;
 
     /** The owner of the tensors, with the texts for its error messages. */
     private enum Owner {
@@ -182,12 +184,13 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
     }
 
     private Optional<PackedMatrix> pack(Part part, boolean packsDense) {
-        if (!keepsCodes && !packsDense) { return Optional.empty(); }
+        boolean keepsBlocks = keepsCodes || quantisation.kind() != Quantisation.Kind.NONE; // tables are not rounded again
+        if (!keepsBlocks && !packsDense) { return Optional.empty(); }
         String name = storedName(part.name()).orElseThrow();
-        requireMemory(part, keepsCodes ? Short.BYTES : stored.info(name).dtype().bytes());
+        requireMemory(part, keepsBlocks ? Short.BYTES : stored.info(name).dtype().bytes());
         Optional<PackedMatrix> packed;
         try (Scope scope = Scope.open();
-                QuantisedMatrix codes = keepsCodes ? stored.blocks(name, device).orElse(null) : null) {
+                QuantisedMatrix codes = keepsBlocks ? stored.blocks(name, device).orElse(null) : null) {
             packed = codes != null
                     ? Packing.of(codes)
                     : packsDense ? Optional.of(Packing.dense(stored.read(name))) : Optional.empty();
@@ -206,6 +209,7 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
     private void requireMemory(Part part, int bytesOfValue) {
         long count = LongStream.of(part.shape()).reduce(1, Math::multiplyExact);
         if (!device.isCpu() || count < LEAST_CHECKED) { return; }
+        readLarge = true;
         long left = Machine.memoryLeft();
         if (count * bytesOfValue + RESERVE <= left) { return; }
         made.forEach(Runnable::run);
@@ -421,6 +425,7 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
      * @throws ModelException with a list of all problems
      */
     public void finish() {
+        if (readLarge) { CLibrary.returnFreed(); } // the matrices before packing have left holes
         for (String name : stored.names()) {
             if (!used.contains(name) && !names.mayStay(name) && !isZeroBias(name)) {
                 problems.add("not part of this " + owner.name().toLowerCase(Locale.ROOT) + ": " + name + " "

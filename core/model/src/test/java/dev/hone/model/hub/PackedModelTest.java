@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Models on a CPU use their quantised and frozen weights in place. */
@@ -62,13 +63,15 @@ class PackedModelTest {
     }
 
     /** PackedMatrixTest has all types of GGUF. */
-    @Test
-    void aGgufFileDecodesInPlaceWithItsEmbedding() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aGgufFileDecodesInPlaceWithItsEmbedding(boolean nf4) {
+        Quantisation quantisation = nf4 ? Quantisation.NF4 : Quantisation.STORED;
         Path file = folder.resolve("model.gguf");
         GgufExport.write(Golden.path("runs", "init"), file, GgufExport.Kind.Q8_0);
         Path opened = GgufFolder.of(file);
-        requireDecodingInPlace(opened, Quantisation.STORED);
-        try (Decoder model = Decoder.load(opened, DType.BFLOAT16, Device.CPU, Quantisation.STORED)) {
+        requireDecodingInPlace(opened, quantisation);
+        try (Decoder model = Decoder.load(opened, DType.BFLOAT16, Device.CPU, quantisation)) {
             Tensor table = model.head().weight().value();
             assertThat((double) table.residentBytes()).isLessThan(1.2 * table.count());
         }

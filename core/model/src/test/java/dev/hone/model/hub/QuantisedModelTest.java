@@ -140,9 +140,10 @@ class QuantisedModelTest {
             long numbers = numbers(model);
             long rest = model.parameters().stream().mapToLong(p -> p.value().count()).sum();
             assertThat(numbers + rest).isEqualTo(dense.parameterCount());
-            // small matrices have a group of scales and a mean of their own each
+            // A CPU holds a float32 scale for every 16 columns here, because the rows are no whole blocks.
+            // On a GPU, small matrices have a group of scales and a mean of their own each.
             assertThat(model.quantised().stream().mapToLong(QuantisedWeight::bytes).sum() * 8.0 / numbers)
-                    .isCloseTo(4.14, within(0.05));
+                    .isCloseTo(model.device().isCpu() ? 4 + 32.0 / 16 : 4.14, within(0.05));
             assertThat(model.parameters().stream().noneMatch(p -> p.value().dtype() != DType.FLOAT32)).isTrue();
         }
     }

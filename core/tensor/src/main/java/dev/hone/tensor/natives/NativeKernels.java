@@ -10,8 +10,8 @@ import dev.hone.tensor.Machine;
 import jdk.incubator.vector.FloatVector;
 
 /**
- * The library that is built from {@code src/main/c}. It needs no JVM option and is optional: each function has a slower counterpart in Java. The
- * functions check no bounds, so their callers must.
+ * The library that is built from {@code src/main/c}. It needs no JVM option and is optional: each function has a
+ * slower counterpart in Java. The functions check no bounds, so their callers must.
  *
  * <p>The system property {@code hone.kernels=java} switches the library off, and the name of a variant selects it.
  */

@@ -4,12 +4,13 @@ import module java.base;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.ParallelFor;
+import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.natives.MatrixKernels;
 import dev.hone.tensor.natives.MatrixKernels.Operands;
 
-/** One product with a packed weight in the C kernels. Results are in float32, and scratch memory is in the open scope. */
+/** One product with a packed weight in the C kernels. Results are in float32 or the rows' type, in the open scope. */
 final class NativeProducts {
     /** Rows that share the widening of the weights. A slice of them stays in the processor's second cache. */
     private static final int PANEL_ROWS = 384;
@@ -36,12 +37,13 @@ final class NativeProducts {
     /** As {@link PackedWeight#product}. */
     Tensor product(Tensor x, boolean rounds) {
         long rows = x.size(0);
+        if (isNarrow(x) && rows > PackedWeight.FEW_ROWS) { return narrowPanels(x); }
         Tensor y = Tensors.empty(DType.FLOAT32, Device.CPU, rows, outputs);
         if (rows == 0) { return y; }
         Encoding encoding = parts.getFirst().layout.encoding();
         boolean widensCheaply = encoding == Encoding.BFLOAT16 || encoding == Encoding.FLOAT32;
         long result = y.memory().address();
-        if (encoding.isInteger() && rounds && (rows <= PackedWeight.FEW_ROWS || !isNarrow(x))) {
+        if (encoding.isInteger() && rounds) {
             integers(padded(x), rows, result);
         } else if (!encoding.isInteger() && rows <= (widensCheaply ? DIRECT_ROWS : 1)) {
             long padded = padded(x);
@@ -122,6 +124,33 @@ final class NativeProducts {
             Operands[] operands = operands(_ -> arranged, count, y + first * outputs * Float.BYTES);
             ColumnShares.each(rows, widths, PANEL_COLUMNS,
                     share -> kernels.panels(operands[share.part()], share.from(), share.end(), false, narrow, false));
+        }
+    }
+
+    /** Sums each share in the cache. At the speed of bfloat16, a whole result in float32 would cost too much time. */
+    private Tensor narrowPanels(Tensor x) {
+        long rows = x.size(0);
+        long address = address(x, DType.BFLOAT16);
+        long arranged = arrangingScratch(rows, inputs, DType.BFLOAT16);
+        Tensor y = Tensors.empty(DType.BFLOAT16, Device.CPU, rows, outputs);
+        for (long first = 0, count; first < rows; first += count) {
+            count = chunk(rows - first, 2 * PANEL_ROWS, MatrixKernels.ROW_BLOCK);
+            arrange(address + first * inputs * Short.BYTES, inputs, count, inputs, DType.BFLOAT16, arranged);
+            Tensor target = y.narrow(0, first, count);
+            ColumnShares.each(rows, widths, PANEL_COLUMNS / 2, share -> narrowShare(share, arranged, target));
+        }
+        return y;
+    }
+
+    private void narrowShare(ColumnShares.Share share, long arranged, Tensor y) {
+        try (Scope scope = Scope.open()) {
+            PackedMatrix part = parts.get(share.part());
+            long width = share.end() - share.from();
+            Tensor sums = Tensors.empty(DType.FLOAT32, Device.CPU, y.size(0), width);
+            kernels.panels(new Operands(part.structure.address(), part.memory().address(), arranged, y.size(0),
+                    sums.memory().address() - share.from() * Float.BYTES, width), share.from(), share.end(), false,
+                    true, false);
+            y.narrow(1, Arrays.stream(widths, 0, share.part()).sum() + share.from(), width).copyFrom(sums);
         }
     }
 

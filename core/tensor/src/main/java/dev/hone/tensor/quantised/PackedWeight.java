@@ -78,11 +78,11 @@ public record PackedWeight(List<PackedMatrix> parts) implements Tensor.Compact {
      */
     public Tensor product(Tensor x, boolean rounds) {
         requireRows(x, columns());
-        return Scope.tidy(() -> as(x.dtype(), floatProduct(x, rounds)));
+        return Scope.tidy(() -> as(x.dtype(), multiply(x, rounds)));
     }
 
-    private Tensor floatProduct(Tensor x, boolean rounds) {
-        if (!isUniform()) { return Tensors.cat(separately().map(part -> part.floatProduct(x, rounds)).toList(), 1); }
+    private Tensor multiply(Tensor x, boolean rounds) {
+        if (!isUniform()) { return Tensors.cat(separately().map(part -> part.multiply(x, rounds)).toList(), 1); }
         Tensor ordered = parts.getFirst().inPackedOrder(x);
         Optional<MatrixKernels> kernels = NativeKernels.matrices();
         return kernels.isPresent()

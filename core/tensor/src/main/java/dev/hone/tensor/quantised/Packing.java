@@ -69,10 +69,13 @@ public final class Packing {
                 Math.toIntExact(matrix.rows()), Math.toIntExact(matrix.columns()), type.group(),
                 table.length > 0 || integers == Encoding.INT8 ? 0 : -type.lowest(), scales,
                 type.hasOffsets() ? Offsets.ADDED : Offsets.NONE, levels);
-        QuantisedMatrix.CodeReader reader = matrix.codeReader().orElseThrow();
+        int size = Math.toIntExact(matrix.codes().size(1));
+        ThreadLocal<byte[]> buffers = ThreadLocal.withInitial(() -> new byte[size]);
         MemorySegment memory = matrix.codes().memory();
         return TileWriter.pack(layout, (index, row) -> {
-            reader.read(index, row.codes(), row.scales(), row.offsets());
+            byte[] blocks = buffers.get();
+            MemorySegment.copy(memory, ValueLayout.JAVA_BYTE, index * size, blocks, 0, size);
+            type.unpack(blocks, row.codes(), row.scales(), row.offsets());
             if (table.length > 0) { translate(row.codes(), indices); }
             for (int span = 0; span < layout.spans(); span++) {
                 long at = (index * layout.spans() + span) * type.bytes() + factorAt(type);
