@@ -39,8 +39,6 @@ public final class PreferenceRecipe extends OfflineRecipe<Decoder> {
     private final ReferenceSettings named;
     private final Optional<ReferenceSync> sync;
 
-    public PreferenceRecipe(JobSettings settings, Objective<?> objective) { this(RunPlan.of(settings), objective); }
-
     /** @param objective for pairs or for single completions */
     public PreferenceRecipe(RunPlan plan, Objective<?> objective) {
         JobSettings settings = plan.settings();
