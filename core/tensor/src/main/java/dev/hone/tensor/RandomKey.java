@@ -1,5 +1,8 @@
 package dev.hone.tensor;
 
+import dev.hone.config.Internal;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import org.bytedeco.pytorch.Generator;
 import org.bytedeco.pytorch.GeneratorOptional;
 import org.bytedeco.pytorch.global.torch;
@@ -14,9 +17,11 @@ public final class RandomKey {
     }
 
     private final long seed;
+    private final boolean byGaps;
     private long draws;
 
-    private RandomKey(long seed, long draws) {
+    private RandomKey(long seed, long draws, boolean byGaps) {
+        this.byGaps = byGaps;
         this.seed = seed;
         this.draws = draws;
     }
@@ -25,11 +30,18 @@ public final class RandomKey {
     public static RandomKey of(long... keys) {
         long seed = 0x9E3779B97F4A7C15L;
         for (long key : keys) { seed = mix(seed ^ mix(key + 0x632BE59BD9B4E019L)); }
-        return new RandomKey(seed, 0);
+        return new RandomKey(seed, 0, false);
     }
 
     /** A copy with the same seed and position. */
-    public RandomKey copy() { return new RandomKey(seed, draws); }
+    public RandomKey copy() { return new RandomKey(seed, draws, byGaps); }
+
+    /**
+     * A copy that draws dropout masks on the CPU by the gaps between their zeros, which takes one random number for each
+     * zero. The masks have the same distribution, but differ from those that stored runs need.
+     */
+    @Internal
+    public RandomKey withFastDropout() { return new RandomKey(seed, draws, true); }
 
     /** A seed for random numbers outside libtorch. Counts as a draw. */
     public long nextSeed() { return mix(seed + 0x9E3779B97F4A7C15L * ++draws); }
@@ -53,9 +65,30 @@ public final class RandomKey {
      */
     public Tensor dropout(double probability, Tensor like) {
         Tensor keep = Tensors.empty(like.dtype(), like.device(), like.shape());
+        if (byGaps && probability > 0 && keep.isPlain()) {
+            keep.fill(1 / (1 - probability));
+            drop(keep, probability);
+            return keep;
+        }
         draw(keep, (tensor, generator) -> tensor.raw().bernoulli_(1 - probability, generator));
         keep.mulInPlace(1 / (1 - probability));
         return keep;
+    }
+
+    /** The gaps between independent zeros have a geometric distribution. */
+    private void drop(Tensor keep, double probability) {
+        MemorySegment memory = keep.memory();
+        long bytes = keep.dtype().bytes();
+        long count = keep.count();
+        double scale = 1 / StrictMath.log1p(-probability);
+        long state = nextSeed();
+        for (long at = 0;; at++) {
+            state += 0x9E3779B97F4A7C15L;
+            double gap = scale * StrictMath.log(1 - (mix(state) >>> 11) * 0x1p-53);
+            if (gap >= count - at) { return; }
+            at += (long) gap;
+            for (long i = 0; i < bytes; i++) { memory.set(ValueLayout.JAVA_BYTE, at * bytes + i, (byte) 0); }
+        }
     }
 
     private Tensor drawn(DType dtype, Device device, long[] shape, Draw draw) {
