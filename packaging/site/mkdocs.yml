@@ -72,6 +72,7 @@ nav:
       - Troubleshooting: troubleshooting.md
       - Results: results.md
       - Performance: performance.md
+      - CPU kernels: kernels.md
       - Architecture: architecture.md
       - Contributing: contributing.md
       - Java API: api/index.html

@@ -18,6 +18,7 @@ import transformers as hf
 # Limits of the mean difference. Float32 differs in the order of its sums; Hone's quantised products round their inputs.
 EXACT = 1e-4
 ROUNDED = 0.01
+REMOTE_CODE = {"chatglm", "internlm3", "minicpm", "rwkv5", "rwkv6", "rwkv7"}
 FAILURES = (AssertionError, AttributeError, LookupError, OSError, RuntimeError, TypeError, ValueError, Warning)
 
 
@@ -53,8 +54,6 @@ def limitation(folder: Path, journey: dict[str, Any]) -> str | None:
     for warning in journey["warnings"]:
         if "has no class" in warning or ("PEFT cannot" in warning and is_adapter(folder)):
             return "the run has warned"
-    if is_adapter(folder) and json.loads((folder / "hone.json").read_text())["settings"]["train_mode"] == "qlora":
-        return "QLoRA is compared after merging"
     return None
 
 
@@ -62,11 +61,15 @@ def check(folder: Path, journey: dict[str, Any]) -> str:
     choices = set(journey["journey"].split())
     expected = journey["expected"]
     scores = "reward" in choices
+    if choices & REMOTE_CODE:
+        return "not opened: transformers lacks the family"
     if not scores:
         assert encode(folder, [journey["question"]]) == expected["prompt"], "another prompt"
     if reason := limitation(folder, journey):
         return f"weights not compared: {reason}"
     model = load(folder, scores)
+    if is_adapter(folder) and json.loads((folder / "hone.json").read_text())["settings"]["train_mode"] == "qlora":
+        return "opens; QLoRA is compared after merging"
     if scores:
         found = model(torch.tensor([encode(folder, [journey["question"], journey["answer"]])])).logits[0]
     else:

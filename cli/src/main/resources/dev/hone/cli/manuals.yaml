@@ -454,14 +454,15 @@ merge:
 
 export:
   summary: write a model as a GGUF file for llama.cpp and Ollama
-  usage: '--model DIR --out FILE.gguf [--type f16 | q8_0 | q4_k]'
+  usage: '--model DIR --out FILE.gguf [--type f16 | q8_0 | q6_k | q5_k_m | q4_k_m]'
   purpose: |
     Writes one file with weights, tokenizer and chat template; an adapter is merged first. Hone then reads the
     file and compares its log-probs with the model's. If they differ, the file is deleted. Models that llama.cpp
     would compute or tokenize differently are refused. A Modelfile for ollama create is written next to the file.
+    A model that sees also gets mmproj-FILE.gguf.
   examples:
     - hone export --model runs/chat/model --out chat.gguf
-    - hone export --model models/base --out base-small.gguf --type q4_k
+    - hone export --model models/base --out base-small.gguf --type q4_k_m
 
 push:
   summary: upload a model folder to the Hugging Face hub
